@@ -171,6 +171,13 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'bench-paint',
+          include: ['test/bench/console-paint.bench.ts'],
+          testTimeout: 900_000,
+        },
+      },
+      {
+        test: {
           name: 'bench-kafka',
           expect,
           chaiConfig,
