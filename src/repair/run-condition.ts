@@ -1,16 +1,11 @@
-import type { Situation } from '../recovery/missing-brokers/situation.js'
-import { saveDisksSteps } from '../recovery/missing-brokers/unread-disks-advice.js'
 import type { Repair } from './reading.js'
 import type { RepairCommandName } from './repair-commands.js'
 import { keepsDisk } from './run-refusal.js'
-import { unreadStaying } from './unread-in-broker.js'
 
 /** What of a repair decides it. */
 interface ConditionGround {
   readonly method: Repair['method']
-  readonly reading: Pick<Repair['reading'], 'broker' | 'path' | 'held' | 'otherFailed' | 'seenEmptiedAt'> & {
-    readonly situation: Pick<Situation, 'unreadDisks'>
-  }
+  readonly reading: Pick<Repair['reading'], 'path' | 'otherFailed' | 'seenEmptiedAt'>
 }
 
 /**
@@ -19,13 +14,6 @@ interface ConditionGround {
  */
 export function runCondition(name: RepairCommandName, { method, reading }: ConditionGround): string | null {
   if (name !== 'start' && name !== 'restart') return null
-  return [
-    ...saveDisksSteps(unreadStaying(reading, method)).map(({ text }) => text),
-    diskCondition(name, { method, reading }),
-  ].join(' ')
-}
-
-function diskCondition(name: RepairCommandName, { method, reading }: ConditionGround): string {
   const { path } = reading
   if (keepsDisk(name, method)) {
     const shut = reading.otherFailed.flatMap((other) => (other.holds > 0 ? [other.path] : []))

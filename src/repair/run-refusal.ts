@@ -1,15 +1,15 @@
 import { upRefusal } from '../recovery/confirm/election-refusal.js'
+import { unsavedRefusal } from '../recovery/missing-brokers/unread-disks-advice.js'
 import { gateLines } from './gate.js'
 import { otherFailedLines } from './other-failed.js'
-import type { RepairReading } from './reading.js'
+import type { Repair, RepairReading } from './reading.js'
 import type { RepairCommandName } from './repair-commands.js'
 import { gateText, nothingText } from './repair-lines.js'
-import { type RepairMethod, type RepairStep, toElect } from './repair-step.js'
+import { type RepairMethod, toElect } from './repair-step.js'
+import { unreadStaying } from './unread-in-broker.js'
 
 export interface RunAsked {
-  readonly reading: RepairReading
-  /** Of the method that is taken. */
-  readonly steps: readonly RepairStep[]
+  readonly repair: Pick<Repair, 'reading' | 'steps' | 'method'>
   /** The method that was named by the operator; null: none was. To keep the old disk has to be said: it cannot be seen from here. */
   readonly method: RepairMethod | null
   readonly readOnly: boolean
@@ -23,16 +23,24 @@ export interface RunAsked {
  * Why one of the profile's commands must not be run as things stand, one line; null: it may. To look at the disk is allowed always. Looked at
  * before the operator is asked, and again after: that may have taken minutes.
  */
-export function runRefusal(
-  name: RepairCommandName,
-  { reading, steps, method, readOnly, oldDiskBack, words }: RunAsked,
-): string | null {
+export function runRefusal(name: RepairCommandName, asked: RunAsked): string | null {
+  const { repair, readOnly, words } = asked
+  const { reading } = repair
   if (name === 'checkDisk') return null
   if (readOnly) return `${words.step}: this is read-only`
-  const { broker, impact, gate, brokerState, phase } = reading
+  const { broker, impact, brokerState, phase } = reading
   if (phase === 'nothing') return nothingText(reading).replace(/\.$/, '')
   if (impact.noGoAhead !== null) return impact.noGoAhead
   if (name === 'stop') return brokerState === 'down' ? `broker ${broker} is down already` : null
+  return wipeRefusal(name, asked) ?? unsavedRefusal(broker, unreadStaying(reading, repair.method))
+}
+
+/** Why the broker must not start, for what it could do to the other replicas; null: it may. */
+function wipeRefusal(
+  name: 'start' | 'restart',
+  { repair: { reading, steps }, method, oldDiskBack, words }: RunAsked,
+): string | null {
+  const { broker, gate, brokerState } = reading
   // With its old disk it brings back what no one else has.
   if (method === 'keep') {
     if (gate.alarms.length > 0) return gateText(reading).join('; ')

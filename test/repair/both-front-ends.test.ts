@@ -136,6 +136,23 @@ const RULES: readonly (readonly [rule: string, asked: AskedStep, refused: RegExp
     { scenario: healthy(), step, method: 'keep' },
     /^Nothing to repair: \/data\/b of broker 1 is online/,
   ]),
+  ...(['start', 'restart'] as const).flatMap((step): typeof RULES => [
+    [
+      `no ${step} deletes a log that an election left unread`,
+      { scenario: cluster('up'), step, method: 'keep', afterElection: 'unsaved' },
+      /broker 1 .*orders-0.*status --acknowledge-unsaved 1/,
+    ],
+    [
+      `a ${step} is run once the unread logs were given up`,
+      { scenario: cluster('up'), step, method: 'keep', afterElection: 'acknowledged' },
+      null,
+    ],
+  ]),
+  ...(['replace', 'remove'] as const).map((method): (typeof RULES)[number] => [
+    `an unread log on the disk that is taken out does not delay the start (${method})`,
+    { scenario: cluster('up'), step: 'start', method, afterElection: 'unsaved' },
+    null,
+  ]),
   [
     'nothing is elected for the gate while the broker is up',
     { scenario: cluster('up'), step: 'elect', method: 'replace' },

@@ -2,10 +2,12 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 import { repair } from '../../src/cli/commands/repair.js'
+import { status } from '../../src/cli/commands/status.js'
 import type { RepairCommandOptions, RUNNABLE } from '../../src/cli/options/repair.js'
 import { CliError } from '../../src/cli/process/exit.js'
+import { seenEmptyIn } from '../../src/cli/tasks/journals.js'
 import { connectCluster } from '../../src/cluster/connect.js'
 import type { RepairCommands } from '../../src/config/profile-schema.js'
 import { Profiles } from '../../src/config/profiles.js'
@@ -35,14 +37,17 @@ export interface AskedStep {
   readonly method: RepairMethod
   readonly writtenOff?: readonly string[]
   readonly readOnly?: boolean
+  /** Before the step the broker is stopped, and another replica is elected. `acknowledged`: then its unread logs are given up. */
+  readonly afterElection?: 'unsaved' | 'acknowledged'
 }
 
 /** Null: nothing forbids it, and it was done (an election: it was planned). Else why not, one line. */
 export type Refusal = string | null
 
 const TARGET = { broker: 1, path: '/data/b' }
+const OPTIONS = { broker: TARGET.broker, logDir: TARGET.path, yes: true, maxBytesPerSecond: 0, timeLimitMs: 60_000 }
 
-async function prepare({ scenario }: AskedStep) {
+async function prepare({ scenario, afterElection }: AskedStep) {
   const simulator = await startSimulator(checkScenario(scenario, 'test'))
   const folder = await mkdtemp(join(tmpdir(), 'repair-front-ends-'))
   vi.stubEnv('KAFKA_RECOVERY_HOME', folder)
@@ -51,6 +56,15 @@ async function prepare({ scenario }: AskedStep) {
     vi.unstubAllEnvs()
     await rm(folder, { recursive: true, force: true })
   })
+  if (afterElection !== undefined) {
+    const context = scriptContext(() => {})
+    const connection = { bootstrapServer: simulator.bootstrapServers }
+    await repair(context, { ...OPTIONS, ...connection }, [])
+    await simulator.apply({ brokerDown: TARGET.broker })
+    expect(await repair(context, { ...OPTIONS, ...connection, method: 'replace', run: 'elect' }, [])).toBe(0)
+    if (afterElection === 'acknowledged')
+      await status(context, { ...connection, acknowledgeUnsaved: TARGET.broker }, [])
+  }
   // Each command leaves a file: that is how it shows that it ran.
   const ran = join(folder, 'ran')
   const touch = ['touch', ran]
@@ -64,14 +78,10 @@ export async function byCommandLine(asked: AskedStep): Promise<Refusal> {
   const { step, method, writtenOff, readOnly } = asked
   await new Profiles(stateFolders().profiles).add({ name: 'p', bootstrapServers: servers, repair: { commands } })
   const options: RepairCommandOptions = {
+    ...OPTIONS,
     profile: 'p',
-    broker: TARGET.broker,
-    logDir: TARGET.path,
     method,
     run: step,
-    yes: true,
-    maxBytesPerSecond: 0,
-    timeLimitMs: 60_000,
     ...(writtenOff === undefined ? {} : { writeOff: writtenOff }),
     ...(readOnly === undefined ? {} : { readOnly }),
     // Whether it may be done is asked here, not what comes of it.
@@ -95,9 +105,8 @@ export async function byCommandLine(asked: AskedStep): Promise<Refusal> {
 export async function byConsole(asked: AskedStep): Promise<Refusal> {
   const { servers, folder, commands, hasRun } = await prepare(asked)
   const { step, method, writtenOff = [], readOnly = false } = asked
-  const [host = '', port] = servers.split(',')[0]?.split(':') ?? []
   const cluster = await connectCluster({
-    bootstrapServers: [{ host, port: Number(port) }],
+    bootstrapServers: servers.split(',').map((server) => ({ host: '127.0.0.1', port: Number(server.split(':')[1]) })),
     endpoints: new Map(),
     transport: { clientId: 'test', tls: null, sasl: null, readOnly },
     requestTimeoutMs: 5_000,
@@ -108,6 +117,7 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     cluster,
     placements: nodeSeenPlacementsStorage(join(folder, 'seen')),
     records,
+    memory: seenEmptyIn(servers.split(',')),
     requestTimeoutMs: 5_000,
     refreshMs: 60_000,
   })

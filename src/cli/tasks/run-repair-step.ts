@@ -163,13 +163,8 @@ export async function runForRepair(
 }
 
 /** What must not be run as things stand. */
-function refuseStep(
-  { readOnly }: Connected,
-  { reading, steps }: Repair,
-  name: HostCommand,
-  options: RepairCommandOptions,
-): void {
+function refuseStep({ readOnly }: Connected, repair: Repair, name: HostCommand, options: RepairCommandOptions): void {
   const words = { step: `--run ${name}`, keep: '--method keep', replace: '--method replace', elect: '--run elect' }
-  const why = runRefusal(name, { reading, steps, method: options.method ?? null, readOnly, words })
+  const why = runRefusal(name, { repair, method: options.method ?? null, readOnly, words })
   if (why !== null) throw new CliError(EXIT.refused, `${why}; nothing was run`)
 }

@@ -162,14 +162,7 @@ function refusalOf(data: ConsoleData, repair: Repair, name: RepairCommandName, o
     elect: 'elect the best of the others',
   }
   const { readOnly } = data.place
-  return runRefusal(name, {
-    reading: repair.reading,
-    steps: repair.steps,
-    method: repair.method,
-    readOnly,
-    oldDiskBack,
-    words,
-  })
+  return runRefusal(name, { repair, method: repair.method, readOnly, oldDiskBack, words })
 }
 
 function sentence(text: string): Sentence {

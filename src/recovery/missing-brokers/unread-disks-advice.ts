@@ -43,6 +43,12 @@ function stepFor(disks: readonly UnreadDisk[], report: string | null): SaveDisks
   return { brokers, why, text, words: wordsFor(report) }
 }
 
+/** Why this program does not start the broker with these disks, one line; null: there are none. */
+export function unsavedRefusal(broker: number, disks: readonly UnreadDisk[]): string | null {
+  if (disks.length === 0) return null
+  return `starting broker ${broker} deletes any records of ${someNames(partitionsOf(disks))} that only its disks hold. Save them first, as the start step shows. If you saved them elsewhere, or give them up, run kafka-recovery status --acknowledge-unsaved ${broker}`
+}
+
 /** Not every broker that is down has lost its host. */
 function inPlace(one: boolean): string {
   const together = one ? '' : ' Save all of them into one folder: it keeps once what several disks hold.'
@@ -52,7 +58,7 @@ function inPlace(one: boolean): string {
 /** For a disk that a repair replaces: a sentence or two for each election, and the words of the command. No start deletes what is on it. */
 export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksStep, 'text' | 'words'>[] {
   return [...groupBy(disks, ({ report }) => report)].map(([report, some]) => {
-    const names = [...partitionsOf(some, false), ...partitionsOf(some, true)].sort(byTopicPartition)
+    const names = partitionsOf(some)
     const save = report === null ? 'copy its log directory' : 'save them, if it can still be read'
     const text = `Only the old disk may hold records of ${counted(names.length, 'partition')}, not read when other replicas were elected: ${someNames(names)}. Mount the old disk elsewhere, read-only, and ${save}.`
     return { text, words: wordsFor(report) }
@@ -73,8 +79,11 @@ function wordsFor(report: string | null): string[] {
   return ['salvage', 'take', '--log-dir', 'MOUNTED_DIR', '--report', report, '--output', 'NEW_DIR']
 }
 
-function partitionsOf(disks: readonly UnreadDisk[], unsure: boolean) {
-  const all = disks.flatMap(({ partitions }) => partitions.filter((one) => (one.unsure === true) === unsure))
+/** Each once, in order. `unsure` left out: of both kinds. */
+function partitionsOf(disks: readonly UnreadDisk[], unsure?: boolean) {
+  const all = disks.flatMap(({ partitions }) =>
+    partitions.filter((one) => unsure === undefined || (one.unsure === true) === unsure),
+  )
   const byName = new Map(all.map((one) => [`${one.topic}-${one.partition}`, one]))
   return [...byName.values()].sort(byTopicPartition)
 }

@@ -114,7 +114,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   const mayStart = () => {
     const { repair, oldDiskBack } = state()
     const { reading, steps, method } = repair!
-    return runRefusal('start', { reading, steps, method, readOnly: false, oldDiskBack, words })
+    return runRefusal('start', { repair: { reading, steps, method }, method, readOnly: false, oldDiskBack, words })
   }
   const emptied = await look()
   const at = emptied.reading.seenEmptiedAt
