@@ -1,7 +1,10 @@
+import { resolve } from 'node:path'
 import { partitionName } from '../../cluster/snapshot.js'
 import { parseElectFile } from '../../recovery/files/elect-file.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { type ElectionReport, parseReportFile } from '../../recovery/files/report-file.js'
+import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
+import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
 import { forgetSaved } from '../../recovery/missing-brokers/unread-disks-memory.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { planFromFile } from '../../recovery/use-cases/plan-from-file.js'
@@ -11,6 +14,7 @@ import { lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
 import { openLogDir, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
+import { shellWord } from '../../text/command-text.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -83,18 +87,33 @@ async function fromDisk(
         `${logDir}: holds none of the ${counted(report.elected.length, 'partition')} that were elected, nothing was saved: name the log directory that holds them`,
       )
     }
-    context.output.note(`${logDir}: its broker was elected leader of all that it holds: no record of it was cut`)
+    context.output.note(
+      `${logDir}: its broker was elected leader of all that it holds: that election cut no record of it`,
+    )
   }
   // No broker is asked: nothing is to be spared, and nothing times out.
   const limits = { ...options, maxBytesPerSecond: 0 }
   const taken = await saveWithProgress(context, { cluster: disk, requestTimeoutMs: 0 }, plan, options.output, limits)
-  const missing = new Set(incompleteIn(taken).map(partitionName))
-  const saved = plan.partitions.filter((one) => !missing.has(partitionName(one)))
-  const problem = await forgetSaved(seenEmptyIn([]), report.clusterId, dir.broker, saved)
-  if (problem !== null) context.output.note(`warning: ${problem}`)
   const left = unreadable.map(({ reason, ...partition }) => ({ ...partition, code: 'unreadable', text: reason }))
+  const missing = new Set([...incompleteIn(taken), ...left].map(partitionName))
+  const saved = report.elected.filter((one) => dir.folders.has(partitionName(one)) && !missing.has(partitionName(one)))
+  const source = { clusterId: report.clusterId, broker: dir.broker, path: resolve(path) }
+  const { disks, problem } = await forgetSaved(seenEmptyIn([]), source, saved)
+  if (problem !== null) context.output.note(`warning: ${problem}`)
+  for (const unread of disks) context.output.note(`warning: ${stillUnsavedText(unread)}`)
+  const unsaved = new Set(disks.flatMap(({ partitions }) => partitions.map(partitionName)))
+  for (const { topic, partition } of saved.filter((one) => unsaved.has(partitionName(one)))) {
+    left.push({ topic, partition, code: 'otherElection', text: 'another election may cut more than this report says' })
+  }
   context.output.note('other disks of this election: save them into the same folder, which keeps each record once')
   return showTaken(context, taken, left, withServers(options))
+}
+
+/** In another directory of the broker, or after another election. */
+function stillUnsavedText({ broker, report, partitions }: UnreadDisk): string {
+  const how =
+    report === null ? 'copy its log directories' : `save each of its log directories with --report ${shellWord(report)}`
+  return `broker ${broker} may hold unsaved records of ${someNames(partitions)}. Before it starts, ${how}`
 }
 
 /** No cluster was asked, and the next command needs one. */

@@ -18,6 +18,8 @@ export type OutcomeResult =
  */
 export interface LeaderLog extends Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'epochCoverage'> {
   readonly topicId: string | null
+  /** Of the partition, right before the election: it orders the elections of one partition. Missing in the reports of earlier builds. */
+  readonly leaderEpoch?: number
 }
 
 export interface PartitionOutcome {

@@ -43,7 +43,8 @@ export function leaderLogIn(
   const log = evidence.replicas.find(({ broker }) => broker === leader)
   if (log?.kind !== 'read') return {}
   const { logStartOffset, logEndOffset, epochs, epochCoverage } = log
-  return { leaderLog: { topicId, logStartOffset, logEndOffset, epochs, epochCoverage } }
+  const { leaderEpoch } = evidence.state
+  return { leaderLog: { topicId, leaderEpoch, logStartOffset, logEndOffset, epochs, epochCoverage } }
 }
 
 /** @param said what the text before it says: a reason is given once */

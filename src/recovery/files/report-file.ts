@@ -29,6 +29,7 @@ const result = z.enum(['elected', 'alreadyHasLeader', 'failed', 'skipped', 'stal
 const leaderLog = z
   .object({
     topicId: z.string().nullable(),
+    leaderEpoch: z.int().exactOptional(),
     logStartOffset: whole,
     logEndOffset: whole,
     epochs: z.array(z.tuple([id, whole])),

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import { partitionName } from '../../cluster/snapshot.js'
 import { errorText } from '../../text/error-text.js'
-import type { RecoveryReport } from '../apply/outcome.js'
+import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 import type { RecoveryPlan } from '../planning/plan.js'
 import type { SeenEmptyStorage } from './remembered.js'
 import { replicasWithNothing } from './seen-empty.js'
@@ -82,17 +82,29 @@ function withoutElectedFrom(
   )
 }
 
-/** These were saved from the broker's mounted disk. @returns one line where that cannot be kept */
+/** A log that was saved whole from a mounted disk, as far as one election has cut it. */
+export interface SavedLog extends TopicPartition {
+  readonly leaderLog: Pick<LeaderLog, 'leaderEpoch'>
+}
+
+/**
+ * Forgets the logs that were saved from a broker's disk, unless their partition was elected again: the later leader may lack more. Never rejects.
+ * @param path absolute, of the report that they were compared with. It identifies the election where the report has no leader epochs
+ * @returns what is still to be saved from that broker
+ */
 export async function forgetSaved(
   memory: SeenEmptyStorage,
-  clusterId: string,
-  broker: number,
-  partitions: readonly TopicPartition[],
-): Promise<string | null> {
-  const names = new Set(partitions.map(partitionName))
-  const isSaved = (of: number, one: TopicPartition) => of === broker && names.has(partitionName(one))
-  const { problem } = await changeDisks(memory, clusterId, nothing, (kept) => withoutPartitions(kept, isSaved))
-  return problem
+  { clusterId, broker, path }: { readonly clusterId: string; readonly broker: number; readonly path: string },
+  saved: readonly SavedLog[],
+): Promise<KeptDisks> {
+  const logs = new Map(saved.map((one) => [partitionName(one), one.leaderLog]))
+  const unsaved = (kept: readonly UnreadDisk[]) =>
+    withoutPartitions(kept, (of, one, report) => {
+      const log = logs.get(partitionName(one))
+      if (of !== broker || log === undefined) return false
+      return log.leaderEpoch === undefined ? report === path : one.leaderEpoch <= log.leaderEpoch
+    })
+  return changeDisks(memory, clusterId, (_, kept) => unsaved(kept).filter((disk) => disk.broker === broker), unsaved)
 }
 
 /** An operator gives up what only the disks of this broker hold. @returns what was remembered of it. Rejects where it cannot be read or kept */
@@ -117,18 +129,18 @@ type HasNothing = ReturnType<typeof replicasWithNothing>
 async function changeDisks(
   memory: SeenEmptyStorage,
   clusterId: string,
-  find: (hasNothing: HasNothing) => readonly UnreadDisk[],
+  find: (hasNothing: HasNothing, kept: readonly UnreadDisk[]) => readonly UnreadDisk[],
   merge: (kept: readonly UnreadDisk[], disks: readonly UnreadDisk[]) => readonly UnreadDisk[],
 ): Promise<KeptDisks> {
   let disks: readonly UnreadDisk[] | null = null
   try {
     const kept = await memory.load(clusterId)
-    disks = find(replicasWithNothing(kept.seenEmpty))
+    disks = find(replicasWithNothing(kept.seenEmpty), kept.unreadDisks)
     const all = merge(kept.unreadDisks, disks)
     if (kept.unreadDisks.length + all.length > 0) await memory.save(clusterId, { ...kept, unreadDisks: all })
     return { disks, problem: null }
   } catch (error) {
     const problem = `which disks an election left unread cannot be kept: ${errorText(error)}`
-    return { disks: disks ?? find(() => false), problem }
+    return { disks: disks ?? find(() => false, []), problem }
   }
 }

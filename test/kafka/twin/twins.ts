@@ -317,7 +317,8 @@ function withoutTexts(outcomes: readonly PartitionOutcome[]): object[] {
   return outcomes.map(({ error, leaderLog, loss: { predicted, measured }, ...rest }) => ({
     ...rest,
     loss: { predicted, measured },
-    ...(leaderLog === undefined ? {} : { leaderLog: { ...leaderLog, topicId: null } }),
+    // The current leader epoch also counts changes that wrote nothing, which the twins are not compared by.
+    ...(leaderLog === undefined ? {} : { leaderLog: { ...leaderLog, topicId: null, leaderEpoch: null } }),
     hasError: error !== null,
   }))
 }

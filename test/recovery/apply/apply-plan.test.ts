@@ -43,6 +43,7 @@ describe('when nothing goes wrong', () => {
       attempts: 1,
       loss: { predicted: 0, committed: 0, measured: 0 },
       leaderLog: {
+        leaderEpoch: 5,
         topicId: 'AAAAAAAAAAAAAAAAAAAAAA',
         logStartOffset: 0,
         logEndOffset: 100,

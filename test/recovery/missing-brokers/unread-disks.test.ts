@@ -138,11 +138,28 @@ describe('after an election that left a disk unread', () => {
     expect(text).toContain('Save all of them into one folder')
   })
 
+  /** `laterBy`: leader epochs from the remembered election to that of the report; null: it has none. `path`: where it is a copy. */
+  async function savedWith({ memory }: PlayedNight, { laterBy, path }: { laterBy: number | null; path?: string }) {
+    const { report, partitions } = (await memory.load('night')).unreadDisks.find(({ broker }) => broker === 3)!
+    const saved = partitions.map((one) => ({
+      ...one,
+      leaderLog: laterBy === null ? {} : { leaderEpoch: one.leaderEpoch + laterBy },
+    }))
+    return forgetSaved(memory, { clusterId: 'night', broker: 3, path: path ?? report! }, saved)
+  }
+
   it.each([
-    [
-      'its records were saved',
-      (night: PlayedNight) => forgetSaved(night.memory, 'night', 3, [{ topic: 'ledger', partition: 0 }]),
-    ],
+    ['an earlier election', { laterBy: -2 }, [3]],
+    ['a later election', { laterBy: 2, path: '/other' }, []],
+    ['the same report, without epochs', { laterBy: null }, []],
+    ['another report, without epochs', { laterBy: null, path: '/other' }, [3]],
+  ])('knows what is still unsaved after a comparison with %s', async (_, report, unsaved) => {
+    const { disks } = await savedWith(await electedWithoutBroker3(), report)
+    expect(disks.map(({ broker }) => broker)).toEqual(unsaved)
+  })
+
+  it.each([
+    ['its records were saved', (night: PlayedNight) => savedWith(night, { laterBy: 0 })],
     ['an operator gives them up', (night: PlayedNight) => acknowledgeUnread(night.memory, 'night', 3)],
   ])('is silent once %s', async (_, settle) => {
     const night = await electedWithoutBroker3()
