@@ -3,6 +3,7 @@ import type { JournalEntry } from '../recovery/journal/entry.js'
 import type { ProcessTable } from '../recovery/journal/process-table.js'
 import { LineReader } from '../recovery/journal/read-lines.js'
 import type { JournalStorage } from '../recovery/journal/storage.js'
+import { counted, utcText } from '../text/wording.js'
 import type { EarlierRun } from './list-runs.js'
 
 /** An election that was killed: it has kept no report, and its journal says what was sent. */
@@ -16,6 +17,11 @@ export interface InterruptedRun {
   readonly salvage: string | null
   /** Path of the journal. */
   readonly journal: string
+}
+
+/** One line. What such an election has cut was never measured. */
+export function interruptedText({ startedAt, clusterId, partitions, journal }: InterruptedRun): string {
+  return `INTERRUPTED, without a report: the election that began at ${utcText(startedAt)} on ${clusterId}, ${counted(partitions, 'partition')}; what it lost is unknown (${journal})`
 }
 
 /** Newest first. `runs`: those with a report. Rejects only if the folder cannot be listed. */

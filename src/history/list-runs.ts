@@ -74,7 +74,10 @@ export async function readRun(path: string): Promise<KeptRun> {
 export async function findRun(folder: string, name: string): Promise<string> {
   const ids = await reportIds(folder)
   const [last] = ids
-  if (last === undefined) throw new InputFileError(`no election was made on this machine yet (${folder})`)
+  if (last === undefined)
+    throw new InputFileError(
+      `${folder}: no election has kept a report yet; kafka-recovery history lists interrupted ones`,
+    )
   const found = name === 'last' ? [last] : ids.filter((id) => id.includes(name))
   const [only, ...others] = found.includes(name) ? [name] : found
   if (only === undefined) throw new InputFileError(`${name}: no such election, see kafka-recovery history`)

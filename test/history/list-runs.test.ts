@@ -98,7 +98,7 @@ describe('the list of earlier elections', () => {
 
   it('is empty where no election was made', async () => {
     expect(await earlierRuns(folder.path('none'))).toEqual({ runs: [], damaged: [] })
-    await expect(findRun(folder.path('none'), 'last')).rejects.toThrow('no election was made')
+    await expect(findRun(folder.path('none'), 'last')).rejects.toThrow('no election has kept a report')
   })
 
   it('an election is found by `last` and by a part of its name that no other has', async () => {

@@ -1,19 +1,20 @@
 import { stateFolders } from '../../config/state-folder.js'
-import { type InterruptedRun, interruptedRuns } from '../../history/interrupted-runs.js'
+import { type InterruptedRun, interruptedText } from '../../history/interrupted-runs.js'
 import { keptRunToJson } from '../../history/kept-run.js'
 import { leftUnread } from '../../history/left-unread.js'
-import { type EarlierRun, type EarlierRuns, earlierRuns, findRun, readRun } from '../../history/list-runs.js'
+import { type EarlierRun, type EarlierRuns, findRun, readRun } from '../../history/list-runs.js'
+import { interruptedSince, readHistory } from '../../history/read-history.js'
 import { runMarkdown } from '../../history/run-markdown.js'
 import { runParts } from '../../history/run-parts.js'
 import { utcText } from '../../text/wording.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
-import { EXIT, messageOf } from '../process/exit.js'
+import { EXIT } from '../process/exit.js'
 import { journalsIn, seenEmptyIn } from '../tasks/journals.js'
 import { columns } from '../text/columns.js'
 import { type NextStep, nextLines } from '../text/command-line.js'
 import { runText } from '../text/run-text.js'
-import { counted, lossText, numberText } from '../text/words.js'
+import { lossText, numberText } from '../text/words.js'
 
 export interface ShowHistoryOptions extends JsonOption {
   readonly markdown?: boolean
@@ -21,17 +22,13 @@ export interface ShowHistoryOptions extends JsonOption {
 
 export const listHistory: CommandHandler<JsonOption> = async ({ output }) => {
   const folder = stateFolders().reports
-  const { runs, damaged } = await earlierRuns(folder)
-  for (const { problem } of damaged) output.note(problem)
-  const { storage, processes } = journalsIn()
-  const interrupted = await interruptedRuns(storage, processes, runs).catch((error: unknown) => {
-    output.note(`warning: journals of interrupted elections cannot be looked for: ${messageOf(error)}`)
-    return []
-  })
+  const { runs, damaged, interrupted, problem } = await readHistory(folder, journalsIn())
+  for (const report of damaged) output.note(report.problem)
+  if (problem !== null) output.note(`warning: ${problem}`)
   if (output.json) {
     output.document({ runs: runs.map(runToJson), interrupted: interrupted.map(interruptedToJson), damaged })
   } else if (runs.length + interrupted.length === 0) {
-    output.note(`no election was made on this machine yet (${folder})`)
+    if (damaged.length === 0 && problem === null) output.note(`no election was made on this machine yet (${folder})`)
   } else {
     output.text([
       ...(runs.length === 0 ? [] : historyLines(runs, output.columns)),
@@ -44,6 +41,11 @@ export const listHistory: CommandHandler<JsonOption> = async ({ output }) => {
 export const showHistory: CommandHandler<ShowHistoryOptions> = async ({ output }, { markdown }, [name = '']) => {
   const path = await findRun(stateFolders().reports, name)
   const run = await readRun(path)
+  if (name === 'last') {
+    const { interrupted, problem } = await interruptedSince(journalsIn(), run.endedAt)
+    if (problem !== null) output.note(`warning: ${problem}`)
+    for (const later of interrupted) output.note(`warning: this is not the last election. ${interruptedText(later)}`)
+  }
   if (output.json) {
     output.document(keptRunToJson(run))
     return EXIT.done
@@ -81,17 +83,11 @@ function historyLines(runs: EarlierRuns['runs'], width: number | null): string[]
   )
 }
 
-/** What such an election has cut was never measured. */
-function interruptedLines(
-  { startedAt, clusterId, partitions, salvage, journal }: InterruptedRun,
-  width: number | null,
-) {
+function interruptedLines(run: InterruptedRun, width: number | null) {
+  const { salvage } = run
   const saved: NextStep | null =
     salvage === null ? null : { why: 'look at the records that it cut', words: ['salvage', 'show', salvage] }
-  return [
-    `INTERRUPTED, without a report: the election that began at ${utcText(startedAt)} on ${clusterId}, ${counted(partitions, 'partition')}; what it lost is unknown (${journal})`,
-    ...(saved === null ? [] : nextLines({}, saved, width)),
-  ]
+  return [interruptedText(run), ...(saved === null ? [] : nextLines({}, saved, width))]
 }
 
 function interruptedToJson({ startedAt, ...run }: InterruptedRun) {

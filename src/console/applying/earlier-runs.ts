@@ -1,5 +1,6 @@
 import { leftUnread } from '../../history/left-unread.js'
-import { type EarlierRun, earlierRuns, readRun } from '../../history/list-runs.js'
+import { type EarlierRun, readRun } from '../../history/list-runs.js'
+import { readHistory } from '../../history/read-history.js'
 import { errorText } from '../../text/error-text.js'
 import { utcText } from '../../text/wording.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -14,10 +15,13 @@ export const EARLIER_SCREEN = 'earlier'
 type Control = ConsoleControl<ConsoleData>
 
 /** Shows the elections that were made on this machine, by whichever program. */
-export async function openEarlierRuns(control: Control, reportsFolder: string): Promise<void> {
+export async function openEarlierRuns(
+  control: Control,
+  { reportsFolder, journals }: Pick<ConsoleServices, 'reportsFolder' | 'journals'>,
+): Promise<void> {
   control.update((data) => ({ ...data, earlier: { kind: 'reading' } }), 'now')
   control.open(EARLIER_SCREEN)
-  const earlier = await earlierRuns(reportsFolder).then(
+  const earlier = await readHistory(reportsFolder, journals).then(
     (found) => ({ kind: 'read', ...found }) as const,
     (error: unknown) => ({ kind: 'failed', text: errorText(error) }) as const,
   )

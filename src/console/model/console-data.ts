@@ -1,6 +1,6 @@
 import type { WatchedCluster } from '../../cluster/watcher.js'
 import type { ProfileColour, RepairCommands } from '../../config/profile-schema.js'
-import type { EarlierRuns } from '../../history/list-runs.js'
+import type { History } from '../../history/read-history.js'
 import { confirmedName } from '../../recovery/confirm/election-policy.js'
 import type { Diagnosis } from '../../recovery/diagnosis/diagnosis.js'
 import type { Draft } from '../../recovery/drafts/draft.js'
@@ -75,7 +75,7 @@ export type RestoreState =
 type EarlierState =
   | { readonly kind: 'reading' }
   | { readonly kind: 'failed'; readonly text: string }
-  | ({ readonly kind: 'read' } & EarlierRuns)
+  | ({ readonly kind: 'read' } & History)
 
 /** All that the screens are a function of. Immutable: a new one for each change. */
 export interface ConsoleData {

@@ -18,7 +18,7 @@ type Context = ActionContext<ConsoleData>
 const HISTORY_HINTED: ReadonlySet<string> = new Set([PLAN_SCREEN, REPORT_SCREEN, ACTIVITY_SCREEN])
 
 /** What works on every screen of the console, beside the application's own keys. */
-export function everywhereActions({ live, reportsFolder }: ConsoleServices): Action<Context>[] {
+export function everywhereActions({ live, reportsFolder, journals }: ConsoleServices): Action<Context>[] {
   return [
     {
       id: 'read',
@@ -52,7 +52,7 @@ export function everywhereActions({ live, reportsFolder }: ConsoleServices): Act
       hintOrder: 110,
       scope: 'global',
       enabled: ({ screen }) => screen.id !== EARLIER_SCREEN,
-      run: ({ control }) => openEarlierRuns(control, reportsFolder),
+      run: ({ control }) => openEarlierRuns(control, { reportsFolder, journals }),
     },
     {
       id: 'compare.named',

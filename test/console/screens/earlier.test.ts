@@ -2,17 +2,17 @@ import { expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import { openEarlierRun, openEarlierRuns } from '../../../src/console/applying/earlier-runs.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
+import type { ConsoleServices } from '../../../src/console/model/services.js'
 import { keepRun } from '../../../src/history/keep-run.js'
 import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { elected, reportsFolder } from '../../history/elected.js'
+import { journalsAfter } from '../../history/journals.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 const folder = reportsFolder()
 
-it('lists what was elected on this machine, and opens the report of one, also of another cluster', async () => {
-  const reports = folder.path('reports')
-  await keepRun(reports, { ...(await elected()), endedAt: new Date('2026-12-17T02:00:00.000Z') })
+async function opened(reportsFolder: string, journals: ConsoleServices['journals']) {
   let data = await dataOf(loadNamedScenario('longest-is-not-best'))
   let shown: [string, Record<string, string>?] = ['']
   const control = {
@@ -24,9 +24,16 @@ it('lists what was elected on this machine, and opens the report of one, also of
     },
     changeList() {},
   } as unknown as ConsoleControl<ConsoleData>
-  const frame = () => new DrawnConsole(data, { columns: 100, rows: 30 }).show(...shown)
+  const frame = (columns = 100) => new DrawnConsole(data, { columns, rows: 30 }).show(...shown)
 
-  await openEarlierRuns(control, reports)
+  await openEarlierRuns(control, { reportsFolder, journals })
+  return { data, control, frame }
+}
+
+it('lists what was elected on this machine, and opens the report of one, also of another cluster', async () => {
+  const reports = folder.path('reports')
+  await keepRun(reports, { ...(await elected()), endedAt: new Date('2026-12-17T02:00:00.000Z') })
+  const { data, control, frame } = await opened(reports, await journalsAfter('finished'))
   expect(frame().text).toMatch(/2026-12-17 02:00:00 UTC +prod +1\/2 +0 \+ \? +18/)
 
   if (data.earlier?.kind !== 'read') throw new Error('not read')
@@ -52,4 +59,20 @@ it('lists what was elected on this machine, and opens the report of one, also of
   // Nothing that would send the records of one cluster to another one.
   expect(report.text).not.toContain('salvage produce')
   expect(report.text).not.toContain('still offline')
+})
+
+it.each([60, 100])('lists a killed election among the others, with its salvage (%i columns)', async (columns) => {
+  const reports = folder.path(`before-${columns}`)
+  await keepRun(reports, { ...(await elected()), endedAt: new Date('2025-12-31T02:00:00.000Z') })
+  const { text } = (await opened(reports, await journalsAfter('killed'))).frame(columns)
+  expect(text).toMatch(/2026-01-01 \S+ UTC +c +INTERRUPTED +\?.*\n.*2025-12-31 02:00:00 UTC +prod/)
+  expect(text).toContain('salvage show /saved')
+})
+
+it('says that no election was made only where the journals could be read', async () => {
+  const journals = await journalsAfter('finished')
+  const text = async () => (await opened(folder.path('none'), journals)).frame().text
+  expect(await text()).toContain('No election was made')
+  journals.storage.list = () => Promise.reject(new Error('EACCES'))
+  expect(await text()).toMatch(/cannot be looked for: EACCES\s+No election could be read/)
 })

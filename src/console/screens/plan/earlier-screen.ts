@@ -1,78 +1,111 @@
+import { type InterruptedRun, interruptedText } from '../../../history/interrupted-runs.js'
 import type { EarlierRun } from '../../../history/list-runs.js'
+import type { History } from '../../../history/read-history.js'
+import { commandText } from '../../../text/command-text.js'
 import { utcText } from '../../../text/wording.js'
-import { lastOf, listScreen } from '../../app/list-screen.js'
+import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
 import { EARLIER_SCREEN, openEarlierRun } from '../../applying/earlier-runs.js'
 import { wholeNumber } from '../../layout/amounts.js'
-import { span } from '../../layout/line.js'
+import { type Span, span } from '../../layout/line.js'
 import { sentenceLines } from '../../layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { lostText } from '../../planning/plan-words.js'
+import { salvageCommands } from '../../planning/salvage-words.js'
 import { openRow } from '../listing/open-row.js'
+
+type Row = { readonly key: string; readonly at: Date; readonly cells: Cells } & (
+  | { readonly kind: 'reported'; readonly run: EarlierRun }
+  | { readonly kind: 'interrupted'; readonly run: InterruptedRun }
+)
+
+type Cells = Readonly<Record<'cluster' | 'elected' | 'lost' | 'saved', Span>>
+
+const COLUMNS: readonly ListColumn<Row>[] = [
+  { title: 'time', min: 23, want: 23, cell: ({ at }) => utcText(at) },
+  { title: 'cluster', min: 8, want: 'rest', cut: 'middle', cell: ({ cells }) => cells.cluster },
+  { title: 'elected', min: 11, want: 13, align: 'right', cell: ({ cells }) => cells.elected },
+  { title: 'lost', min: 9, want: 13, align: 'right', cell: ({ cells }) => cells.lost },
+  { title: 'saved', min: 5, want: 9, align: 'right', drop: 1, cell: ({ cells }) => cells.saved },
+]
 
 /** The elections that were made on this machine, newest first; enter opens the report of one. */
 export function earlierScreen(services: ConsoleServices): Screen<ConsoleData> {
-  const rows = lastOf<EarlierRun>()
-  return listScreen<ConsoleData, EarlierRun>({
+  const rows = lastOf<Row>()
+  const all = ({ earlier }: ConsoleData) => rows([earlier], () => (earlier?.kind === 'read' ? rowsOf(earlier) : []))
+  return listScreen<ConsoleData, Row>({
     id: EARLIER_SCREEN,
     title: 'Earlier elections',
-    key: ({ id }) => id,
+    key: ({ key }) => key,
     markable: false,
     sorts: [{ id: 'time', label: 'newest first', compare: null }],
-    all: ({ data: { earlier } }) => rows([earlier], () => (earlier?.kind === 'read' ? earlier.runs : [])),
-    columns: (shown) =>
-      shown.length === 0
-        ? []
-        : [
-            { title: 'ended', min: 23, want: 23, cell: ({ endedAt }) => utcText(endedAt) },
-            {
-              title: 'cluster',
-              min: 12,
-              want: 'rest',
-              cut: 'middle',
-              cell: ({ clusterName, clusterId }) => clusterName ?? clusterId,
-            },
-            {
-              title: 'elected',
-              min: 7,
-              want: 7,
-              align: 'right',
-              cell: ({ elected, partitions }) =>
-                span(elected === partitions ? 'ok' : 'plain', `${wholeNumber(elected)}/${wholeNumber(partitions)}`),
-            },
-            {
-              title: 'lost',
-              min: 9,
-              want: 13,
-              align: 'right',
-              cell: ({ lost }) => (lost.elected === 0 ? '-' : lostText(lost.measured ?? lost.predicted)),
-            },
-            {
-              title: 'saved',
-              min: 5,
-              want: 9,
-              align: 'right',
-              drop: 1,
-              cell: ({ saved }) => (saved === null ? '-' : wholeNumber(saved)),
-            },
-          ],
+    all: ({ data }) => all(data),
+    columns: (shown) => (shown.length === 0 ? [] : COLUMNS),
     head: ({ data: { earlier }, body }) => [
       [' ', span('title', 'Elections that were made on this machine')],
       ...(earlier?.kind === 'read'
-        ? earlier.damaged.slice(0, 3).flatMap(({ problem }) => sentenceLines(problem, body.columns, 'warning'))
+        ? problemsOf(earlier)
+            .slice(0, 3)
+            .flatMap((problem) => sentenceLines(problem, body.columns, 'warning'))
         : []),
     ],
+    details(row, { data, body }) {
+      if (row?.kind !== 'interrupted') return []
+      const { salvage } = row.run
+      const saved =
+        salvage === null
+          ? []
+          : ['Look at the records that it saved:', commandText(salvageCommands(data.place, salvage).show)]
+      return [
+        ...sentenceLines(interruptedText(row.run), body.columns, 'warning'),
+        ...saved.flatMap((text) => sentenceLines(text, body.columns)),
+      ]
+    },
     empty({ data: { earlier }, list }) {
       if (list.filter !== '') return 'nothing passes the filter'
       if (earlier?.kind === 'failed') return earlier.text
-      return earlier?.kind === 'read' ? 'No election was made on this machine yet.' : 'reading'
+      if (earlier?.kind !== 'read') return 'reading'
+      return problemsOf(earlier).length === 0
+        ? 'No election was made on this machine yet.'
+        : 'No election could be read.'
     },
     actions: () => [
-      openRow(EARLIER_SCREEN, { label: 'open its report', hint: 'open' }, async (row, { data, control }) => {
-        const run = data.earlier?.kind === 'read' ? data.earlier.runs.find(({ id }) => id === row) : undefined
-        if (run !== undefined) await openEarlierRun(control, services, run)
+      openRow(EARLIER_SCREEN, { label: 'open its report', hint: 'open' }, async (key, { data, control }) => {
+        const row = all(data).find((one) => one.key === key)
+        if (row?.kind === 'reported') await openEarlierRun(control, services, row.run)
+        else control.notice('This election was interrupted before it kept a report.', 'warning')
       }),
     ],
   })
+}
+
+function problemsOf({ problem, damaged }: History): string[] {
+  return [...(problem === null ? [] : [problem]), ...damaged.map((report) => report.problem)]
+}
+
+function rowsOf({ runs, interrupted }: History): Row[] {
+  return [...runs.map(reportedRow), ...interrupted.map(interruptedRow)].sort((a, b) => b.at.getTime() - a.at.getTime())
+}
+
+function reportedRow(run: EarlierRun): Row {
+  const { elected, partitions, lost, saved } = run
+  const cells = {
+    cluster: run.clusterName ?? run.clusterId,
+    elected: span(elected === partitions ? 'ok' : 'plain', `${wholeNumber(elected)}/${wholeNumber(partitions)}`),
+    lost: lost.elected === 0 ? '-' : lostText(lost.measured ?? lost.predicted),
+    saved: saved === null ? '-' : wholeNumber(saved),
+  }
+  return { kind: 'reported', run, key: run.id, at: run.endedAt, cells }
+}
+
+function interruptedRow(run: InterruptedRun): Row {
+  const unknown = span('unknown', '?')
+  const cells = {
+    cluster: run.clusterId,
+    elected: span('warning', 'INTERRUPTED'),
+    lost: unknown,
+    saved: run.salvage === null ? '-' : unknown,
+  }
+  return { kind: 'interrupted', run, key: run.journal, at: run.startedAt, cells }
 }
