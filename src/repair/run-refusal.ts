@@ -32,7 +32,15 @@ export function runRefusal(name: RepairCommandName, asked: RunAsked): string | n
   if (phase === 'nothing') return nothingText(reading).replace(/\.$/, '')
   if (impact.noGoAhead !== null) return impact.noGoAhead
   if (name === 'stop') return brokerState === 'down' ? `broker ${broker} is down already` : null
-  return wipeRefusal(name, asked) ?? unsavedRefusal(broker, unreadStaying(reading, repair.method))
+  return wipeRefusal(name, asked) ?? cutRefusal(asked)
+}
+
+/** Why the broker must not start, for what it would cut from its own logs; null: it may. */
+function cutRefusal({ repair: { reading, method: taken }, method: named, words }: RunAsked): string | null {
+  // The old disk counts as in place until the operator has said otherwise.
+  const refusal = unsavedRefusal(reading.broker, unreadStaying(reading, named ?? 'keep'))
+  if (refusal === null || unreadStaying(reading, taken).length > 0) return refusal
+  return `${refusal}. If the old disk was taken out, say so with ${words.replace}`
 }
 
 /** Why the broker must not start, for what it could do to the other replicas; null: it may. */

@@ -309,7 +309,10 @@ describe('commands of the profile', () => {
     expect(shut.exit).toBe(4)
     expect(shut.stderr).toMatch(/the gate is shut[\s\S]*nothing was run/)
     expect((await run('--run', 'elect', '--yes')).exit).toBe(0)
-    expect((await run('--run', 'start', '--yes')).stderr).toContain('| starting')
+    // The old disk was not saved, and only the operator knows that it was taken out.
+    const unsaved = await run('--run', 'start', '--yes')
+    expect(unsaved).toMatchObject({ exit: 4, stderr: expect.stringContaining('say so with --method replace') })
+    expect((await run('--run', 'start', '--method', 'replace', '--yes')).stderr).toContain('| starting')
   })
 
   test('one that hangs is ended at the time limit; megabytes stay bounded; a missing one is told', async () => {

@@ -140,7 +140,7 @@ const RULES: readonly (readonly [rule: string, asked: AskedStep, refused: RegExp
     [
       `no ${step} deletes a log that an election left unread`,
       { scenario: cluster('up'), step, method: 'keep', afterElection: 'unsaved' },
-      /broker 1 .*orders-0.*status --acknowledge-unsaved 1/,
+      /starting broker 1 may delete records of orders-0 .*status/,
     ],
     [
       `a ${step} is run once the unread logs were given up`,

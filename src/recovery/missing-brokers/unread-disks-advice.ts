@@ -46,7 +46,7 @@ function stepFor(disks: readonly UnreadDisk[], report: string | null): SaveDisks
 /** Why this program does not start the broker with these disks, one line; null: there are none. */
 export function unsavedRefusal(broker: number, disks: readonly UnreadDisk[]): string | null {
   if (disks.length === 0) return null
-  return `starting broker ${broker} deletes any records of ${someNames(partitionsOf(disks))} that only its disks hold. Save them first, as the start step shows. If you saved them elsewhere, or give them up, run kafka-recovery status --acknowledge-unsaved ${broker}`
+  return `starting broker ${broker} may delete records of ${someNames(partitionsOf(disks))} that only its disks hold. Save them first, or give them up with --acknowledge-unsaved: the status command shows how`
 }
 
 /** Not every broker that is down has lost its host. */
