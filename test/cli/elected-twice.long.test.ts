@@ -39,6 +39,8 @@ test('a disk counts as saved only against the last election of its partition', a
   const outdated = await take(first)
   expect(await unread()).toMatchObject([{ broker: 1, report: second }, { broker: 2 }])
   expect(outdated).toMatchObject({ exit: 1, stderr: expect.stringContaining(second) })
+  // A folder that was produced takes no earlier records afterwards.
+  expect(outdated.stdout).not.toContain('produce')
 
   // What the report says counts, not where it is.
   copyFileSync(second, folder.path('copy.json'))
@@ -51,5 +53,10 @@ test('a disk counts as saved only against the last election of its partition', a
   // The leader of the first election lost nothing by it, but it does by the second.
   writeFileSync(join(disk, 'meta.properties'), `cluster.id=${clusterId}\nnode.id=2\n`)
   expect(await take(first)).toMatchObject({ exit: 1, stderr: expect.stringContaining('t-0: otherElection') })
+  expect(await unread()).toMatchObject([{ broker: 2 }])
+
+  // As a copy that failed leaves it, or the new disk of that broker.
+  writeFileSync(join(disk, 't-0', `${'0'.repeat(20)}.log`), '')
+  expect(await take(second)).toMatchObject({ exit: 1, stderr: expect.stringContaining('t-0: emptyLog') })
   expect(await unread()).toMatchObject([{ broker: 2 }])
 })

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { partitionName } from '../../cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { parseElectFile } from '../../recovery/files/elect-file.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { type ElectionReport, parseReportFile } from '../../recovery/files/report-file.js'
@@ -78,7 +78,9 @@ async function fromDisk(
   const dir = await openLogDir(logDir)
   await refuseOutputInside(logDir, options.output)
   const before = await alreadySaved(context, report)
-  const { plan, disk, unreadable, ledByIt } = await context.interruption.whileReading(lostOnDisk(dir, report, before))
+  const { plan, disk, unreadable, empty, ledByIt } = await context.interruption.whileReading(
+    lostOnDisk(dir, report, before),
+  )
   if (plan.partitions.length + unreadable.length === 0) {
     // A script starts the broker after a success: another disk may hold what was to be saved.
     if (ledByIt === 0) {
@@ -95,18 +97,29 @@ async function fromDisk(
   const limits = { ...options, maxBytesPerSecond: 0 }
   const taken = await saveWithProgress(context, { cluster: disk, requestTimeoutMs: 0 }, plan, options.output, limits)
   const left = unreadable.map(({ reason, ...partition }) => ({ ...partition, code: 'unreadable', text: reason }))
-  const missing = new Set([...incompleteIn(taken), ...left].map(partitionName))
+  const missing = new Set([...incompleteIn(taken), ...left, ...empty].map(partitionName))
   const saved = report.elected.filter((one) => dir.folders.has(partitionName(one)) && !missing.has(partitionName(one)))
   const source = { clusterId: report.clusterId, broker: dir.broker, path: resolve(path) }
   const { disks, problem } = await forgetSaved(seenEmptyIn([]), source, saved)
   if (problem !== null) context.output.note(`warning: ${problem}`)
   for (const unread of disks) context.output.note(`warning: ${stillUnsavedText(unread)}`)
   const unsaved = new Set(disks.flatMap(({ partitions }) => partitions.map(partitionName)))
-  for (const { topic, partition } of saved.filter((one) => unsaved.has(partitionName(one)))) {
-    left.push({ topic, partition, code: 'otherElection', text: 'another election may cut more than this report says' })
-  }
+  const remarks = (partitions: readonly TopicPartition[], code: string, text: string) =>
+    partitions
+      .filter((one) => unsaved.has(partitionName(one)))
+      .map(({ topic, partition }) => ({ topic, partition, code, text }))
+  const outdated = remarks(
+    saved,
+    'otherElection',
+    'another election may cut more: save with its report before you produce this folder',
+  )
+  const emptied = remarks(
+    empty,
+    'emptyLog',
+    'its log here is empty: mount the original disk; if this is it, use status --acknowledge-unsaved once the rest is saved',
+  )
   context.output.note('other disks of this election: save them into the same folder, which keeps each record once')
-  return showTaken(context, taken, left, withServers(options))
+  return showTaken(context, taken, [...left, ...outdated, ...emptied], withServers(options), outdated.length === 0)
 }
 
 /** In another directory of the broker, or after another election. */
@@ -141,10 +154,11 @@ function showTaken(
   report: SalvageReport,
   unreadable: readonly Remark[],
   options: SalvageTakeOptions,
+  suggestsNext = true,
 ): number {
   const missing = [...incompleteIn(report), ...unreadable]
   noteReported(output, missing, options.all === true)
   if (output.json) output.document(salvageToJson(report))
-  else output.text(takenText(report, options, output.columns))
+  else output.text(takenText(report, options, output.columns, suggestsNext))
   return missing.length === 0 ? EXIT.done : EXIT.failed
 }

@@ -5,11 +5,12 @@ import type { ConnectionOptions } from '../options/connection.js'
 import { nextLines } from './command-line.js'
 import type { Remark } from './grouping.js'
 
-/** What a take has saved, where, and how to look at it. */
+/** What a take has saved, where, and how to look at it. `suggestsNext` false: more belongs into the folder before it is produced. */
 export function takenText(
   { folder, failingBrokers, partitions }: SalvageReport,
   connection: ConnectionOptions,
   width: number | null,
+  suggestsNext = true,
 ): string[] {
   const totals = salvageTotals({ partitions })
   const notRead = partitions.flatMap((one) => one.notRead)
@@ -24,7 +25,7 @@ export function takenText(
       : [
           `to read ${brokerList(failingBrokers)} anyway, which may take further log directories offline, add ${readAnywayWords(failingBrokers).join(' ')}`,
         ]),
-    ...(totals.records === 0
+    ...(totals.records === 0 || !suggestsNext
       ? []
       : [
           ...nextLines({}, { why: 'look at what was saved', words: ['salvage', 'show', folder] }, width),

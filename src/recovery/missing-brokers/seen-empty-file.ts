@@ -28,7 +28,7 @@ const emptied = z.object({
 const unread = z.object({
   broker: z.number(),
   report: z.string().nullable(),
-  partitions: z.array(z.object({ ...seen, unsure })).default([]),
+  partitions: z.array(z.object({ ...seen, electedLeader: z.number().exactOptional(), unsure })).default([]),
 })
 /** What is missing was not written by older versions: it is unknown. */
 const contents = z.object({

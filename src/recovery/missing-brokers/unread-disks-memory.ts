@@ -84,6 +84,7 @@ function withoutElectedFrom(
 
 /** A log that was saved whole from a mounted disk, as far as one election has cut it. */
 export interface SavedLog extends TopicPartition {
+  readonly leader: number
   readonly leaderLog: Pick<LeaderLog, 'leaderEpoch'>
 }
 
@@ -97,12 +98,16 @@ export async function forgetSaved(
   { clusterId, broker, path }: { readonly clusterId: string; readonly broker: number; readonly path: string },
   saved: readonly SavedLog[],
 ): Promise<KeptDisks> {
-  const logs = new Map(saved.map((one) => [partitionName(one), one.leaderLog]))
+  const logs = new Map(saved.map((one) => [partitionName(one), one]))
   const unsaved = (kept: readonly UnreadDisk[]) =>
     withoutPartitions(kept, (of, one, report) => {
       const log = logs.get(partitionName(one))
       if (of !== broker || log === undefined) return false
-      return log.leaderEpoch === undefined ? report === path : one.leaderEpoch <= log.leaderEpoch
+      const { leaderEpoch } = log.leaderLog
+      if (leaderEpoch === undefined) return report === path
+      // Several plans may have been made at one epoch, and only one of them was run.
+      if (one.leaderEpoch === leaderEpoch) return one.electedLeader === undefined || one.electedLeader === log.leader
+      return one.leaderEpoch < leaderEpoch
     })
   return changeDisks(memory, clusterId, (_, kept) => unsaved(kept).filter((disk) => disk.broker === broker), unsaved)
 }

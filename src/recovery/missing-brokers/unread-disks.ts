@@ -18,6 +18,8 @@ import { type SeenPartition, seenPartition, statesOfTopics } from './seen-partit
 
 /** `leaderEpoch`: right before the election. */
 export interface UnreadPartition extends SeenPartition {
+  /** The replica that was elected, or is to be. Missing in what earlier builds noted. */
+  readonly electedLeader?: number
   /** Every log that was read was empty: perhaps nothing was ever written to it. */
   readonly unsure?: true
 }
@@ -46,9 +48,10 @@ export function disksLeftUnread(
   for (const { evidence, designatedLeader } of partitions) {
     const { state, replicas } = evidence
     const unsure = replicas.every((log) => log.kind !== 'read' || isEmptyLog(log))
+    const unread = { ...seenPartition(state), electedLeader: designatedLeader }
     for (const broker of mayHoldMore(evidence, designatedLeader)) {
       if (hasNothing(broker, state)) continue
-      addTo(byBroker, broker, unsure ? { ...seenPartition(state), unsure } : seenPartition(state))
+      addTo(byBroker, broker, unsure ? { ...unread, unsure } : unread)
     }
   }
   return inOrder([...byBroker].map(([broker, some]) => ({ broker, report, partitions: some })))
@@ -80,15 +83,21 @@ export function awayAmong(disks: readonly UnreadDisk[], partitions: readonly Pla
   })
 }
 
-/** Of a plan, what got its leader by this run, or may have. */
+/** Of a plan, what got its leader by this run, or may have. Where Kafka elected another replica, that one is the `designatedLeader`. */
 export function electedOf(
   partitions: readonly PlannedPartition[],
   { outcome }: Pick<RecoveryReport, 'outcome'>,
 ): PlannedPartition[] {
-  const elected = new Set(
-    outcome.filter(({ result }) => result === 'elected' || result === 'unknown').map(partitionName),
+  const leaders = new Map(
+    outcome
+      .filter(({ result, leaderLog }) => result === 'elected' || result === 'unknown' || leaderLog !== undefined)
+      .map((one) => [partitionName(one), one.leader]),
   )
-  return partitions.filter((planned) => elected.has(partitionName(planned)))
+  return partitions.flatMap((planned) => {
+    const leader = leaders.get(partitionName(planned))
+    if (leader === undefined) return []
+    return leader === null || leader === planned.designatedLeader ? planned : { ...planned, designatedLeader: leader }
+  })
 }
 
 /** With what a new election has left unread. Of the same log the newest election counts: its leader lacks what the one before lacked. */

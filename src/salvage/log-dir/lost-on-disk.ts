@@ -18,6 +18,8 @@ export interface LostOnDisk {
   readonly disk: ClusterToSave
   /** Partitions of the report that are on the disk and could not be compared; one line each. */
   readonly unreadable: readonly (TopicPartition & { readonly reason: string })[]
+  /** Partitions that never had a record on this disk, though their leader had: it may be a new disk, or a copy that failed. */
+  readonly empty: readonly TopicPartition[]
   /** Partitions on the disk whose elected leader is its own broker: that log lost nothing. */
   readonly ledByIt: number
 }
@@ -38,6 +40,7 @@ export async function lostOnDisk(
   const logs = new Map<string, StoredLog>()
   const partitions: PartitionLoss[] = []
   const unreadable: (TopicPartition & { readonly reason: string })[] = []
+  const empty: TopicPartition[] = []
   let ledByIt = 0
   for (const one of elected) {
     const name = partitionName(one)
@@ -50,12 +53,13 @@ export async function lostOnDisk(
     if (typeof log === 'string') unreadable.push({ topic: one.topic, partition: one.partition, reason: log })
     else {
       logs.set(name, log)
+      if (log.log.logEndOffset === 0 && one.leaderLog.logEndOffset > 0) empty.push(one)
       const lost = lossOfDisk(one, log)
       partitions.push({ ...lost, loss: before.withoutSaved(lost, lost.loss) })
     }
   }
   const plan = { clusterId, planId: null, partitions }
-  return { plan, disk: clusterOf(clusterId, partitions, logs), unreadable, ledByIt }
+  return { plan, disk: clusterOf(clusterId, partitions, logs), unreadable, empty, ledByIt }
 }
 
 async function storedLog(dir: MountedLogDir, one: ElectedPartition): Promise<StoredLog | string> {

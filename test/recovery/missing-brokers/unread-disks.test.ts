@@ -4,6 +4,7 @@ import { plainText } from '../../../src/cli/process/lines.js'
 import { startText } from '../../../src/cli/text/advice-text.js'
 import { partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
 import type { PartitionOutcome, RecoveryReport } from '../../../src/recovery/apply/outcome.js'
+import { leaderLogIn } from '../../../src/recovery/apply/partition-outcome.js'
 import { reportOf } from '../../../src/recovery/apply/report.js'
 import { situationContext } from '../../../src/recovery/missing-brokers/situation.js'
 import {
@@ -138,11 +139,36 @@ describe('after an election that left a disk unread', () => {
     expect(text).toContain('Save all of them into one folder')
   })
 
+  it('names the disk where Kafka elected another replica than the planned one', async () => {
+    const night = await played(nightOf(['ledger']), [
+      append('ledger'),
+      kill(1),
+      kill(2),
+      append('ledger'),
+      kill(3),
+      start(1),
+      start(2),
+    ])
+    const plan = planOf(night)
+    const planned = plan.partitions[0]!
+    const leader = planned.designatedLeader === 1 ? 2 : 1
+    night.elect('ledger', 0, leader)
+    const outcome = { ...outcomeOf(planned, leader), result: 'failed', ...leaderLogIn(planned, leader) } as const
+    const report = reportOf([outcome], { durationMs: 0, requests: 1, ordersLeft: [], openJournal: null })
+    const { disks } = await keepUnreadDisks(night.memory, plan, report, REPORT)
+    expect(disks).toMatchObject([{ broker: 3, partitions: [{ electedLeader: leader }] }])
+    expect(await advice(night)).toContain('Before broker 3 starts again')
+  })
+
   /** `laterBy`: leader epochs from the remembered election to that of the report; null: it has none. `path`: where it is a copy. */
-  async function savedWith({ memory }: PlayedNight, { laterBy, path }: { laterBy: number | null; path?: string }) {
+  async function savedWith(
+    { memory }: PlayedNight,
+    { laterBy, path, leader }: { laterBy: number | null; path?: string; leader?: number },
+  ) {
     const { report, partitions } = (await memory.load('night')).unreadDisks.find(({ broker }) => broker === 3)!
     const saved = partitions.map((one) => ({
       ...one,
+      leader: leader ?? one.electedLeader!,
       leaderLog: laterBy === null ? {} : { leaderEpoch: one.leaderEpoch + laterBy },
     }))
     return forgetSaved(memory, { clusterId: 'night', broker: 3, path: path ?? report! }, saved)
@@ -150,6 +176,7 @@ describe('after an election that left a disk unread', () => {
 
   it.each([
     ['an earlier election', { laterBy: -2 }, [3]],
+    ['a plan for another leader, which was not run', { laterBy: 0, leader: 9, path: '/plan.json' }, [3]],
     ['a later election', { laterBy: 2, path: '/other' }, []],
     ['the same report, without epochs', { laterBy: null }, []],
     ['another report, without epochs', { laterBy: null, path: '/other' }, [3]],
