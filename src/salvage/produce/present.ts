@@ -40,6 +40,12 @@ export function holds({ epochs, logEndOffset }: EpochHistory, { epoch, offset }:
   return start !== undefined && offset >= start && offset < (epochs[index + 1]?.startOffset ?? logEndOffset)
 }
 
+/** Where the last record of a log stands; null: it has none, or that one has no epoch. */
+export function lastPlaceIn({ epochs, logEndOffset }: EpochHistory): Place | null {
+  const last = epochs.findLast(({ startOffset }) => startOffset < logEndOffset)
+  return last === undefined ? null : { epoch: last.epoch, offset: logEndOffset - 1 }
+}
+
 export function keyName(key: Buffer): string {
   // Prefixed, so that no short key is taken for the hash of a long one.
   if (key.length <= LONGEST_OWN_NAME) return `=${key.toString('latin1')}`

@@ -49,7 +49,7 @@ const entry = z.discriminatedUnion('type', [
     route,
     /** Batches. */
     kept: z.int().min(0),
-    /** Where the last record stands in the topic; absent: not known. */
+    /** Where the last record stands in the topic, or the topic's last one if none was sent; absent: not known. */
     last: place.exactOptional(),
   }),
 ])

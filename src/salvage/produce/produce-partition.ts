@@ -8,7 +8,7 @@ import { count, counted } from '../../text/wording.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
 import { byPlace, type Place, placeOf } from '../reading/transactions.js'
 import { type LeftOut, nothingLeftOut } from './left-out.js'
-import { keysIn, NOTHING_PRESENT, type Present, sentAs } from './present.js'
+import { keysIn, lastPlaceIn, NOTHING_PRESENT, type Present, sentAs } from './present.js'
 import { type Produced, type ProduceJournal, recordsIn } from './produce-journal.js'
 import type { PlannedRoute } from './produce-plan.js'
 import { RaisedEpochs } from './raised-epochs.js'
@@ -105,7 +105,9 @@ export class PartitionProducer {
       this.refuseStopped()
       await this.send(batch, options.maxMessageBytes)
     }
-    const last = await this.verified()
+    const { log } = options.present
+    // Where nothing had to be sent, the topic may have had it all: that holds only until an election cuts its log.
+    const last = (await this.verified()) ?? (this.kept === 0 && log !== null ? lastPlaceIn(log) : null)
     await this.journal.append({ type: 'done', route, kept: this.kept, ...(last === null ? {} : { last }) })
   }
 
