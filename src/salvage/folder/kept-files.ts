@@ -12,17 +12,32 @@ const OLD = '.old'
 /**
  * What an earlier take has saved for good. A file that was being written when it stopped keeps what the manifest knows of it. What is damaged, or behind
  * that, or in no manifest, is read again; until all is saved it stays as `*.old`, for its replica may have been cut meanwhile.
+ * @returns with what is damaged among `missing`: this take may be of another disk, or of other partitions
  */
-export async function keptFiles(folder: string, earlier: SalvageManifest | null): Promise<SalvagedFile[]> {
+export async function keptFiles(
+  folder: string,
+  earlier: SalvageManifest | null,
+): Promise<Pick<SalvageManifest, 'files' | 'missing'>> {
   const kept: SalvagedFile[] = []
-  // Where nothing was missing all was synced before the manifest said so: then its size tells enough of a file.
-  const isSynced = earlier?.missing.length === 0
-  for (const file of earlier?.files ?? []) if (await isKept(folder, file, isSynced)) kept.push(file)
+  const missing = [...(earlier?.missing ?? [])]
+  for (const file of earlier?.files ?? []) {
+    const { topic, topicId, partition, broker, ranges, path } = file
+    if (await isKept(folder, file)) kept.push(file)
+    else
+      missing.push({
+        topic,
+        topicId,
+        partition,
+        broker,
+        ranges,
+        reason: `${path} was damaged or deleted: save it again`,
+      })
+  }
   const known = new Set(kept.map(({ path }) => path))
   for (const path of await filesBelow(folder)) {
     if (SEGMENT.test(path) && !known.has(path)) await rename(join(folder, path), join(folder, path + OLD))
   }
-  return kept
+  return { files: kept, missing }
 }
 
 /** Everything was saved again: what was kept aside is not needed any more. */
@@ -40,14 +55,13 @@ async function filesBelow(folder: string): Promise<string[]> {
   return paths
 }
 
-async function isKept(folder: string, { path, bytes, sha256 }: SalvagedFile, isSynced: boolean): Promise<boolean> {
+async function isKept(folder: string, { path, bytes, sha256 }: SalvagedFile): Promise<boolean> {
   const whole = join(folder, path)
   const size = await stat(whole).then(
     (found) => (found.isFile() ? found.size : -1),
     () => -1,
   )
   if (size < bytes) return false
-  if (size === bytes && isSynced) return true
   if ((await sha256Of(whole, bytes)) !== sha256) return false
   if (size > bytes) {
     await copyFile(whole, whole + OLD)

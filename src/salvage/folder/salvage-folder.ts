@@ -64,10 +64,10 @@ export class SalvageFolder {
     try {
       // Again: another take may have ended between the two.
       const earlier = before === null ? await earlierTake(path, purpose) : await readManifest(path)
-      const files = await keptFiles(path, earlier)
+      const kept = await keptFiles(path, earlier)
       const { clusterId, planId } = purpose
       const head = { format: 1, clusterId, planId, takenAt: now(), version: packageVersion() } as const
-      return new SalvageFolder(path, head, { files, missing: earlier?.missing ?? [] }, release)
+      return new SalvageFolder(path, head, kept, release)
     } catch (error) {
       await release()
       throw cannotBegin(path, error, NOTHING_SAVED)
