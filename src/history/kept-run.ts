@@ -3,11 +3,10 @@ import { z } from 'zod'
 import { packageVersion } from '../folders/package-version.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { firstIssue } from '../lib/schema-issue.js'
-import { isJsonObject, pathText } from '../lib/strict-json.js'
+import { pathText } from '../lib/strict-json.js'
 import type { RecoveryReport } from '../recovery/apply/outcome.js'
-import { planOf } from '../recovery/files/plan-file.js'
 import { planFilePieces, planToJson } from '../recovery/files/plan-json.js'
-import { reportFromJson } from '../recovery/files/report-file.js'
+import { planInReport, reportFromJson } from '../recovery/files/report-file.js'
 import { reportToJson } from '../recovery/files/report-json.js'
 import type { RecoveryPlan } from '../recovery/planning/plan.js'
 import type { SalvageReport } from '../salvage/events.js'
@@ -91,10 +90,6 @@ export function keptRunFromJson(value: unknown, file: string): KeptRun {
     throw errorAt(path, message ?? 'is not the report of an election')
   }
   const { endedAt, by, clusterName, salvage, ...report } = parsed.data
-  const plan = planOf({
-    value: isJsonObject(value) ? value.plan : null,
-    errorAt: (path, what) => errorAt(['plan', ...path], what),
-    place: (path) => pathText(['plan', ...path]),
-  })
+  const plan = planInReport({ value, errorAt })
   return { endedAt: new Date(endedAt), by, clusterName, report, plan, salvage }
 }

@@ -1,24 +1,31 @@
 import { resolve } from 'node:path'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
 import { parseElectFile } from '../../recovery/files/elect-file.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
-import { type ElectionReport, parseReportFile } from '../../recovery/files/report-file.js'
+import {
+  type ElectedPartition,
+  type ElectionReport,
+  isResultKnown,
+  parseReportFile,
+} from '../../recovery/files/report-file.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
 import { forgetSaved } from '../../recovery/missing-brokers/unread-disks-memory.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { planFromFile } from '../../recovery/use-cases/plan-from-file.js'
 import type { SalvageReport } from '../../salvage/events.js'
-import { AlreadySaved } from '../../salvage/log-dir/already-saved.js'
+import { AlreadySaved, intactFiles } from '../../salvage/log-dir/already-saved.js'
 import { lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
 import { openLogDir, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
 import { shellWord } from '../../text/command-text.js'
+import { brokerList } from '../../text/wording.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
-import { CliError, EXIT, messageOf } from '../process/exit.js'
+import { CliError, EXIT } from '../process/exit.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { seenEmptyIn } from '../tasks/journals.js'
 import { type SalvageLimits, saveWithProgress } from '../tasks/take-salvage.js'
@@ -77,7 +84,8 @@ async function fromDisk(
   const report = parseReportFile(await readInputFile(path), path)
   const dir = await openLogDir(logDir)
   await refuseOutputInside(logDir, options.output)
-  const before = await alreadySaved(context, report)
+  const onDisk = report.elected.filter((one) => dir.folders.has(partitionName(one)))
+  const before = await context.interruption.whileReading(alreadySaved(context, { ...report, elected: onDisk }))
   const { plan, disk, unreadable, empty, ledByIt } = await context.interruption.whileReading(
     lostOnDisk(dir, report, before),
   )
@@ -97,8 +105,10 @@ async function fromDisk(
   const limits = { ...options, maxBytesPerSecond: 0 }
   const taken = await saveWithProgress(context, { cluster: disk, requestTimeoutMs: 0 }, plan, options.output, limits)
   const left = unreadable.map(({ reason, ...partition }) => ({ ...partition, code: 'unreadable', text: reason }))
-  const missing = new Set([...incompleteIn(taken), ...left, ...empty].map(partitionName))
-  const saved = report.elected.filter((one) => dir.folders.has(partitionName(one)) && !missing.has(partitionName(one)))
+  await warnOfOtherDisks(context, taken.folder, dir.broker)
+  const unknown = onDisk.flatMap(unknownResult)
+  const missing = new Set([...incompleteIn(taken), ...left, ...unknown, ...empty].map(partitionName))
+  const saved = onDisk.filter((one) => !missing.has(partitionName(one)))
   const source = { clusterId: report.clusterId, broker: dir.broker, path: resolve(path) }
   const { disks, problem } = await forgetSaved(seenEmptyIn([]), source, saved)
   if (problem !== null) context.output.note(`warning: ${problem}`)
@@ -119,7 +129,31 @@ async function fromDisk(
     'its log here is empty: mount the original disk; if this is it, use status --acknowledge-unsaved once the rest is saved',
   )
   context.output.note('other disks of this election: save them into the same folder, which keeps each record once')
-  return showTaken(context, taken, [...left, ...outdated, ...emptied], withServers(options), outdated.length === 0)
+  return showTaken(
+    context,
+    taken,
+    [...left, ...unknown, ...outdated, ...emptied],
+    withServers(options),
+    outdated.length === 0,
+  )
+}
+
+/** A replica that was not read may have become leader, and may lack more. */
+function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition): Remark[] {
+  if (possibleLeaders === undefined) return []
+  const read = brokerList(possibleLeaders.map(({ broker }) => broker))
+  const text = `the result of its election is unknown, and this salvage only covers a leader that was read (${read}). If one of those leads, use status --acknowledge-unsaved once the rest is saved; otherwise copy this directory before its broker starts`
+  return [{ topic, partition, code: 'unknownResult', text }]
+}
+
+/** Opening the folder may have found damage in what was saved of them. */
+async function warnOfOtherDisks({ output }: CommandContext, folder: string, ownBroker: number): Promise<void> {
+  const missing = (await readManifest(folder)).missing.filter(({ broker }) => broker !== ownBroker)
+  for (const [broker, some] of groupBy(missing, (one) => one.broker)) {
+    output.note(
+      `warning: ${folder} lacks records of ${someNames(some)} from broker ${broker}: save its disk again before it starts`,
+    )
+  }
 }
 
 /** In another directory of the broker, or after another election. */
@@ -137,16 +171,29 @@ function withServers(options: SalvageTakeOptions): SalvageTakeOptions {
 }
 
 /** What the salvage of that election has: saved again, it would be produced twice. */
-async function alreadySaved({ output }: CommandContext, { salvageFolder }: ElectionReport): Promise<AlreadySaved> {
+async function alreadySaved(
+  { output }: CommandContext,
+  { salvageFolder, clusterId, elected }: ElectionReport,
+): Promise<AlreadySaved> {
   if (salvageFolder === null) return new AlreadySaved([])
-  try {
-    return new AlreadySaved((await readManifest(salvageFolder)).files)
-  } catch (error) {
-    output.note(
-      `warning: what was saved before that election cannot be left out (${messageOf(error)}): produce only one of the two folders`,
-    )
-    return new AlreadySaved([])
+  const { files, problems } = await intactFiles(salvageFolder, clusterId, elected)
+  const twice = 'A record that is produced from both folders is in its topic twice'
+  const [first, ...others] = problems
+  if (first !== undefined) {
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`
+    output.note(`warning: ${first}${more}. Those records are saved again where this disk has them. ${twice}`)
   }
+  const saved = new Set(files.map(partitionName))
+  const inBoth = elected.filter((one) => !isResultKnown(one) && saved.has(partitionName(one)))
+  if (inBoth.length > 0) {
+    output.note(
+      `warning: ${salvageFolder} also holds records of ${someNames(inBoth)}. ${twice}: compare them with salvage show`,
+    )
+  }
+  if (saved.size > inBoth.length) {
+    output.note(`records in ${salvageFolder} are not saved again: keep that folder, and produce it too`)
+  }
+  return new AlreadySaved(files)
 }
 
 function showTaken(

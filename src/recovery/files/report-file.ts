@@ -1,11 +1,12 @@
 import { z } from 'zod'
-import type { TopicPartition } from '../../cluster/snapshot.js'
+import type { ReplicaLog } from '../../cluster/replica-log.js'
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { firstIssue } from '../../lib/schema-issue.js'
-import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
+import { isJsonObject, type JsonDocument, pathText, readStrictJson } from '../../lib/strict-json.js'
 import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 import { leaderLogIn } from '../apply/partition-outcome.js'
-import type { RecoveryPlan } from '../planning/plan.js'
+import type { PlannedPartition, RecoveryPlan } from '../planning/plan.js'
 import { planOf } from './plan-file.js'
 
 /** What the report of an election says about the leaders that it made. */
@@ -19,6 +20,13 @@ export interface ElectionReport {
 export interface ElectedPartition extends TopicPartition {
   readonly leader: number
   readonly leaderLog: LeaderLog
+  /** Only where the result is unknown: the logs of all replicas that were read, any of which may lead. `leader` is the planned one then. */
+  readonly possibleLeaders?: readonly ReplicaLog[]
+}
+
+/** Whether `leader` is taken for the one that was elected. */
+export function isResultKnown({ possibleLeaders }: ElectedPartition): boolean {
+  return possibleLeaders === undefined
 }
 
 const id = z.int().min(0).max(2_147_483_647)
@@ -99,18 +107,49 @@ export function parseReportFile(bytes: Uint8Array, file: string): ElectionReport
     throw document.errorAt(path, `${message ?? 'does not fit'}; the report of an election is expected`)
   }
   const { clusterId, outcome, salvage } = parsed.data
-  const elected = outcome.flatMap(({ topic, partition, leader, leaderLog }): ElectedPartition[] =>
+  const known = outcome.flatMap(({ topic, partition, leader, leaderLog }): ElectedPartition[] =>
     leader === null || leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }],
   )
-  if (elected.length === 0) throw new InputFileError(`${file}: this election made no leader: nothing was lost by it`)
+  const unknown = outcome.filter((one) => one.result === 'unknown')
+  const elected = [...known, ...perhapsElected(unknown, document, file)]
+  if (elected.length === 0)
+    throw new InputFileError(`${file}: names no elected log to compare a disk with: ${FIND_REPORT}`)
   return { clusterId, elected, salvageFolder: salvage?.folder ?? null }
 }
 
-function asElected({ clusterId, partitions }: RecoveryPlan): ElectionReport {
-  const elected = partitions.flatMap((planned): ElectedPartition[] => {
-    const { topic, partition, designatedLeader: leader } = planned
-    const { leaderLog } = leaderLogIn(planned, leader)
-    return leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }]
+const FIND_REPORT = 'use the report file of the last election, see kafka-recovery history'
+
+/** An unknown result names no log, so the logs are taken from the plan in the report file. */
+function perhapsElected(unknown: readonly TopicPartition[], report: JsonDocument, file: string): ElectedPartition[] {
+  if (unknown.length === 0) return []
+  if (!isJsonObject(report.value) || report.value.plan === undefined) {
+    throw new InputFileError(`${file}: has unknown results, and lacks the logs of their partitions: ${FIND_REPORT}`)
+  }
+  const names = new Set(unknown.map(partitionName))
+  return planInReport(report)
+    .partitions.filter((planned) => names.has(partitionName(planned)))
+    .flatMap((planned) => {
+      const possibleLeaders = planned.evidence.replicas.filter((replica) => replica.kind === 'read')
+      return asPlanned(planned).map((one) => ({ ...one, possibleLeaders }))
+    })
+}
+
+/** The plan that a report file keeps beside its outcome. @throws InputFileError at the first thing that does not fit */
+export function planInReport({ value, errorAt }: Pick<JsonDocument, 'value' | 'errorAt'>): RecoveryPlan {
+  return planOf({
+    value: isJsonObject(value) ? value.plan : null,
+    errorAt: (path, what) => errorAt(['plan', ...path], what),
+    place: (path) => pathText(['plan', ...path]),
   })
-  return { clusterId, elected, salvageFolder: null }
+}
+
+function asElected({ clusterId, partitions }: RecoveryPlan): ElectionReport {
+  return { clusterId, elected: partitions.flatMap(asPlanned), salvageFolder: null }
+}
+
+/** Empty where the log of its designated leader was not read. */
+function asPlanned(planned: PlannedPartition): ElectedPartition[] {
+  const { topic, partition, designatedLeader: leader } = planned
+  const { leaderLog } = leaderLogIn(planned, leader)
+  return leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }]
 }

@@ -1,6 +1,6 @@
 import { type PartitionState, partitionName, sameTopic } from '../../cluster/snapshot.js'
 import { readRegularFile } from '../../recovery/files/input-file.js'
-import { parseReportFile } from '../../recovery/files/report-file.js'
+import { isResultKnown, parseReportFile } from '../../recovery/files/report-file.js'
 import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
 import type { MaybeWiped } from '../wiped.js'
 
@@ -36,7 +36,7 @@ export async function electedKnowingly(
 /** Nothing where the report is gone or damaged: then the warning stays. */
 async function electedBy(path: string) {
   try {
-    return parseReportFile(await readRegularFile(path), path).elected
+    return parseReportFile(await readRegularFile(path), path).elected.filter(isResultKnown)
   } catch {
     return []
   }

@@ -1,8 +1,42 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { distinctOffsets } from '../../recovery/planning/loss.js'
 import type { Loss, LostRange } from '../../recovery/planning/plan.js'
-import type { SalvageManifest } from '../manifest.js'
+import { errorText } from '../../text/error-text.js'
+import type { SalvagedFile, SalvageManifest } from '../manifest.js'
+import { readManifest } from '../manifest-file.js'
+import { checkFiles, savedPartitions, surveyPartition } from '../reading/saved-partition.js'
 import { withoutRanges } from '../take/ranges.js'
+
+/**
+ * The files of these partitions that can still be produced. All are read: a record that is left out because of them may have no other copy once the
+ * disk's broker starts. Never rejects.
+ * @returns with one line for the folder, or for each partition, that cannot be used
+ */
+export async function intactFiles(
+  folder: string,
+  clusterId: string,
+  partitions: readonly TopicPartition[],
+): Promise<{ readonly files: readonly SalvagedFile[]; readonly problems: readonly string[] }> {
+  const manifest = await readManifest(folder).catch(errorText)
+  if (typeof manifest === 'string') return { files: [], problems: [manifest] }
+  if (manifest.clusterId !== clusterId)
+    return { files: [], problems: [`${folder}: holds a salvage of another cluster`] }
+  const names = new Set(partitions.map(partitionName))
+  const files: SalvagedFile[] = []
+  const problems: string[] = []
+  for (const saved of savedPartitions(manifest, {})) {
+    if (!names.has(partitionName(saved))) continue
+    const alone = { folder, manifest: { ...manifest, files: saved.files } }
+    try {
+      await checkFiles(alone, [saved])
+      await surveyPartition(alone, saved)
+      files.push(...saved.files)
+    } catch (error) {
+      problems.push(errorText(error))
+    }
+  }
+  return { files, problems }
+}
 
 /** What the salvage of an election has already: replicas mostly hold the same, and a record that two folders have would be produced twice. */
 export class AlreadySaved {

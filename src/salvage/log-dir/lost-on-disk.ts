@@ -1,11 +1,14 @@
 import { join } from 'node:path'
-import type { PartitionEvidence, ReplicaRead } from '../../cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../cluster/replica-log.js'
 import { type PartitionState, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import type { ElectedPartition, ElectionReport } from '../../recovery/files/report-file.js'
-import { lossUnder } from '../../recovery/planning/loss.js'
+import { type ElectedPartition, type ElectionReport, isResultKnown } from '../../recovery/files/report-file.js'
+import { lossOf } from '../../recovery/planning/loss.js'
+import type { Loss, LostRange } from '../../recovery/planning/plan.js'
+import type { EpochHistory } from '../../recovery/planning/truncation.js'
 import { errorText } from '../../text/error-text.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
+import { offsetsIn, withoutRanges } from '../take/ranges.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
 import { AlreadySaved } from './already-saved.js'
 import { type MountedLogDir, topicIdIn } from './mounted-log-dir.js'
@@ -45,7 +48,7 @@ export async function lostOnDisk(
   for (const one of elected) {
     const name = partitionName(one)
     if (!dir.folders.has(name)) continue
-    if (one.leader === dir.broker) {
+    if (one.leader === dir.broker && isResultKnown(one)) {
       ledByIt += 1
       continue
     }
@@ -55,7 +58,8 @@ export async function lostOnDisk(
       logs.set(name, log)
       if (log.log.logEndOffset === 0 && one.leaderLog.logEndOffset > 0) empty.push(one)
       const lost = lossOfDisk(one, log)
-      partitions.push({ ...lost, loss: before.withoutSaved(lost, lost.loss) })
+      // Where another leader may lack more, what was saved lies in the middle. A gap there could hide the marker that aborts a transaction.
+      partitions.push(isResultKnown(one) ? { ...lost, loss: before.withoutSaved(lost, lost.loss) } : lost)
     }
   }
   const plan = { clusterId, planId: null, partitions }
@@ -72,22 +76,38 @@ async function storedLog(dir: MountedLogDir, one: ElectedPartition): Promise<Sto
   return StoredLog.open(folder, dir.broker, dir.deletedTo.get(name) ?? 0).catch(errorText)
 }
 
-function lossOfDisk({ topic, partition, leader, leaderLog }: ElectedPartition, { log }: StoredLog): PartitionLoss {
-  const { topicId, ...history } = leaderLog
-  const leaders = { ...log, ...history, broker: leader }
+/** The logs that may have become leader, without that of this broker. */
+function otherLeaders({ leader, leaderLog, possibleLeaders }: ElectedPartition, broker: number): EpochHistory[] {
+  return (possibleLeaders ?? [{ ...leaderLog, broker: leader }]).filter((log) => log.broker !== broker)
+}
+
+/** All that one of these leaders cuts from the log. What the real one still has is left out when it is produced. */
+function lossUnderAny(leaders: readonly EpochHistory[], log: ReplicaLog): Loss {
+  const losses = leaders.map((leader) => lossOf(leader, log))
+  const ranges: LostRange[] = []
+  for (const loss of losses) ranges.push(...withoutRanges(loss.ranges, ranges))
+  ranges.sort((a, b) => a.from - b.from)
+  const atLeast = offsetsIn(ranges)
+  const known = losses.every(({ offsets }) => offsets !== null) ? atLeast : null
+  return { known, atLeast, perReplica: [{ broker: log.broker, offsets: known, ranges }] }
+}
+
+function lossOfDisk(elected: ElectedPartition, { log }: StoredLog): PartitionLoss {
+  const { topic, partition, leader } = elected
+  const { topicId, epochs } = elected.leaderLog
   const state: PartitionState = {
     topic,
     topicId,
     partition,
     leader,
-    leaderEpoch: (history.epochs.at(-1)?.epoch ?? 0) + 1,
+    leaderEpoch: (epochs.at(-1)?.epoch ?? 0) + 1,
     replicas: [leader, log.broker],
     isr: [],
     elr: null,
     lastKnownElr: null,
     offlineReplicas: [],
   }
-  const loss = lossUnder(leaders, [log], [leader, log.broker])
+  const loss = lossUnderAny(otherLeaders(elected, log.broker), log)
   return { topic, topicId, partition, loss, evidence: { state, replicas: [log], readAt: new Date(0) } }
 }
 

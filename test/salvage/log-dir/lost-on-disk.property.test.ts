@@ -83,3 +83,19 @@ it('keeps once in one folder what several disks hold', async () => {
     expect([...(saved.get(partition) ?? [])].sort()).toEqual([...new Set(lost)].sort())
   }
 })
+
+it('saves what any possible leader lacks, each record once, where the result is unknown', async () => {
+  const played = sampled(13)
+  const folder = salvageFolder()
+  const report = reportOf(played)
+  const elected = report.elected.map((one) => ({
+    ...one,
+    possibleLeaders: played[one.partition]![0].map((log, broker) => toldLog(broker, log)),
+  }))
+  await takeFrom(diskOf(played, DISK), { ...report, elected }, folder)
+  const saved = await savedValues(folder)
+  for (const [partition, [logs]] of played.entries()) {
+    const lost = logs.flatMap((log, broker) => (broker === DISK ? [] : lostUnder(log, logs[DISK]!).map(contentOf)))
+    expect([...(saved.get(partition) ?? [])].sort()).toEqual([...new Set(lost)].sort())
+  }
+})
