@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { parseReportFile } from '../../src/recovery/files/report-file.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { ACCEPT_LOSS, documentOf, ownFolder, type Ran, recovery, simulators, unclean } from './harness.js'
+import { ACCEPT_LOSS, documentOf, ownFolder, type Ran, recovery, reportPathOf, simulators, unclean } from './harness.js'
 
 const folder = ownFolder()
 const simulated = simulators()
@@ -62,16 +62,15 @@ describe('an election that cuts records', () => {
 
 describe('the report of an election', () => {
   test('is kept by every run that elected something, and named on stderr: a disk that turns up is compared with it', async () => {
-    const kept = ({ stderr }: Ran) => /^(?:kafka\S+: )?report: (\S+)$/m.exec(stderr)?.[1] ?? ''
     const first = await night('kept')
     const elect = ['elect', '--plan', first.file, '--yes', ...ACCEPT_LOSS, ...first.server]
-    const elected = kept(await recovery(...elect))
+    const elected = reportPathOf(await recovery(...elect))
     expect(parseReportFile(readFileSync(elected), elected).elected).toHaveLength(2)
     // The same again elects nothing.
-    expect(kept(await recovery(...elect))).toBe('')
+    expect(reportPathOf(await recovery(...elect))).toBe('')
     const { server } = await simulated(loadNamedScenario('save-first'))
     const ran = await unclean('--all-offline-partitions', '--automated-recovery', '--json', ...ACCEPT_LOSS, ...server)
-    expect(parseReportFile(readFileSync(kept(ran)), kept(ran)).elected).toHaveLength(2)
+    expect(parseReportFile(readFileSync(reportPathOf(ran)), reportPathOf(ran)).elected).toHaveLength(2)
 
     const list = await recovery('history')
     expect(list.exit).toBe(0)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { readManifest } from '../../src/salvage/manifest-file.js'
 import { batch } from '../salvage/made-salvage.js'
-import { ACCEPT_ALL, documentOf, ownFolder, recovery, simulators } from './harness.js'
+import { ACCEPT_ALL, documentOf, ownFolder, recovery, reportPathOf, simulators } from './harness.js'
 
 const folder = ownFolder()
 const simulated = simulators()
@@ -29,7 +29,9 @@ async function outage(assignment: number[], up: readonly number[]) {
   const elect = async (leader: number, ...more: string[]) => {
     const ran = await tryElecting(leader, ...more)
     expect(ran.exit, ran.stderr).toBe(0)
-    return reportOf(ran)
+    const report = reportPathOf(ran)
+    expect(report, ran.stderr).not.toBe('')
+    return report
   }
   const disk = folder.path('disk')
   mkdirSync(join(disk, 't-0'), { recursive: true })
@@ -42,8 +44,6 @@ async function outage(assignment: number[], up: readonly number[]) {
   const unread = async () => documentOf(await recovery('status', '--json', ...server)).unreadDisks
   return { simulator, server, tryElecting, elect, disk, found, take, unread }
 }
-
-const reportOf = ({ stderr }: { readonly stderr: string }) => /report: (\S+)$/m.exec(stderr)![1]!
 
 async function offsetsIn(salvage: string): Promise<number[]> {
   const { records } = documentOf(await recovery('salvage', 'show', salvage, '--json'))
@@ -160,7 +160,7 @@ test.each([
   writeFileSync(folder.path('printed.json'), unsure.stdout)
   expect(await take(folder.path('printed.json'))).toMatchObject({ exit: 2, stderr: expect.stringContaining('history') })
 
-  const ran = await take(reportOf(unsure))
+  const ran = await take(reportPathOf(unsure))
   // A replica that was not read may lead, too.
   expect(ran).toMatchObject({ exit: 1, stderr: expect.stringContaining('t-0: unknownResult') })
   expect(ran.stderr).toContain('broker 1 may hold unsaved records of t-0')

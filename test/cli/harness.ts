@@ -119,3 +119,8 @@ export const WRITES = [
   'InitProducerId',
   'Produce',
 ]
+
+/** The report file that an election names on stderr; empty: it names none. */
+export function reportPathOf({ stderr }: Pick<Ran, 'stderr'>): string {
+  return /^(?:kafka\S+: )?report: (\S+)$/m.exec(stderr)?.[1] ?? ''
+}

@@ -5,7 +5,17 @@ import { parseReportFile } from '../../src/recovery/files/report-file.js'
 import { readManifest } from '../../src/salvage/manifest-file.js'
 import { canMount, onSmallDisk } from '../crash/small-disk.js'
 import { batch } from '../salvage/made-salvage.js'
-import { ACCEPT_ALL, documentOf, ownFolder, recovery, simulators, start, unclean, WRITES } from './harness.js'
+import {
+  ACCEPT_ALL,
+  documentOf,
+  ownFolder,
+  recovery,
+  reportPathOf,
+  simulators,
+  start,
+  unclean,
+  WRITES,
+} from './harness.js'
 import { rackWithoutPower } from './night.js'
 
 const folder = ownFolder()
@@ -198,7 +208,7 @@ describe('salvage take', () => {
   test('from a disk: fails where it holds nothing that was elected, and writes nothing to the disk', async () => {
     const { plan, saved, server } = await planned(parted(), 'disk')
     const elected = await recovery('elect', '--plan', plan, '--yes', '--salvage', saved, ...ACCEPT_ALL, ...server)
-    const report = /report: (\S+)$/m.exec(elected.stderr)?.[1] ?? ''
+    const report = reportPathOf(elected)
     const disk = folder.path('mounted')
     mkdirSync(disk)
     writeFileSync(join(disk, 'meta.properties'), 'version=1\ncluster.id=SIMULATED-parted\nnode.id=1\n')

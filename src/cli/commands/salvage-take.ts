@@ -11,7 +11,7 @@ import {
 } from '../../recovery/files/report-file.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
-import { forgetSaved } from '../../recovery/missing-brokers/unread-disks-memory.js'
+import { forgetSaved, type SavedDisk } from '../../recovery/missing-brokers/unread-disks-memory.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { planFromFile } from '../../recovery/use-cases/plan-from-file.js'
 import type { SalvageReport } from '../../salvage/events.js'
@@ -110,9 +110,30 @@ async function fromDisk(
   const missing = new Set([...incompleteIn(taken), ...left, ...unknown, ...empty].map(partitionName))
   const saved = onDisk.filter((one) => !missing.has(partitionName(one)))
   const source = { clusterId: report.clusterId, broker: dir.broker, path: resolve(path) }
+  const { outdated, emptied } = await noteSaved(context, source, saved, empty)
+  context.output.note('other disks of this election: save them into the same folder, which keeps each record once')
+  return showTaken(
+    context,
+    taken,
+    [...left, ...unknown, ...outdated, ...emptied],
+    withServers(options),
+    outdated.length === 0,
+  )
+}
+
+/**
+ * Notes in this machine's memory what was saved, and warns of what the broker still holds unsaved.
+ * @returns those of `saved`, and those of `empty`, that still count as unsaved
+ */
+async function noteSaved(
+  { output }: CommandContext,
+  source: SavedDisk,
+  saved: readonly ElectedPartition[],
+  empty: readonly TopicPartition[],
+): Promise<{ readonly outdated: readonly Remark[]; readonly emptied: readonly Remark[] }> {
   const { disks, problem } = await forgetSaved(seenEmptyIn([]), source, saved)
-  if (problem !== null) context.output.note(`warning: ${problem}`)
-  for (const unread of disks) context.output.note(`warning: ${stillUnsavedText(unread)}`)
+  if (problem !== null) output.note(`warning: ${problem}`)
+  for (const unread of disks) output.note(`warning: ${stillUnsavedText(unread)}`)
   const unsaved = new Set(disks.flatMap(({ partitions }) => partitions.map(partitionName)))
   const remarks = (partitions: readonly TopicPartition[], code: string, text: string) =>
     partitions
@@ -128,14 +149,7 @@ async function fromDisk(
     'emptyLog',
     'its log here is empty: mount the original disk; if this is it, use status --acknowledge-unsaved once the rest is saved',
   )
-  context.output.note('other disks of this election: save them into the same folder, which keeps each record once')
-  return showTaken(
-    context,
-    taken,
-    [...left, ...unknown, ...outdated, ...emptied],
-    withServers(options),
-    outdated.length === 0,
-  )
+  return { outdated, emptied }
 }
 
 /** A replica that was not read may have become leader, and may lack more. */

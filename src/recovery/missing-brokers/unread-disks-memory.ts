@@ -82,6 +82,14 @@ function withoutElectedFrom(
   )
 }
 
+/** A mounted disk that logs were saved from. */
+export interface SavedDisk {
+  readonly clusterId: string
+  readonly broker: number
+  /** Absolute, of the report that it was compared with. It identifies the election where the report has no leader epochs. */
+  readonly path: string
+}
+
 /** A log that was saved whole from a mounted disk, as far as one election has cut it. */
 export interface SavedLog extends TopicPartition {
   readonly leader: number
@@ -90,12 +98,11 @@ export interface SavedLog extends TopicPartition {
 
 /**
  * Forgets the logs that were saved from a broker's disk, unless their partition was elected again: the later leader may lack more. Never rejects.
- * @param path absolute, of the report that they were compared with. It identifies the election where the report has no leader epochs
  * @returns what is still to be saved from that broker
  */
 export async function forgetSaved(
   memory: SeenEmptyStorage,
-  { clusterId, broker, path }: { readonly clusterId: string; readonly broker: number; readonly path: string },
+  { clusterId, broker, path }: SavedDisk,
   saved: readonly SavedLog[],
 ): Promise<KeptDisks> {
   const logs = new Map(saved.map((one) => [partitionName(one), one]))
@@ -109,7 +116,13 @@ export async function forgetSaved(
       if (one.leaderEpoch === leaderEpoch) return one.electedLeader === undefined || one.electedLeader === log.leader
       return one.leaderEpoch < leaderEpoch
     })
-  return changeDisks(memory, clusterId, (_, kept) => unsaved(kept).filter((disk) => disk.broker === broker), unsaved)
+  const { disks, problem } = await changeDisks(
+    memory,
+    clusterId,
+    (_, kept) => unsaved(kept),
+    (_, left) => left,
+  )
+  return { disks: disks.filter((disk) => disk.broker === broker), problem }
 }
 
 /** An operator gives up what only the disks of this broker hold. @returns what was remembered of it. Rejects where it cannot be read or kept */

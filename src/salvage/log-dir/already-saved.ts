@@ -4,7 +4,7 @@ import type { Loss, LostRange } from '../../recovery/planning/plan.js'
 import { errorText } from '../../text/error-text.js'
 import type { SalvagedFile, SalvageManifest } from '../manifest.js'
 import { readManifest } from '../manifest-file.js'
-import { checkFiles, savedPartitions, surveyPartition } from '../reading/saved-partition.js'
+import { damageOf, savedPartitions } from '../reading/saved-partition.js'
 import { withoutRanges } from '../take/ranges.js'
 
 /**
@@ -26,14 +26,9 @@ export async function intactFiles(
   const problems: string[] = []
   for (const saved of savedPartitions(manifest, {})) {
     if (!names.has(partitionName(saved))) continue
-    const alone = { folder, manifest: { ...manifest, files: saved.files } }
-    try {
-      await checkFiles(alone, [saved])
-      await surveyPartition(alone, saved)
-      files.push(...saved.files)
-    } catch (error) {
-      problems.push(errorText(error))
-    }
+    const damage = await damageOf(folder, saved)
+    if (damage === null) files.push(...saved.files)
+    else problems.push(damage)
   }
   return { files, problems }
 }

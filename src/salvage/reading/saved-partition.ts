@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { errorText } from '../../text/error-text.js'
 import { NOT_READ_YET, type SalvagedFile, type SalvageManifest } from '../manifest.js'
 import type { OpenedSalvage } from './open-salvage.js'
 import { savedBatches } from './saved-batches.js'
@@ -56,11 +57,23 @@ export function savedPartitions({ files }: SalvageManifest, selection: SavedSele
 /** Whether the files of these partitions are there, in the sizes that the manifest names. Reads none of them. @throws InputFileError in one line */
 export async function checkFiles(salvage: OpenedSalvage, partitions: readonly SavedPartition[]): Promise<void> {
   for (const partition of partitions) {
-    for (const file of partition.files) {
-      const fault = await sizeFault(join(salvage.folder, file.path), file)
-      if (fault !== null) throw damaged(salvage, partition, `${join(salvage.folder, file.path)}: ${fault}`)
-    }
+    const fault = await firstSizeFault(salvage.folder, partition)
+    if (fault !== null) throw damaged(salvage, partition, fault)
   }
+}
+
+/** Why the files of a partition cannot be produced, one line; null: they are as they were saved. Reads all of them, and never rejects. */
+export async function damageOf(folder: string, partition: SavedPartition): Promise<string | null> {
+  return (await firstSizeFault(folder, partition)) ?? survey(folder, partition).then(() => null, errorText)
+}
+
+async function firstSizeFault(folder: string, { files }: SavedPartition): Promise<string | null> {
+  for (const file of files) {
+    const path = join(folder, file.path)
+    const fault = await sizeFault(path, file)
+    if (fault !== null) return `${path}: ${fault}`
+  }
+  return null
 }
 
 async function sizeFault(path: string, { bytes, complete }: SalvagedFile): Promise<string | null> {
