@@ -14,6 +14,12 @@ const NONE = 0
 const ILLEGAL_SASL_STATE = 34
 const SASL_AUTHENTICATION_FAILED = 58
 
+/**
+ * Connections are counted here. Other tests keep probing the ports that their dead brokers had on 127.0.0.1, and the system may hand out such a
+ * port again. macOS has no second loopback address.
+ */
+const HOST = process.platform === 'linux' ? '127.0.0.2' : '127.0.0.1'
+
 interface SaslAnswer {
   readonly error?: number
   readonly message?: string
@@ -66,9 +72,9 @@ async function linkTo(
         seen.requests += 1
         return metadata
     }
-  })
+  }, HOST)
   open.link = new BrokerLink(
-    { host: '127.0.0.1', port: open.broker.port },
+    { host: HOST, port: open.broker.port },
     { clientId: 'test', tls: null, sasl, readOnly: false },
   )
   return { link: open.link, seen, broker: open.broker }
