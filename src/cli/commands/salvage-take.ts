@@ -36,17 +36,19 @@ import { counted } from '../text/words.js'
 
 export interface SalvageTakeOptions extends ConnectionOptions, JsonOption, AllOption, SalvageLimits {
   readonly plan?: string
-  readonly logDir?: string
+  readonly logDir?: readonly string[]
   readonly report?: string
   readonly output: string
 }
 
 /** Saves what an election cuts: before it from the brokers, or afterwards from the disk of one that was down. */
-export const salvageTake: CommandHandler<SalvageTakeOptions> = (context, options) => {
+export const salvageTake: CommandHandler<SalvageTakeOptions> = async (context, options) => {
   const { plan, logDir, report } = options
   if (plan !== undefined && logDir === undefined && report === undefined) return fromBrokers(context, plan, options)
   if (plan === undefined && logDir !== undefined && report !== undefined) {
-    return fromDisk(context, logDir, report, options)
+    let exit: number = EXIT.done
+    for (const dir of logDir) exit = Math.max(exit, await fromDisk(context, dir, report, options))
+    return exit
   }
   throw new CliError(EXIT.usage, 'give --plan FILE, or both --log-dir DIR and --report FILE')
 }

@@ -17,7 +17,10 @@ export function salvageCommands(group: Command, run: Run): void {
       .description('save the records that an election cuts; writes nothing to the cluster')
       .addOption(option('--plan <file>', 'the plan: what it loses is read from the brokers'))
       .addOption(
-        option('--log-dir <dir>', "a dead broker's log directory, where it is mounted: saves what an election has cut"),
+        option(
+          '--log-dir <dir>',
+          "a dead broker's mounted log directory: saves what an election has cut; repeatable, or a comma list",
+        ).argParser(repeatable),
       )
       .addOption(
         option('--report <file>', 'with --log-dir: the report of that election, or the plan.json of its runbook'),
