@@ -8,6 +8,8 @@ const KEYS = [
   'unclean.leader.election.enable',
   'cleanup.policy',
   'remote.storage.enable',
+  // Confluent Server's own tiered storage. Brokers leave out keys that they do not know.
+  'confluent.tier.enable',
 ] as const
 /** ConfigSource of KIP-226: in the broker's server.properties, or in no file. */
 const STATIC_BROKER_CONFIG = 4
@@ -48,7 +50,7 @@ export async function readTopicConfigs(
         uncleanLeaderElection: booleanOf(value('unclean.leader.election.enable')),
         ...(isSetForAll(result.configs) ? {} : { uncleanLeaderElectionOfBroker: true }),
         cleanupPolicy: value('cleanup.policy'),
-        remoteStorage: booleanOf(value('remote.storage.enable')),
+        remoteStorage: value('confluent.tier.enable') === 'true' || booleanOf(value('remote.storage.enable')),
       })
     }
   }

@@ -1,4 +1,5 @@
-import { groupByTopic, partitionName } from '../../cluster/snapshot.js'
+import { groupByTopic, INTERNAL_TOPICS, partitionName } from '../../cluster/snapshot.js'
+import { internalLossWarning } from '../../cluster/system-topics.js'
 import {
   acceptText,
   acknowledgementReason,
@@ -72,9 +73,13 @@ export function withAcknowledged(
   return { ...plan, acknowledged: new Map(plan.acknowledged).set(code, names) }
 }
 
-/** "__consumer_offsets: 1 3 4 7": why is the same for all, and all of them are to be seen. */
+/** "__consumer_offsets: 1 3 4 7" for each topic, then the consequences that the heading does not cover. */
 function byTopic(partitions: readonly PlannedPartition[]): string[] {
-  return [...groupByTopic(partitions)].map(([topic, some]) => `${topic}: ${some.map((one) => one.partition).join(' ')}`)
+  const topics = [...groupByTopic(partitions)]
+  return [
+    ...topics.map(([topic, some]) => `${topic}: ${some.map((one) => one.partition).join(' ')}`),
+    ...topics.flatMap(([topic]) => (INTERNAL_TOPICS.has(topic) ? [] : internalLossWarning(topic))),
+  ]
 }
 
 function reasonOf(code: AcknowledgedCode, planned: PlannedPartition): string {

@@ -129,7 +129,7 @@ function textRows(plan: OpenedPlan, now: PlanNow, options: PlanRowsOptions): Pla
   const committed = partitions.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
   if (committed > 0) add(wrapped(`committed data is lost: at least ${wholeNumber(committed)} offsets`))
   if (internal.length > 0) {
-    add(wrapped(`${wholeNumber(internal.length)} of internal topics: consumers or transactions depend on them`))
+    add(wrapped(`${wholeNumber(internal.length)} of internal topics: other services depend on them`))
   }
   if (toElect.skipped.length > 0) {
     add(wrapped(`${partitionsNeedDecision(toElect.skipped.length)}: ${codesText(toElect.skipped)}`))

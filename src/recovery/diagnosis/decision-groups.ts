@@ -1,4 +1,5 @@
-import { hasRole, INTERNAL_TOPICS, partitionName } from '../../cluster/snapshot.js'
+import { hasRole, partitionName } from '../../cluster/snapshot.js'
+import { isInternal } from '../../cluster/system-topics.js'
 import { addTo, countUp } from '../../lib/groups.js'
 import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
 import type { StartFinding } from '../missing-brokers/start-advice.js'
@@ -102,9 +103,7 @@ export function groupCollector(internalTopics: ReadonlySet<string>): GroupCollec
   }
 }
 
-export function isInternal(topic: string, internalTopics: ReadonlySet<string>): boolean {
-  return internalTopics.has(topic) || INTERNAL_TOPICS.has(topic)
-}
+export { isInternal }
 
 /** Lists by sort key: filled in order of topic and partition, so that nothing has to be sorted but the few keys. */
 type Buckets = Map<number, DiagnosedPartition[]>

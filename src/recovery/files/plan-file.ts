@@ -66,6 +66,7 @@ const warning = z.object({
     'loss',
     'committedLoss',
     'internalTopic',
+    'applicationState',
     'late',
     'longestNotFirst',
     'divergence',

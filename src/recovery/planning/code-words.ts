@@ -21,6 +21,7 @@ const CODE_WORDS: Readonly<Record<SkipCode | WarningCode, string>> = {
   loss: 'loss',
   seenEmpty: 'seen empty',
   notFirst: 'not first in order',
+  applicationState: 'application state',
   late: 'late',
   longestNotFirst: 'longest not first',
   divergence: 'diverged',

@@ -42,6 +42,7 @@ export type WarningCode =
   | 'loss'
   | 'committedLoss'
   | 'internalTopic'
+  | 'applicationState'
   | 'late'
   | 'longestNotFirst'
   | 'divergence'

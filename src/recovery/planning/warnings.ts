@@ -1,5 +1,5 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
-import { INTERNAL_TOPICS } from '../../cluster/snapshot.js'
+import { internalLossWarning, isInternal, systemTopic } from '../../cluster/system-topics.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
 import type { ElectionRoute } from './election-order.js'
 import { distinctOffsets } from './loss.js'
@@ -134,8 +134,12 @@ function longestNotFirst({ chosen, ranking }: Planned): Warning[] {
 function aboutTheTopic({ evidence, kafkaWouldElect }: Planned, context: PlanningContext): Warning[] {
   const { topic } = evidence.state
   const warnings: Warning[] = []
-  if (context.internalTopics.has(topic) || INTERNAL_TOPICS.has(topic)) {
-    warnings.push({ code: 'internalTopic', text: `${topic} is an internal topic: its loss reaches beyond its records` })
+  const system = systemTopic(topic)
+  if (isInternal(topic, context.internalTopics)) {
+    warnings.push({ code: 'internalTopic', text: internalLossWarning(topic) })
+  } else if (system !== null) {
+    // A guess from the name needs no acknowledgement: it must not make a script skip an ordinary topic.
+    warnings.push({ code: 'applicationState', text: system.lossWarning })
   }
   const config = context.topicConfigs.get(topic)
   if (config?.remoteStorage) {

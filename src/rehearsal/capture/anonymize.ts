@@ -1,4 +1,4 @@
-import { INTERNAL_TOPICS } from '../../cluster/snapshot.js'
+import { systemTopic } from '../../cluster/system-topics.js'
 import { type Scenario, withPartitions } from '../../simulator/scenario.js'
 import { UNKNOWN_DIRECTORY, UNKNOWN_FAILED_DIRECTORY } from './directories.js'
 
@@ -8,11 +8,7 @@ import { UNKNOWN_DIRECTORY, UNKNOWN_FAILED_DIRECTORY } from './directories.js'
  */
 export function anonymized(scenario: Scenario): Scenario {
   const { brokers, topics, faults, refuse } = scenario
-  const topicOf = renamed(
-    topics.map(({ name }) => name),
-    'topic-',
-    INTERNAL_TOPICS,
-  )
+  const topicOf = renamedTopics(topics.map(({ name }) => name))
   const rackOf = renamed(
     brokers.flatMap(({ rack }) => rack ?? []),
     'rack-',
@@ -65,6 +61,14 @@ function withPaths({ logs, notRead, ...partition }: Partition, pathOf: Rename): 
     ...(logs === undefined ? {} : { logs: mapped(logs, (log) => ({ ...log, logDir: pathOf(log.logDir) })) }),
     ...(notRead === undefined ? {} : { notRead: mapped(notRead, pathOf) }),
   }
+}
+
+/** Internal topics stay internal. Confluent's keep only their prefix: the rest may name a service or a query. */
+function renamedTopics(names: readonly string[]): Rename {
+  const isConfluent = (name: string): boolean => systemTopic(name)?.kind === 'confluent'
+  const kept = names.filter((name) => systemTopic(name)?.internal === true && !isConfluent(name))
+  const numbered = renamed(names, 'topic-', new Set(kept))
+  return (name) => (isConfluent(name) ? `_confluent-${numbered(name)}` : numbered(name))
 }
 
 /** Numbers the names in their order, with as many digits each, so that a list sorted by name keeps it. */

@@ -44,3 +44,10 @@ it('replaces every name, keeps internal topics, sizes, offsets and epochs, and s
   expect(other.refuse).toEqual([{ resource: 'TOPIC', operation: 'READ', name: 'topic-1' }])
   expect(other.brokers.map(({ rack }) => rack)).toEqual(['rack-1', 'rack-1'])
 })
+
+it('keeps the topics of other services internal without showing what they are named after', () => {
+  const names = ['_schemas', '_confluent-ksql-mergers_command_topic', 'salaries-changelog']
+  const topics = SCENARIO.topics.map((topic, index) => ({ ...topic, name: names[index] ?? '' }))
+  const renamed = anonymized({ ...SCENARIO, topics }).topics.map(({ name }) => name)
+  expect(renamed).toEqual(['_schemas', '_confluent-topic-1', 'topic-2'])
+})

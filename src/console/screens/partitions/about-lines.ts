@@ -1,3 +1,4 @@
+import { systemTopic } from '../../../cluster/system-topics.js'
 import { alarmsSentence } from '../../../recovery/diagnosis/overview.js'
 import { brokerList, counted } from '../../../text/wording.js'
 import type { AppView } from '../../app/screen.js'
@@ -79,12 +80,7 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
 
 /** What stands still while partitions of these internal topics are offline. */
 function dependentsOf(topics: readonly string[]): string {
-  const dependents = [
-    topics.includes('__consumer_offsets') ? 'consumer groups' : '',
-    topics.includes('__transaction_state') ? 'transactions' : '',
-    topics.includes('__share_group_state') ? 'share groups' : '',
-    topics.includes('__remote_log_metadata') ? 'tiered storage' : '',
-  ].filter((word) => word !== '')
+  const dependents = [...new Set(topics.flatMap((topic) => systemTopic(topic)?.owner ?? []))]
   return dependents.length === 0 ? 'what needs them' : dependents.join(', ')
 }
 
