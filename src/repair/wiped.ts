@@ -1,5 +1,6 @@
 import type { PartitionEvidence } from '../cluster/replica-log.js'
 import { type BrokerState, partitionName, type TopicPartition } from '../cluster/snapshot.js'
+import { CUT_SEGMENTS_ADVICE } from '../recovery/missing-brokers/cut-segments.js'
 import type { AffectedPartition } from './affected-partitions.js'
 
 /**
@@ -61,14 +62,10 @@ function wipedOf(
   }
 }
 
-/**
- * Measured on 4.4.0 (test/kafka/log-dirs-wiped.test.ts): a follower that is cut to nothing renames its segments to *.deleted and deletes them after
- * file.delete.delay.ms; the segment that begins at offset 0 is emptied in place instead. Ended by SIGTERM or SIGKILL it keeps them; a start deletes
- * them. Renamed while all replicas were down they were read again, replicated and consumed.
- */
+/** Measured on 4.4.0 (test/kafka/log-dirs-wiped.test.ts): renamed while all replicas are down, they are read again. */
 const DELETED_SEGMENTS = [
-  'WITHIN SECONDS: what the followers cut is still on their disks as *.deleted in the partition folders, for file.delete.delay.ms (60 s unless set otherwise) from the cut. Copy those files elsewhere, or stop every follower at once (SIGTERM or SIGKILL) and start none: a stopped broker keeps them, a start deletes them. Only a segment that begins at offset 0 is emptied at once',
-  'With such files: stop all replicas, rename the files in one folder back (without .deleted; copy the folder first), start that broker ALONE, elect it by name (kafka-recovery elect --leader TOPIC-PARTITION=BROKER), consume and check, then start the others: they copy from it',
+  `AT ONCE: ${CUT_SEGMENTS_ADVICE}`,
+  'Only if you kept such files: stop all replicas, rename the files in one folder back (to end in .log; copy the folder first), start that broker ALONE, elect it by name (kafka-recovery elect --leader TOPIC-PARTITION=BROKER), consume and check, then start the others: they copy from it',
 ] as const
 
 /** What to do, the most urgent first; one line each. */

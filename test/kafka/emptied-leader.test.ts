@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
@@ -134,7 +136,13 @@ test('started in spite of the alarm, the others are cut to it: that is reported 
   const reported = await recovery('status', '--exit-code', ...server)
   expect(reported.exit).toBe(1)
   expect(reported.stdout).toMatch(/^ALARM: WIPED: 1 partition/m)
-  expect(reported.stdout).toMatch(/\*\.deleted/)
+  // These logs had one segment: stopping the followers would be an outage for nothing.
+  for (const follower of [two, three]) {
+    const files = readdirSync(join(follower.logDirOf(topic, 0), `${topic}-0`))
+    expect(files.filter((name) => name.endsWith('.log.deleted'))).toEqual([])
+  }
+  expect(reported.stdout).toMatch(/\*\.log\.deleted .* one segment from offset 0 leaves none/)
+  expect(reported.stdout).not.toMatch(/\bstop (broker|those|every)|Stopping/i)
   const acknowledged = await recovery('status', '--exit-code', '--acknowledge-wiped', ...server)
   expect(acknowledged.exit).toBe(0)
   expect(acknowledged.stdout).toMatch(/^all is well/m)

@@ -1,6 +1,7 @@
-import { readdirSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { LATEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
 import { ownFolder, recovery } from '../cli/harness.js'
@@ -33,7 +34,8 @@ const TOPICS = [
   { name: 'from-zero', assignment: [[1, 2, 3]], config: SEGMENTS },
   // Whatever was before offset 8 is gone by retention, as in most topics that live long.
   { name: 'trimmed', assignment: [[1, 2, 3]], config: SEGMENTS },
-  { name: 'quick', assignment: [[1, 2, 3]], config: { ...SEGMENTS, 'file.delete.delay.ms': '1000' } },
+  { name: 'one-trimmed', assignment: [[1, 2, 3]] },
+  { name: 'quick', assignment: [[1, 2, 3]], config: { ...SEGMENTS, 'file.delete.delay.ms': '10000' } },
 ]
 const folderOf = (broker: number, topic: string) => join(kafka.broker(broker).logDirOf(topic, 0), `${topic}-0`)
 
@@ -48,7 +50,7 @@ function segments(broker: number, topic: string): { readonly live: number[]; rea
   return { live: found('.log'), deleted: found('.log.deleted') }
 }
 
-async function trim(topic: string, offset: bigint): Promise<void> {
+async function trim(topic: string, offset: bigint, firstSegment = Number(offset)): Promise<void> {
   const { topics } = await kafka.broker(1).rpc(DeleteRecords, 2, {
     topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }],
     timeoutMs: 10_000,
@@ -56,14 +58,22 @@ async function trim(topic: string, offset: bigint): Promise<void> {
   expect(topics[0]!.partitions[0]!.errorCode).toBe(0)
   await until('segments before it to be gone everywhere', () => {
     const seen = [1, 2, 3].map((id) => segments(id, topic).live)
-    return seen.every(([first]) => first === Number(offset)) ? { done: undefined } : { seen }
+    return seen.every(([first]) => first === firstSegment) ? { done: undefined } : { seen }
   })
+}
+
+/** Runs the documented command in a partition folder; returns the files that it linked. */
+async function linkCutSegments(broker: number, topic: string): Promise<string[]> {
+  const guide = readFileSync(new URL('../../docs/emptied-leader.md', import.meta.url), 'utf8')
+  const command = /^find .*$/m.exec(guide)![0]
+  return (await execa('sh', ['-c', command], { cwd: folderOf(broker, topic), lines: true })).stdout
 }
 
 test('cut followers keep .deleted segments, not the first one from offset 0; renamed while they are down, they are read again', async () => {
   const writer = await PartitionWriter.onNew(kafka, TOPICS)
   for (let batch = 0; batch < 4; batch++) await writer.write(4, [1, 2, 3])
   await trim('trimmed', 8n)
+  await trim('one-trimmed', 8n, 0)
   await kafka.broker(3).kill()
   await writer.untilIsr([1, 2])
   await writer.write(4, [1, 2])
@@ -86,9 +96,13 @@ test('cut followers keep .deleted segments, not the first one from offset 0; ren
     const seen = TOPICS.map(({ name }) => segments(2, name).live.length)
     return seen.every((count) => count === 0) ? { done: undefined } : { seen }
   })
+  expect(await linkCutSegments(2, 'quick')).toHaveLength(4)
+  expect(await linkCutSegments(2, 'one-segment')).toEqual([])
+  // The segment's base offset decides, not the log start offset.
+  expect(segments(2, 'one-trimmed')).toEqual({ live: [], deleted: [] })
   expect(segments(2, 'one-segment')).toEqual({ live: [], deleted: [] })
   expect(segments(2, 'from-zero')).toEqual({ live: [], deleted: [4, 8, 12, 16] })
-  // A log that starts above 0 is replaced as a whole.
+  // A log whose first segment begins above 0 is replaced as a whole.
   expect(segments(2, 'trimmed')).toEqual({ live: [], deleted: [8, 12, 16] })
   await until("the topic's own file.delete.delay.ms to run out", () => {
     const { deleted } = segments(2, 'quick')
@@ -104,6 +118,7 @@ test('cut followers keep .deleted segments, not the first one from offset 0; ren
     const seen = TOPICS.map(({ name }) => segments(3, name).live.length)
     return seen.every((count) => count === 0) ? { done: undefined } : { seen }
   })
+  const linked = await linkCutSegments(3, 'trimmed')
   await kafka.broker(3).kill()
   expect(segments(3, 'trimmed').deleted).toEqual([8, 12])
   await kafka.broker(1).stop()
@@ -115,9 +130,14 @@ test('cut followers keep .deleted segments, not the first one from offset 0; ren
       await rename(join(folder, name), join(folder, name.slice(0, -'.deleted'.length)))
     }
   }
+  // Hard links do the same, though the running broker deleted the files.
+  const quick = folderOf(2, 'quick')
+  for (const name of readdirSync(quick).filter((file) => file.endsWith('.keep'))) {
+    await rename(join(quick, name), join(quick, name.replace('.deleted.keep', '')))
+  }
   await kafka.broker(2).start()
   const server = ['--bootstrap-server', kafka.bootstrapServers]
-  for (const topic of ['from-zero', 'trimmed']) {
+  for (const topic of ['from-zero', 'trimmed', 'quick']) {
     expect((await listOffset(kafka.broker(2), topic, 0, LATEST_TIMESTAMP)).offset).toBe(20)
     await kafka.untilDescribed(topic, '1 and 3 to be away', ([view]) => view!.offlineReplicas.length === 2)
     const [view] = await kafka.describe(topic)
@@ -135,9 +155,11 @@ test('cut followers keep .deleted segments, not the first one from offset 0; ren
   // ... and a start deletes those that were left as they are.
   await kafka.start(1, 3)
   expect(segments(3, 'trimmed').deleted).toEqual([])
+  expect(linked.map((file) => statSync(join(folderOf(3, 'trimmed'), `${file}.keep`)).size > 0)).toEqual([true, true])
   for (const [topic, first] of [
     ['from-zero', 4],
     ['trimmed', 8],
+    ['quick', 4],
   ] as const) {
     await kafka.untilDescribed(topic, 'all in sync', ([view]) => view!.leader === 2 && view!.isr.length === 3)
     const records = await kafka.consume(topic, 0)

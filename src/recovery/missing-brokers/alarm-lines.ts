@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { brokerList, brokerWithHost, capitalized, count, counted, offsetsText, utcText } from '../../text/wording.js'
 import { costText } from './broker-alarms.js'
+import { CUT_SEGMENTS_ADVICE } from './cut-segments.js'
 import type { EmptyLeader, UnsureLeaders } from './led-by-emptied.js'
 import type { WipedPartition } from './seen-partition.js'
 import type { StoppingCost } from './stopping-cost.js'
@@ -81,14 +82,8 @@ export function unsureLeadersLine(
   return `Note: ${leaders} ${lead} ${many} with ${logs} no record from before this outage (${names}). Either nothing was ever written there, or the records are lost with a directory that was replaced or taken out of log.dirs: that is unknown. If records are missing there, do not start ${others}, which would cut theirs: first stop ${brokerList(brokers)} and whatever is in sync with ${brokers.length === 1 ? 'it' : 'them'}, then start ${others} with ${disks}, elect these, and start the others last.`
 }
 
-/**
- * Records that are gone. A broker keeps the segments that it cut as *.deleted for file.delete.delay.ms, 60 s by default; a stopped one until its next
- * start (measured on 4.4.0, docs/measured.md).
- */
-export function wipedLine(
-  wiped: readonly WipedPartition[],
-  costOf: ((...brokers: readonly number[]) => StoppingCost) | null,
-): string {
+/** The alarm about lost records: what the followers held, and what may be left on their disks. */
+export function wipedLine(wiped: readonly WipedPartition[]): string {
   const known = wiped.filter((one) => furthestHeld(one) > 0)
   const unknown = wiped.length - known.length
   const held = known.slice(0, NAMES).map((one) => `${partitionName(one)}: ${heldText(one)}`)
@@ -99,18 +94,7 @@ export function wipedLine(
   ]
   const brokers = [...new Set(wiped.map(({ broker }) => broker))].sort((a, b) => a - b)
   const names = known.length === wiped.length && more === 0 ? '' : ` (${someNames(wiped)})`
-  const cut = cutIn(known)
-  const rescue = `If that time has not passed, stop ${cut.length === 0 ? 'those that were cut' : brokerList(cut)}, and copy the files away.`
-  const price = costOf === null || cut.length === 0 ? '' : ` ${costText(costOf(...cut), cut)}`
-  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were cut to it. Before that: ${parts.join('; ')}. NOW save what is left: brokers keep cut segments as *.deleted files for file.delete.delay.ms (60 s by default), a stopped broker until its next start. ${rescue}${price} THEN acknowledge it: status --acknowledge-wiped, or a in the console's alarm.`
-}
-
-/** Brokers that had records of them; by id. */
-function cutIn(wiped: readonly WipedPartition[]): number[] {
-  const cut = wiped.flatMap(({ held }) =>
-    held.flatMap(({ broker, logEndOffset }) => (logEndOffset > 0 ? [broker] : [])),
-  )
-  return [...new Set(cut)].sort((a, b) => a - b)
+  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were cut to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or a in the console's alarm.`
 }
 
 function heldText({ held, seenAt }: WipedPartition): string {

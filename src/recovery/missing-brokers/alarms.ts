@@ -16,7 +16,7 @@ import { type LedFindings, type LedReading, ledFindings, NOTHING_LED, type Unsur
 import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
 import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
 import type { WipedPartition } from './seen-partition.js'
-import { costOfStopping, type StoppingCost } from './stopping-cost.js'
+import { costOfStopping } from './stopping-cost.js'
 import { maybeElectedUncleanly, type UncleanFinding, uncleanAlarm } from './unclean-elections.js'
 
 /**
@@ -136,7 +136,7 @@ export function alarmsAmong(
     ...harmful,
     ...nothing,
     ...unread,
-    ...wipedAlarm(remembered.wiped, cost),
+    ...wipedAlarm(remembered.wiped),
   ]
 }
 
@@ -162,8 +162,8 @@ function withRemembered(touches: readonly TouchFinding[], seen: readonly SeenEmp
   })
 }
 
-function wipedAlarm(wiped: readonly WipedPartition[], cost: (...brokers: readonly number[]) => StoppingCost): Alarm[] {
+function wipedAlarm(wiped: readonly WipedPartition[]): Alarm[] {
   if (wiped.length === 0) return []
   const partitions = wiped.map(({ topic, partition }) => ({ topic, partition }))
-  return [{ code: 'wiped', text: wipedLine(wiped, cost), broker: null, partitions }]
+  return [{ code: 'wiped', text: wipedLine(wiped), broker: null, partitions }]
 }

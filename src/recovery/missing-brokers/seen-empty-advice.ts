@@ -31,7 +31,7 @@ export function rememberedLines({ seenEmpty, wiped }: Remembered): string[] {
         const none = new Set<never>()
         return seenEmptyText(one, { noneAlive, onlyEmpty: none, notRead: none, brokersUp: none, remembered })
       }),
-    ...(wiped.length === 0 ? [] : [wipedLine(wiped, null)]),
+    ...(wiped.length === 0 ? [] : [wipedLine(wiped)]),
   ]
 }
 

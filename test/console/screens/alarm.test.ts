@@ -81,6 +81,7 @@ describe('the steps of an alarm', () => {
     const { console, now } = await withAlarm(night)
     const after = await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 5 }))
     expect(after.stage).toMatch(/TOO LATE: broker 1 leads a-0\. Others cut their logs/)
+    expect(after.stage).toMatch(/No broker needs to stop\. Whether any exist is unknown/)
     expect(after.states).toEqual([])
     await console.close()
   })

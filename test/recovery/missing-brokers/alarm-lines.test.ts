@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { emptyLeaderLine } from '../../../src/recovery/missing-brokers/alarm-lines.js'
+import { emptyLeaderLine, wipedLine } from '../../../src/recovery/missing-brokers/alarm-lines.js'
+import { wipedLines } from '../../../src/repair/wiped.js'
 
 const leader = { broker: 1, partitions: [{ topic: 'p', partition: 0 }], directories: [], whole: [4], writtenSince: 0 }
 const line = (cut: readonly number[]) => emptyLeaderLine({ ...leader, cut }, { host: null, cost: null })
@@ -8,4 +9,18 @@ it('the alarm about an emptied leader names the followers that cut their logs, a
   expect(line([])).toContain('NOW stop broker 1 and whatever restarts it ')
   expect(line([2])).toContain('Broker 2 has cut its logs already. NOW stop brokers 1 and 2 and whatever restarts them ')
   expect(line([2, 3])).toContain('Brokers 2 and 3 have cut their logs already. NOW stop brokers 1, 2 and 3 ')
+})
+
+it('after a wipe, status and repair stop no broker for files that may not exist', () => {
+  const partition = { topic: 'p', topicId: null, partition: 0, leaderEpoch: 3 }
+  const wiped = { ...partition, broker: 1, seenAt: new Date(0), noticedAt: new Date(0) }
+  const log = { leader: 1, logEndOffset: 0, seenEndOffset: 13, hadRecords: true, copiesAway: [] }
+  for (const text of [
+    wipedLine([{ ...wiped, held: [] }]),
+    wipedLine([{ ...wiped, held: [{ broker: 2, logEndOffset: 13 }] }]),
+    wipedLines([{ ...partition, ...log, kind: 'empty' }], '/d').join('\n'),
+  ]) {
+    expect(text).toMatch(/hard-link .* unknown: a log with one segment from offset 0 leaves none/)
+    expect(text.replace(/^Only if you kept such files.*/m, '')).not.toMatch(/\bstop \w/i)
+  }
 })

@@ -3,6 +3,7 @@ import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
 import type { Alarm } from '../../../recovery/missing-brokers/alarm.js'
 import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
 import { alarmParts } from '../../../recovery/missing-brokers/broker-alarms.js'
+import { CUT_SEGMENTS_ADVICE } from '../../../recovery/missing-brokers/cut-segments.js'
 import { unavailable } from '../../../recovery/missing-brokers/led-to-read.js'
 import { replicasWithNothing } from '../../../recovery/missing-brokers/seen-empty.js'
 import { brokerList, capitalized } from '../../../text/wording.js'
@@ -136,7 +137,7 @@ export function stageText({ stage, broker, state, total, led, ledByIt, others }:
     case 'cameTrue': {
       const names = ledByIt.slice(0, 3).map(partitionName).join(', ')
       const more = ledByIt.length > 3 ? ` and ${wholeNumber(ledByIt.length - 3)} more` : ''
-      return `TOO LATE: broker ${broker} leads ${names}${more}. Others cut their logs to match. Stop those at once: what they cut stays as *.deleted files for file.delete.delay.ms, 60 s by default, and on a stopped broker until its next start. Copy those files away.`
+      return `TOO LATE: broker ${broker} leads ${names}${more}. Others cut their logs to match. ${CUT_SEGMENTS_ADVICE}`
     }
     case 'gone':
       return `This alarm about broker ${broker} is not active any more, though ${wholeNumber(total - led)} of ${wholeNumber(total)} have no leader: its log or its roles are others now. See what can be done in [1].`

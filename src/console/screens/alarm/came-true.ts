@@ -1,5 +1,6 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
+import { CUT_SEGMENTS_SHORT } from '../../../recovery/missing-brokers/cut-segments.js'
 import { unavailable } from '../../../recovery/missing-brokers/led-to-read.js'
 import { clockText } from '../../layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -33,7 +34,7 @@ export function cameTrueLines({
     if (only === undefined) continue
     const what = led.length === 1 ? partitionName(only) : partitionsText(led.length)
     lines.push(
-      `${clockText(at, true)} TOO LATE: broker ${broker} leads ${what} with its empty log, and the others cut theirs to match. Stop those at once: a stopped broker keeps what it cut as *.deleted files until its next start`,
+      `${clockText(at, true)} TOO LATE: broker ${broker} leads ${what} with its empty log, and the others cut theirs to match. ${CUT_SEGMENTS_SHORT}`,
     )
   }
   return lines
