@@ -63,7 +63,7 @@ async function prepare({ scenario, afterElection }: AskedStep) {
     await simulator.apply({ brokerDown: TARGET.broker })
     expect(await repair(context, { ...OPTIONS, ...connection, method: 'replace', run: 'elect' }, [])).toBe(0)
     if (afterElection === 'acknowledged')
-      await status(context, { ...connection, acknowledgeUnsaved: TARGET.broker }, [])
+      await status(context, { ...connection, acknowledgeUnsaved: [TARGET.broker] }, [])
   }
   // Each command leaves a file: that is how it shows that it ran.
   const ran = join(folder, 'ran')

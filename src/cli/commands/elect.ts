@@ -9,7 +9,7 @@ import { withoutLed } from '../../recovery/use-cases/without-led.js'
 import type { Change } from '../../rehearsal/what-if/change.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
-import type { ConsumersOption, RecoveryOptions } from '../options/recovery.js'
+import { type ConsumersOption, RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -103,6 +103,9 @@ async function plannedOf(
   options: ElectOptions,
 ): Promise<PlannedRecovery> {
   if (file.kind === 'plan') {
+    if (options.strategy !== RECOVERY_DEFAULTS.strategy && options.strategy !== file.plan.strategy) {
+      context.output.note(`warning: --strategy has no effect on a saved plan: this one uses ${file.plan.strategy}`)
+    }
     const { cluster, memory } = connected
     const { method, accepted, durationMs } = planningOptions(options)
     const planned = await context.interruption.whileReading(

@@ -23,8 +23,8 @@ export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption 
   readonly untilHealthy?: boolean
   readonly exitCode?: boolean
   readonly acknowledgeWiped?: boolean
-  /** Broker id. */
-  readonly acknowledgeUnsaved?: number
+  /** Broker ids. */
+  readonly acknowledgeUnsaved?: readonly number[]
 }
 
 export const status: CommandHandler<StatusOptions> = (context, options) =>
@@ -32,7 +32,7 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
     const watching = options.watch === true || options.untilHealthy === true
     // Once: no one has seen yet what comes later.
     if (options.acknowledgeWiped === true) await acknowledge(context, connected)
-    if (options.acknowledgeUnsaved !== undefined) await giveUp(context, connected, options.acknowledgeUnsaved)
+    for (const broker of new Set(options.acknowledgeUnsaved)) await giveUp(context, connected, broker)
     let shown = ''
     return watch(context, async () => {
       const current = await readOnce(context, connected, watching)

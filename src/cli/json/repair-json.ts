@@ -69,6 +69,9 @@ export function repairToJson(
     progress: progressToJson(progress),
     method,
     methodReason: reason,
+    // The first release's names of the two keys above.
+    way: method,
+    wayReason: reason,
     seenEmptiedAt: reading.seenEmptiedAt?.toISOString() ?? null,
     steps: steps.map(({ id, title, status, why, how, check, seen, seenAt, command, partitions }) => ({
       id,

@@ -3,7 +3,6 @@ import { isTopicName } from '../../cluster/topic-name.js'
 import { ACKNOWLEDGED_CODES, type AcknowledgedCode } from '../../recovery/planning/plan.js'
 import { type Change, parseChange } from '../../rehearsal/what-if/change.js'
 import { DURATION_FORM, durationFrom } from '../../text/duration.js'
-import { CliError, EXIT } from '../process/exit.js'
 
 /** Parsers of single option values. What they throw becomes a usage error that names option and value. */
 
@@ -57,17 +56,16 @@ export function repeatableBroker(text: string, before: readonly number[] | undef
   return [...(before ?? []), integer(0, 2_147_483_647)(text)]
 }
 
-/** An option; where it takes a value and no other parser is set, an option that follows in its place is refused: `--salvage --yes`. `read`: what is made of its text. */
+/** An option; `read` converts its text. Repeated and missing values are handled in programs/given-options.ts. */
 export function option(flags: string, description: string, read: (text: string) => string = String): Option {
   const made = new Option(flags, description)
-  if (!made.required) return made
-  return made.argParser((text: string) => {
-    if (!/^--?[a-z]/i.test(text)) return read(text)
-    throw new CliError(EXIT.usage, `option ${made.long} needs ${valueText(flags)}, and '${text}' is an option`)
-  })
+  return made.required ? made.argParser((text: string) => read(text)) : made
 }
 
-function valueText(flags: string): string {
-  if (flags.includes('<dir>')) return 'a folder'
-  return flags.includes('<file>') ? 'a file' : 'a value'
+/** A name that a release had for `current`. It sets the same value, and the help does not list it. */
+export function formerName(flags: string, current: Option): Option {
+  const alias = new Option(flags, current.description).hideHelp()
+  alias.attributeName = () => current.attributeName()
+  if (current.argChoices !== undefined) return alias.choices(current.argChoices)
+  return current.parseArg === undefined ? alias : alias.argParser(current.parseArg)
 }

@@ -13,10 +13,18 @@ import {
   withSelection,
 } from '../options/recovery.js'
 import { withSalvageBefore } from '../options/salvage.js'
-import { changes, duration, integer, milliseconds, option, repeatable } from '../options/values.js'
+import {
+  changes,
+  duration,
+  formerName,
+  integer,
+  milliseconds,
+  option,
+  repeatable,
+  repeatableBroker,
+} from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { takeOptionsBefore } from './options-before-command.js'
 import { salvageCommands } from './salvage.js'
 
 /**
@@ -32,7 +40,6 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     .helpCommand(true)
     // The console's options are the program's own. Before a command they count for that command.
     .enablePositionalOptions()
-    .hook('preAction', takeOptionsBefore)
   const run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) =>
     command.action(handledBy(context, load, finish))
 
@@ -54,9 +61,10 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(option('--exit-code', 'exit 1 when anything is wrong'))
       .addOption(option('--acknowledge-wiped', 'stop reporting wiped partitions: their loss is known'))
       .addOption(
-        option('--acknowledge-unsaved <broker>', 'give up what only the disk of this broker holds').argParser(
-          integer(0, 2_147_483_647),
-        ),
+        option(
+          '--acknowledge-unsaved <broker>',
+          'give up what only the disk of this broker holds; repeatable',
+        ).argParser(repeatableBroker),
       ),
     async () => (await import('../commands/status.js')).status,
   )
@@ -115,18 +123,17 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     ),
     async () => (await import('../commands/log-dirs.js')).logDirs,
   )
+  const repairMethod = option(
+    '--method <method>',
+    'keep the directory, replace the disk, or remove it from log.dirs',
+  ).choices(['keep', 'replace', 'remove'])
   run(
     withSalvageBefore(withAll(withJson(withConnection(program.command('repair')))))
       .description('guide the repair of a failed log directory, step by step')
       .addOption(option('--broker <id>', 'the broker').argParser(integer(0, 2_147_483_647)).makeOptionMandatory())
       .addOption(option('--log-dir <path>', 'its log directory; without it, all its failed ones are listed'))
-      .addOption(
-        option('--method <method>', 'keep the directory, replace the disk, or remove it from log.dirs').choices([
-          'keep',
-          'replace',
-          'remove',
-        ]),
-      )
+      .addOption(repairMethod)
+      .addOption(formerName('--way <method>', repairMethod))
       .addOption(
         option('--run <step>', "run this step: the profile's command for it, or the election").choices([
           'checkDisk',

@@ -1,6 +1,8 @@
 import { type Command, CommanderError } from 'commander'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { keepEveryValue, takeOptionsBefore } from './given-options.js'
+import { ignoredOptionWarnings } from './ignored-options.js'
 
 /** Parses and runs. Usage errors come out as a CliError with exit 2, in one line; help has been printed and is 0. */
 export async function runProgram(
@@ -12,7 +14,12 @@ export async function runProgram(
   const program = build(context, (code) => {
     exit = code
   })
+  program.hook('preAction', (_program, command) => {
+    takeOptionsBefore(command)
+    for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
+  })
   for (const command of allCommands(program)) {
+    keepEveryValue(command)
     command.exitOverride().configureOutput({
       writeOut: (text) => context.output.text(text.replace(/\n$/, '').split('\n')),
       // Reported by the exit point, as every other error.

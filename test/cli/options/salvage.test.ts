@@ -7,8 +7,3 @@ it('makes the folder of a salvage absolute: the report that names it is read fro
   const { salvage } = withSalvageBefore(new Command()).parse(['--salvage', 'saved'], { from: 'user' }).opts()
   expect(salvage).toBe(join(process.cwd(), 'saved'))
 })
-
-it('still refuses an option in its place', () => {
-  const parse = () => withSalvageBefore(new Command()).parse(['--salvage', '--yes'], { from: 'user' })
-  expect(parse).toThrow("option --salvage needs a folder, and '--yes' is an option")
-})

@@ -1,0 +1,79 @@
+import type { Command } from 'commander'
+import type { BuildProgram, CommandContext } from '../../src/cli/process/context.js'
+import { plainText } from '../../src/cli/process/lines.js'
+import { kafkaRecovery } from '../../src/cli/programs/kafka-recovery.js'
+import { kafkaUncleanRecovery } from '../../src/cli/programs/kafka-unclean-recovery.js'
+import { allCommands, runProgram } from '../../src/cli/programs/program.js'
+import { terminalJson } from '../../src/text/terminal-text.js'
+
+// Command lines run in the test's own process. The first word of each names the executable.
+
+export const PROGRAMS: Readonly<Record<string, BuildProgram>> = {
+  'kafka-recovery': kafkaRecovery,
+  'kafka-unclean-recovery': kafkaUncleanRecovery,
+}
+
+function contextOf(program: string, json: boolean, stdout: string[], stderr: string[]): CommandContext {
+  return {
+    program,
+    interruption: {
+      signal: new AbortController().signal,
+      exit: null,
+      whileReading: (work) => work,
+      deferTo() {},
+      dispose() {},
+    },
+    output: {
+      json,
+      columns: null,
+      stderrColumns: null,
+      canAsk: false,
+      closed: false,
+      failure: null,
+      get hasDocument() {
+        return stdout.length > 0
+      },
+      text: (lines) => stdout.push(...[...lines].map(plainText)),
+      document: (value) => stdout.push(terminalJson(value)),
+      async documentWithList(head, key, entries) {
+        const list: unknown[] = []
+        for await (const entry of entries) list.push(entry)
+        this.document({ ...head, [key]: list })
+      },
+      note: (line) => stderr.push(plainText(line)),
+      async flushed() {},
+    },
+  }
+}
+
+export function commandsOf(build: BuildProgram): Command[] {
+  return allCommands(build(contextOf('', false, [], []), () => {}))
+}
+
+/** Sample values for the arguments and options that a command requires, without the option `except`. */
+export function requiredWords({ registeredArguments, options }: Command, except = ''): string[] {
+  return [
+    ...registeredArguments.flatMap(({ required, argChoices }) => (required ? [argChoices?.[0] ?? '1'] : [])),
+    ...options.flatMap(({ mandatory, long = '' }) => (mandatory && long !== except ? [long, '1'] : [])),
+  ]
+}
+
+/** Parses a command line and runs nothing. Rejects with the usage error. */
+export async function parseOnly([program = '', ...argv]: readonly string[]): Promise<{
+  values: Record<string, unknown>
+  notes: string[]
+}> {
+  let values: Record<string, unknown> = {}
+  const notes: string[] = []
+  const build: BuildProgram = (context, finish) => {
+    const built = PROGRAMS[program]!(context, finish)
+    for (const command of allCommands(built)) {
+      command.action(() => {
+        values = command.opts()
+      })
+    }
+    return built
+  }
+  await runProgram(build, contextOf(program, false, [], notes), argv)
+  return { values, notes }
+}
