@@ -8,12 +8,12 @@ import { type DescribedTopic, describeManyTopics } from './read-topic-partitions
 import type { PartitionState, ReadProblem } from './snapshot.js'
 
 export interface ElrRead {
-  /** The state with ELR and last known ELR, where they were reported. */
+  /** The state with ELR and last known ELR, where they were reported. An offline partition may have a leader by then. */
   withElr(state: PartitionState): PartitionState
   readonly problems: readonly ReadProblem[]
 }
 
-type Described = PartitionMap<Pick<PartitionState, 'elr' | 'lastKnownElr'>>
+type Described = PartitionMap<PartitionState>
 
 /** ELR of the topics that have a partition without a leader: elsewhere nothing depends on it. */
 export async function readElr(link: BrokerLink, metadata: MetadataRead, timeoutMs: number): Promise<ElrRead> {
@@ -32,18 +32,15 @@ export async function readElr(link: BrokerLink, metadata: MetadataRead, timeoutM
   return {
     problems,
     withElr(state) {
-      const known = described.get(state)
-      return known === undefined ? state : { ...state, ...known }
+      // The whole state comes from one response. Only Metadata shows a leader that is not on this listener.
+      return state.leader === null ? (described.get(state) ?? state) : state
     },
   }
 }
 
 function collect(topics: readonly DescribedTopic[], described: Described, problems: ReadProblem[]): void {
   for (const topic of topics) {
-    for (const partition of topic.partitions) {
-      const { leader, elr, lastKnownElr } = partition
-      if (leader === null) described.set(partition, { elr, lastKnownElr })
-    }
+    for (const partition of topic.partitions) described.set(partition, partition)
     if (topic.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
       problems.push({ code: 'permission', broker: null, text: `topic ${topic.name}: not allowed to read its ELR` })
     }

@@ -19,7 +19,7 @@ export interface SimulatorOptions {
   readonly port?: number
   /** One JSON line is appended for each request. */
   readonly requestLogFile?: string
-  /** Called for each request before it is answered. */
+  /** Called for each request before it is answered. The answer waits for a promise that it returns. */
   readonly onRequest?: OnRequest
   readonly clock?: Timers
 }
@@ -60,7 +60,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
   const log = options.requestLogFile === undefined ? null : new RequestLog(options.requestLogFile)
   const onRequest: OnRequest = (request, named) => {
     log?.append(request)
-    options.onRequest?.(request, named)
+    return options.onRequest?.(request, named)
   }
   const servers = new Map(
     [...cluster.brokers.values()].map((broker) => [

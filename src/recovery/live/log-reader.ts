@@ -2,9 +2,10 @@ import type { Capabilities, Cluster, LogReadProgress } from '../../cluster/clust
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import { type PartitionState, partitionName } from '../../cluster/snapshot.js'
 import { errorText } from '../../text/error-text.js'
+import { findOvertaken, proofOfWipe } from './overtaken-logs.js'
 
 export interface LogsRead {
-  /** Of each partition asked for, in that order; undefined: it was not reported. Null: reading failed as a whole. */
+  /** Of each partition asked for, in that order; undefined: not reported, or overtaken. Null: the whole read failed. */
   readonly evidences: readonly (PartitionEvidence | undefined)[] | null
   /** By partitionName; null: not reported. */
   readonly reassigning: ReadonlySet<string> | null
@@ -19,7 +20,7 @@ export interface LogsRead {
  * there. That reassignments are not reported is no reason to show nothing: they are looked up again before anything is sent.
  */
 export async function readLogs(
-  cluster: Pick<Cluster, 'readReplicaLogs' | 'reassignments' | 'capabilities'>,
+  cluster: Pick<Cluster, 'readReplicaLogs' | 'readPartitions' | 'reassignments' | 'capabilities'>,
   partitions: readonly PartitionState[],
   options: {
     readonly durationMs: number
@@ -50,7 +51,13 @@ export async function readLogs(
     none ? new Set<string>() : orProblem('reassignments in progress', cluster.reassignments(partitions)),
     options.capabilities ? orProblem('what the brokers offer', cluster.capabilities()) : null,
   ])
-  return { evidences: evidences && inOrder(partitions, evidences), reassigning, capabilities, problems }
+  if (evidences === null) return { evidences, reassigning, capabilities, problems }
+  const overtaken = await findOvertaken(cluster, evidences)
+  const valid = evidences.flatMap((evidence) => {
+    const now = overtaken.get(evidence)
+    return now === undefined ? evidence : (proofOfWipe(evidence, now) ?? [])
+  })
+  return { evidences: inOrder(partitions, valid), reassigning, capabilities, problems }
 }
 
 /** The port promises no order. */

@@ -26,7 +26,7 @@ export interface ScheduleOptions {
 
 export type ClusterToRead = Pick<
   Cluster,
-  'readReplicaLogs' | 'leaderStarts' | 'directories' | 'reassignments' | 'capabilities'
+  'readReplicaLogs' | 'readPartitions' | 'leaderStarts' | 'directories' | 'reassignments' | 'capabilities'
 >
 
 /**

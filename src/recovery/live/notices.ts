@@ -1,15 +1,5 @@
-import {
-  type Broker,
-  type BrokerState,
-  type ClusterSnapshot,
-  type LogDir,
-  type PartitionLeader,
-  partitionName,
-  type TopicPartition,
-} from '../../cluster/snapshot.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
-import type { Alarm, AlarmCode } from '../missing-brokers/alarm.js'
-import { unavailable } from '../missing-brokers/led-to-read.js'
+import type { Broker, BrokerState, LogDir, PartitionLeader, TopicPartition } from '../../cluster/snapshot.js'
+import type { AlarmCode } from '../missing-brokers/alarm.js'
 
 /** Something that was noticed while watching, for the Activity view. Texts from the cluster are not escaped. */
 export type Notice = { readonly at: Date } & (
@@ -77,49 +67,6 @@ export function logDirNotices(known: Map<string, 'failed' | 'good'>, now: readon
     }
   }
   return notices
-}
-
-export function alarmNotices(
-  before: readonly Alarm[],
-  now: readonly Alarm[],
-  gotLeader: readonly (TopicPartition & { readonly leader: Exclude<PartitionLeader, null> })[],
-  { partitions, brokers, readAt: at }: Pick<ClusterSnapshot, 'partitions' | 'brokers' | 'readAt'>,
-): Notice[] {
-  const states = new Map(brokers.map(({ id, state }) => [id, state]))
-  const wholeOf = (one: TopicPartition) => {
-    const state = findPartition(partitions, one)
-    return state === undefined ? [] : unavailable(state, states)
-  }
-  const key = ({ code, broker }: Alarm) => `${code} ${broker}`
-  const was = new Set(before.map(key))
-  const is = new Set(now.map(key))
-  const came = before.flatMap((alarm) => cameTrue(alarm, gotLeader, wholeOf, at))
-  const notice = (kind: 'alarmRaised' | 'alarmEnded', { code, broker, text }: Alarm): Notice => ({
-    at,
-    kind,
-    code,
-    broker,
-    text,
-  })
-  return [
-    ...came,
-    ...now.filter((alarm) => !was.has(key(alarm))).map((alarm) => notice('alarmRaised', alarm)),
-    ...before.filter((alarm) => !is.has(key(alarm))).map((alarm) => notice('alarmEnded', alarm)),
-  ]
-}
-
-function cameTrue(
-  { code, broker, partitions, text }: Alarm,
-  gotLeader: readonly (TopicPartition & { readonly leader: Exclude<PartitionLeader, null> })[],
-  wholeOf: (partition: TopicPartition) => readonly number[],
-  at: Date,
-): Notice[] {
-  // Of a log that was not read no one knows what its lead has cost.
-  if (broker === null || code === 'noQuorum' || code === 'unreadLogMayLead') return []
-  const led = new Set(gotLeader.filter(({ leader }) => leader === broker).map(partitionName))
-  const lost = partitions.filter((partition) => led.has(partitionName(partition)))
-  const whole = [...new Set(lost.flatMap(wholeOf))].sort((a, b) => a - b)
-  return lost.length === 0 ? [] : [{ at, kind: 'alarmCameTrue', broker, partitions: lost, whole, text }]
 }
 
 /** One notice for each leader, and for each whether it came by itself. */

@@ -24,7 +24,8 @@ export async function takeUpLogs({ asked, all, read }: Arrived, slices: Slices):
   let index = 0
   await eachInSlices(asked, slices, 64, ({ tracked, version }) => {
     const evidence = evidences[index++]
-    if (evidence === undefined) incomplete = true
+    // Where a newer snapshot is known already, the next read need not wait for one.
+    if (evidence === undefined) incomplete ||= !tracked.left && tracked.version === version
     else if (takeEvidence(tracked, version, evidence, sameEvidence)) changed = true
   })
   return { changed, incomplete, confirmedAt: all && !incomplete ? (evidences[0]?.readAt ?? null) : null }

@@ -8,6 +8,7 @@ import {
   type LogsOfReading,
   leaderLog,
   oldDiskIsBack,
+  readLog,
 } from './held-logs.js'
 import { replicasWithNothing, type SeenEmpty, withNothing } from './seen-empty.js'
 import {
@@ -70,6 +71,10 @@ export function seenEmptyNow(
         ...(unsure === true && furthestHeld({ held }) === 0 ? { unsure } : {}),
       }
       if (oldDiskIsBack(broker, seen, state, evidence) || hadRecordsBack(broker, seen, state, evidence)) continue
+      // `held` keeps the earlier end of a log that was cut to nothing, so that log gets an entry of its own.
+      for (const { broker: cut, logDir } of state.leader === null ? emptiedSince(held, evidence) : []) {
+        note(cut, now, { ...seenPartition(state), replicas: state.replicas, logDir, held: [] })
+      }
       const log = leaderLog(state, evidence)
       // Whether the others were cut to it is known once the leader's log is read.
       if (log === null || !isSettled(broker, seen, state, log)) note(broker, seenAt, seen)
@@ -116,7 +121,7 @@ interface Found {
   readonly partitions: Map<string, SeenEmptyPartition>
 }
 
-/** What others hold, as it was last read. One that had nothing and is in sync with a log that has records now has them, too. */
+/** The most that others were read with. One that had nothing and is in sync with a log that has records now has them, too. */
 function heldNow(
   broker: number,
   { held, leaderEpoch }: SeenEmptyPartition,
@@ -126,11 +131,28 @@ function heldNow(
   if (state.leader === null) {
     const fresh = heldByOthers(broker, evidence, leaderEpoch)
     const read = new Set(fresh.map((one) => one.broker))
-    return fresh.length === 0 ? held : [...fresh, ...held.filter((one) => !read.has(one.broker))]
+    return fresh.length === 0 ? held : withHighestEnds(held, [...fresh, ...held.filter((one) => !read.has(one.broker))])
   }
   const log = leaderLog(state, evidence)
   if (log === null || isEmptyLog(log)) return held
   return held.filter((one) => one.logEndOffset > 0 || !state.isr.includes(one.broker))
+}
+
+/** A log end never shrinks in memory: the earlier end is the only evidence of the records that were lost. */
+function withHighestEnds(earlier: readonly HeldLog[], later: readonly HeldLog[]): HeldLog[] {
+  const highest = new Map(later.map((log) => [log.broker, log]))
+  for (const log of earlier) {
+    if (log.logEndOffset > (highest.get(log.broker)?.logEndOffset ?? 0)) highest.set(log.broker, log)
+  }
+  return [...highest.values()]
+}
+
+/** The logs that had records, and now end at offset 0. */
+function emptiedSince(held: readonly HeldLog[], evidence: PartitionEvidence | undefined): ReplicaLog[] {
+  return held.flatMap(({ broker, logEndOffset }) => {
+    const log = readLog(broker, evidence)
+    return logEndOffset > 0 && log?.logEndOffset === 0 ? [log] : []
+  })
 }
 
 /** The last epoch it was seen empty in; of the rest what is known. What was certain once stays so. */
@@ -141,7 +163,7 @@ function merged(earlier: SeenEmptyPartition, later: SeenEmptyPartition): SeenEmp
     ...(unsure === true && earlier.unsure === true ? { unsure } : {}),
     leaderEpoch: Math.max(earlier.leaderEpoch, later.leaderEpoch),
     logDir: later.logDir ?? earlier.logDir,
-    held: later.held.length > 0 ? later.held : earlier.held,
+    held: later.held.length > 0 ? withHighestEnds(earlier.held, later.held) : earlier.held,
   }
 }
 

@@ -32,7 +32,7 @@ export interface SeenEmptyPartition extends SeenPartition {
   readonly logDir: string | null
   /** The assignment. Empty: unknown (noted by an older version). */
   readonly replicas: readonly number[]
-  /** What other replicas were last read with. A replica that is missing here was not read. */
+  /** The highest log ends that other replicas were read with. A replica that is missing here was not read. */
   readonly held: readonly HeldLog[]
   /** Perhaps nothing was ever written to it: its directory had older records of other partitions, and no other log with records was read. */
   readonly unsure?: true

@@ -9,7 +9,8 @@ import { composeDiagnosis } from '../live/compose.js'
 import { LiveDecisions } from '../live/decisions.js'
 import { LedLogs } from '../live/led-logs.js'
 import { type Arrived, type ClusterToRead, LogSchedule, type ScheduleOptions } from '../live/log-schedule.js'
-import { alarmNotices, changedBrokers, leaderNotices, logDirNotices, type Notice } from '../live/notices.js'
+import { changedBrokers, leaderNotices, logDirNotices, type Notice } from '../live/notices.js'
+import { OpenAlarms } from '../live/open-alarms.js'
 import { changesOf, NO_CHANGES, sameSurroundings } from '../live/snapshot-changes.js'
 import { takeUpLogs } from '../live/take-up.js'
 import { mergeOffline, type Tracked } from '../live/tracked.js'
@@ -78,6 +79,7 @@ class RunningDiagnosis implements LiveDiagnosis {
   readonly #dirs = new Map<string, 'failed' | 'good'>()
   #tracked: Tracked[] = []
   readonly #decisions = new LiveDecisions()
+  readonly #alarms = new OpenAlarms()
   readonly #led: LedLogs
   readonly #assembly: LiveAssembly
   /** An election of this program has ended. */
@@ -198,9 +200,7 @@ class RunningDiagnosis implements LiveDiagnosis {
       const now = await this.#assembly.assemble(this.#tracked, snapshot, context, slices)
       changed ||= alarmTexts(now) !== alarmTexts(before)
       if (changed) this.#assembly.current = now
-      if (before !== null) {
-        notices.push(...alarmNotices(before.alarms, now.alarms, changes.gotLeader, snapshot))
-      }
+      notices.push(...(await this.#alarms.update(now, snapshot, slices)))
       changes = { ...changes, regrouped: now.regrouped }
       if (await this.#decisions.seeEmptyBrokers(now.emptyBrokers, this.#tracked, slices)) this.#workLeft = true
     }

@@ -1,11 +1,20 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { type ClusterSnapshot, partitionName } from '../../cluster/snapshot.js'
+import { sameState } from '../../cluster/same-reads.js'
+import { type ClusterSnapshot, isCountedOn, partitionName } from '../../cluster/snapshot.js'
+import { findPartition } from '../diagnosis/diagnosis.js'
+import { findOvertaken, keepLogs, proofOfWipe } from '../live/overtaken-logs.js'
 import { type LedCluster, readLedLogs } from '../live/read-led-logs.js'
 import type { LogsOfReading } from '../missing-brokers/held-logs.js'
-import type { LedReading } from '../missing-brokers/led-by-emptied.js'
-import { recall, rememberAll, type SeenEmptyStorage } from '../missing-brokers/remembered.js'
-import { type Situation, shownEmpty, situationOf, toReadForSituation } from '../missing-brokers/situation.js'
+import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
+import { recall, remember, rememberAll, type SeenEmptyStorage } from '../missing-brokers/remembered.js'
+import {
+  type Situation,
+  shownEmpty,
+  situationContext,
+  situationOf,
+  toReadForSituation,
+} from '../missing-brokers/situation.js'
 
 export interface SituationOptions {
   /** How long logs may take that have to be read for it. ms */
@@ -16,41 +25,93 @@ export interface SituationOptions {
   readonly memory?: SeenEmptyStorage
 }
 
+export type SituationCluster = LedCluster & Pick<Cluster, 'snapshot' | 'readPartitions'>
+
+/** A situation with the snapshot that it describes. */
+interface SituationRead {
+  readonly snapshot: ClusterSnapshot
+  readonly situation: Situation
+}
+
+/** Maximum reads for one situation: a cluster whose leaders keep changing must still be reported. */
+const MAX_READS = 3
+
 /**
  * Alarms and advice over the whole cluster: a broker's start does not stop at the partitions that were chosen. Reads the logs
  * that decide it, unless they are known; remembers brokers that are seen empty. Sends nothing that writes.
+ * If leaders change meanwhile, the cluster is read again, and the situation is newer than `snapshot`.
  */
 export async function readSituation(
-  cluster: LedCluster,
+  cluster: SituationCluster,
   snapshot: ClusterSnapshot,
-  { durationMs, known = [], memory }: SituationOptions,
+  options: SituationOptions,
 ): Promise<Situation> {
-  const before = await recall(memory ?? null, snapshot.clusterId)
-  const have = new Set(known.map(({ state }) => partitionName(state)))
-  const missing = toReadForSituation(snapshot, before).filter((state) => !have.has(partitionName(state)))
-  const [read, led] = await Promise.all([
-    missing.length === 0 ? [] : cluster.readReplicaLogs(missing, { durationMs, history: true }),
-    readLedLogs(cluster, snapshot, before, durationMs),
-  ])
-  const offline = [...known, ...read].filter(({ state }) => state.leader === null)
-  const logs = logsOf(offline, led)
-  const { remembered } = await rememberAll(
-    memory ?? null,
-    before,
-    (last) => shownEmpty(snapshot, { offline, led, remembered: last }),
-    () => logs,
-    snapshot,
-  )
-  return situationOf(snapshot, { offline, led, remembered })
+  return (await readConsistently(cluster, snapshot, options)).situation
 }
 
 /** Reads the cluster, and its situation as it is at this moment. Sends nothing that writes. */
 export async function readSituationNow(
-  cluster: LedCluster & Pick<Cluster, 'snapshot'>,
-  options: Omit<SituationOptions, 'known'>,
-): Promise<{ readonly snapshot: ClusterSnapshot; readonly situation: Situation }> {
-  const snapshot = await cluster.snapshot({ logDirs: false, elr: true, configs: true, quorum: true })
-  return { snapshot, situation: await readSituation(cluster, snapshot, options) }
+  cluster: SituationCluster,
+  { logDirs = false, ...options }: Omit<SituationOptions, 'known'> & { readonly logDirs?: boolean },
+): Promise<SituationRead> {
+  return readConsistently(cluster, await takeSnapshot(cluster, logDirs), options)
+}
+
+function takeSnapshot(cluster: SituationCluster, logDirs: boolean): Promise<ClusterSnapshot> {
+  return cluster.snapshot({ logDirs, elr: true, configs: true, quorum: true })
+}
+
+async function readConsistently(
+  cluster: SituationCluster,
+  first: ClusterSnapshot,
+  options: SituationOptions,
+): Promise<SituationRead> {
+  const { durationMs, memory = null } = options
+  let snapshot = first
+  let known = options.known ?? []
+  let before = await recall(memory, snapshot.clusterId)
+  for (let reads = 1; ; reads += 1) {
+    const have = new Set(known.map(({ state }) => partitionName(state)))
+    const missing = toReadForSituation(snapshot, before).filter((state) => !have.has(partitionName(state)))
+    const [read, led] = await Promise.all([
+      missing.length === 0 ? [] : cluster.readReplicaLogs(missing, { durationMs, history: true }),
+      readLedLogs(cluster, snapshot, before, durationMs),
+    ])
+    const all = [...known, ...read].filter(({ state }) => state.leader === null)
+    const overtaken = await findOvertaken(cluster, all)
+    const proofs = [...overtaken].flatMap(([evidence, now]) => proofOfWipe(evidence, now) ?? [])
+    if (proofs.length > 0) {
+      before = await remember(memory, before, { alarms: [], doubtful: [] }, snapshot, logsOf(proofs, NO_LED))
+    }
+    const again = reads < MAX_READS && (overtaken.size > 0 || hasUnlistedLeader(snapshot))
+    const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null).catch(() => null) : null
+    if (next !== null) {
+      known = all.filter((evidence) => !overtaken.has(evidence) && isUnchanged(evidence, next))
+      snapshot = next
+      continue
+    }
+    const offline = all.map((evidence) => (overtaken.has(evidence) ? keepLogs(evidence, () => false) : evidence))
+    const logs = logsOf(offline, led)
+    const { remembered } = await rememberAll(
+      memory,
+      before,
+      (last) => shownEmpty(snapshot, { offline, led, remembered: last }),
+      () => logs,
+      snapshot,
+    )
+    return { snapshot, situation: situationOf(snapshot, { offline, led, remembered }) }
+  }
+}
+
+/** Whether a broker returned, and became a leader, after the snapshot listed the brokers. */
+function hasUnlistedLeader(snapshot: ClusterSnapshot): boolean {
+  const { brokers } = situationContext(snapshot)
+  return snapshot.partitions.some(({ leader }) => typeof leader === 'number' && !isCountedOn(brokers.get(leader)))
+}
+
+function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapshot): boolean {
+  const now = findPartition(partitions, state)
+  return now !== undefined && sameState(state, now)
 }
 
 function logsOf(offline: readonly PartitionEvidence[], led: LedReading): LogsOfReading {

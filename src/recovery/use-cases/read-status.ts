@@ -5,7 +5,7 @@ import { type Reachability, reachabilityOf } from '../diagnosis/reachability.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
 import type { SeenEmptyStorage } from '../missing-brokers/remembered.js'
 import type { Situation } from '../missing-brokers/situation.js'
-import { readSituation } from './read-situation.js'
+import { readSituationNow } from './read-situation.js'
 
 export interface ClusterStatus {
   readonly snapshot: ClusterSnapshot
@@ -27,14 +27,14 @@ export async function readStatus(
   logDurationMs: number,
   memory?: SeenEmptyStorage,
 ): Promise<ClusterStatus> {
-  const snapshot = await cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true })
-  const offline = snapshot.partitions.filter(({ leader }) => leader === null)
-  const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
-  const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
-  const situation = await readSituation(cluster, snapshot, {
+  const { snapshot, situation } = await readSituationNow(cluster, {
+    logDirs: true,
     durationMs: logDurationMs,
     ...(memory ? { memory } : {}),
   })
+  const offline = snapshot.partitions.filter(({ leader }) => leader === null)
+  const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
+  const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
   const { alarms } = situation
   const reachability = reachabilityOf(snapshot)
   return {

@@ -110,7 +110,8 @@ export class BrokerServer {
       return CLOSE
     }
     const partitions = one.named(request)
-    onRequest({ ...logged, api: name, partitions: partitions?.length ?? null }, partitions)
+    const observed = onRequest({ ...logged, api: name, partitions: partitions?.length ?? null }, partitions)
+    if (observed instanceof Promise) await observed
     const effect = this.#options.faults.take({
       broker: broker.id,
       api: name,

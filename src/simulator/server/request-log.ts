@@ -17,7 +17,7 @@ export interface LoggedRequest {
 export type OnRequest = (
   request: LoggedRequest,
   named: readonly { readonly topic: string; readonly partition: number }[] | null,
-) => void
+) => unknown
 
 /** Appends one JSON line for each request, before the answer leaves: a test reads what was and was not sent. */
 export class RequestLog {

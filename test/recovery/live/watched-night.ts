@@ -174,6 +174,11 @@ export class WatchedNight {
       if (this.failLogs !== null) throw new Error(this.failLogs)
       return evidences
     },
+    readPartitions: async () => {
+      const { partitions, clusterId, brokers } = this.snapshot()
+      const brokersUp = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
+      return { found: partitions, missing: [], clusterId, brokersUp }
+    },
     leaderStarts: async (partitions: readonly PartitionState[]) => {
       const starts = new PartitionMap<LogStart>()
       for (const state of partitions) {

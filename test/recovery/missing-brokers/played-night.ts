@@ -2,14 +2,13 @@ import { PartitionMap } from '../../../src/cluster/partition-map.js'
 import type { LogStart, PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../src/cluster/snapshot.js'
 import { epochTimers, type Timers } from '../../../src/lib/clock.js'
-import type { LedCluster } from '../../../src/recovery/live/read-led-logs.js'
 import {
   NOTHING_REMEMBERED,
   type Remembered,
   type SeenEmptyStorage,
 } from '../../../src/recovery/missing-brokers/remembered.js'
 import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
-import { readSituation } from '../../../src/recovery/use-cases/read-situation.js'
+import { readSituation, type SituationCluster } from '../../../src/recovery/use-cases/read-situation.js'
 import { buildCluster } from '../../../src/simulator/build.js'
 import { Controller } from '../../../src/simulator/controller/controller.js'
 import { DESIGNATED, Elections } from '../../../src/simulator/controller/elections.js'
@@ -139,8 +138,14 @@ export class PlayedNight {
     },
   }
 
-  readonly #reader: LedCluster = {
+  readonly #reader: SituationCluster = {
     readReplicaLogs: async (partitions) => partitions.map((state) => this.evidenceOf(state)),
+    snapshot: async () => this.snapshot(),
+    readPartitions: async () => {
+      const { partitions, clusterId, brokers } = this.snapshot()
+      const brokersUp = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
+      return { found: partitions, missing: [], clusterId, brokersUp }
+    },
     leaderStarts: async (partitions) => {
       const starts = new PartitionMap<LogStart>()
       for (const state of partitions) {

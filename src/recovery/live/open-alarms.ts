@@ -1,0 +1,104 @@
+import type { PartitionEvidence } from '../../cluster/replica-log.js'
+import {
+  byTopicPartition,
+  type ClusterSnapshot,
+  hasRole,
+  isCountedOn,
+  type PartitionState,
+  sameTopic,
+} from '../../cluster/snapshot.js'
+import { eachInSlices, type Slices } from '../../lib/slices.js'
+import type { DiagnosedPartition } from '../diagnosis/diagnosed-partition.js'
+import { type Diagnosis, findPartition } from '../diagnosis/diagnosis.js'
+import type { Alarm } from '../missing-brokers/alarm.js'
+import { readLog } from '../missing-brokers/held-logs.js'
+import { unavailable } from '../missing-brokers/led-to-read.js'
+import { situationContext } from '../missing-brokers/situation.js'
+import type { Notice } from './notices.js'
+
+interface OpenAlarm {
+  readonly alarm: Alarm
+  /** The offline partitions that the alarm's broker must not lead, with the logs that showed the danger. */
+  readonly endangered: PartitionEvidence[]
+}
+
+/**
+ * Follows alarms until evidence shows them resolved or come true. A diagnosis without the alarm is no such evidence:
+ * it may lack a log, or have logs that were cut before the metadata named the new leader.
+ */
+export class OpenAlarms {
+  /** By code and broker. Null: there was no diagnosis yet. */
+  #open: ReadonlyMap<string, OpenAlarm> | null = null
+
+  /** @returns the alarms that came true, were raised or ended since the last call */
+  async update(
+    { alarms, partitions }: Pick<Diagnosis, 'alarms' | 'partitions'>,
+    snapshot: ClusterSnapshot,
+    slices: Slices,
+  ): Promise<Notice[]> {
+    const before = this.#open
+    const open = new Map<string, OpenAlarm>()
+    for (const alarm of alarms) {
+      const endangered: PartitionEvidence[] = []
+      // The cost of an unread log becoming leader is unknown, so that alarm cannot come true.
+      const named = alarm.broker === null || alarm.code === 'unreadLogMayLead' ? [] : alarm.partitions
+      await eachInSlices(named, slices, 256, (partition) => {
+        const evidence = findPartition(partitions, partition)?.decided?.evidence
+        if (evidence) endangered.push(evidence)
+      })
+      open.set(`${alarm.code} ${alarm.broker}`, { alarm, endangered })
+    }
+    this.#open = open
+    if (before === null) return []
+
+    const { brokers } = situationContext(snapshot)
+    const at = snapshot.readAt
+    const cameTrue: Notice[] = []
+    for (const [key, { alarm, endangered }] of before) {
+      const { broker, text } = alarm
+      if (broker === null) continue
+      const active = alarms.filter((other) => other.broker === broker && other.code !== 'unreadLogMayLead')
+      const entry = open.get(key) ?? { alarm, endangered: [] }
+      const lost: PartitionState[] = []
+      await eachInSlices(endangered, slices, 256, (evidence) => {
+        const state = findPartition(snapshot.partitions, evidence.state)
+        if (state === undefined || !sameTopic(evidence.state, state.topicId)) return
+        if (state.leader === broker) lost.push(state)
+        // A stopped broker may return with another disk: the memory of emptied logs follows it from here.
+        if (!isCountedOn(brokers.get(broker)) || active.some((other) => findPartition(other.partitions, state))) return
+        if (isUnresolved(broker, evidence, findPartition(partitions, state))) entry.endangered.push(evidence)
+      })
+      if (entry.endangered.length > 0) open.set(key, entry)
+      if (lost.length === 0) continue
+      const whole = [...new Set(lost.flatMap((state) => unavailable(state, brokers)))].sort((a, b) => a - b)
+      const names = lost.map(({ topic, partition }) => ({ topic, partition })).sort(byTopicPartition)
+      cameTrue.push({ at, kind: 'alarmCameTrue', broker, partitions: names, whole, text })
+    }
+    return [
+      ...cameTrue,
+      ...onlyIn(open, before).map((alarm): Notice => ({ at, kind: 'alarmRaised', ...alarm })),
+      ...onlyIn(before, open).map((alarm): Notice => ({ at, kind: 'alarmEnded', ...alarm })),
+    ]
+  }
+}
+
+/** Whether the broker may still become leader, and a log that showed the danger is now unread or shorter. */
+function isUnresolved(broker: number, alarming: PartitionEvidence, now: DiagnosedPartition | undefined): boolean {
+  if (now === undefined) return false
+  const { state, decided } = now
+  if (state.isr.length === 0 && state.lastKnownElr === null) return true
+  if (!hasRole(broker, state)) return false
+  return alarming.replicas.some((earlier) => {
+    const log = readLog(earlier.broker, decided?.evidence ?? undefined)
+    return earlier.kind === 'read' && (log === null || log.logEndOffset < earlier.logEndOffset)
+  })
+}
+
+function onlyIn(
+  alarms: ReadonlyMap<string, OpenAlarm>,
+  others: ReadonlyMap<string, OpenAlarm>,
+): Pick<Alarm, 'code' | 'broker' | 'text'>[] {
+  return [...alarms].flatMap(([key, { alarm }]) =>
+    others.has(key) ? [] : [{ code: alarm.code, broker: alarm.broker, text: alarm.text }],
+  )
+}
