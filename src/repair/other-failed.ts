@@ -49,6 +49,11 @@ export function otherFailed(
   })
 }
 
+/** The directories that forbid a start even with the old disks: they were seen empty, and their gate is shut. */
+export function emptiedAndShut(others: readonly OtherFailed[]): OtherFailed[] {
+  return others.filter(({ emptied, holds }) => emptied === true && holds > 0)
+}
+
 /** What they mean for the start of the broker, one line each. */
 export function otherFailedLines(others: readonly OtherFailed[], broker: number): string[] {
   return others.map(({ path, holds, emptied }) =>

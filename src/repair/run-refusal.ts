@@ -1,7 +1,7 @@
 import { upRefusal } from '../recovery/confirm/election-refusal.js'
 import { unsavedRefusal } from '../recovery/missing-brokers/unread-disks-advice.js'
 import { gateLines } from './gate.js'
-import { otherFailedLines } from './other-failed.js'
+import { emptiedAndShut, otherFailedLines } from './other-failed.js'
 import type { Repair, RepairReading } from './reading.js'
 import type { RepairCommandName } from './repair-commands.js'
 import { gateText, nothingText } from './repair-lines.js'
@@ -52,7 +52,7 @@ function wipeRefusal(
   // With its old disk it brings back what no one else has.
   if (method === 'keep') {
     if (gate.alarms.length > 0) return gateText(reading).join('; ')
-    const emptied = reading.otherFailed.filter((other) => other.emptied === true && other.holds > 0)
+    const emptied = emptiedAndShut(reading.otherFailed)
     if (emptied.length > 0) return otherFailedLines(emptied, broker).join('; ')
     if (reading.seenEmptiedAt === null) return null
     if (oldDiskBack !== true) {

@@ -2,6 +2,7 @@ import { brokerList, count } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import { costText, isRegistering, lookingSteps, saveFirst, watchStep } from './common-steps.js'
 import { emptyingSteps } from './emptying-steps.js'
+import { emptiedAndShut, otherFailedLines } from './other-failed.js'
 import {
   firstNames,
   onlyCopies,
@@ -64,6 +65,7 @@ function statusOf(
 
 function keepSteps(input: StepsInput): StepDraft[] {
   const { broker, path, phase, brokerState, directoryOnline } = input
+  const emptied = emptiedAndShut(input.otherFailed ?? [])
   const done = (brokerState === 'up' && directoryOnline && phase !== 'failed') || isRegistering(input)
   return [
     ...lookingSteps(input),
@@ -93,10 +95,12 @@ function keepSteps(input: StepsInput): StepDraft[] {
         { kind: 'onHost', words: ['kafka-server-start.sh', '-daemon', 'SERVER.PROPERTIES'] },
       ],
       check: `broker ${broker} is up, ${path} is online`,
-      seen: `broker ${broker} is ${brokerState}. ${costText(input.impact)}`,
+      seen: [`broker ${broker} is ${brokerState}`, ...otherFailedLines(emptied, broker), costText(input.impact)].join(
+        '. ',
+      ),
       command: brokerState === 'up' ? 'restart' : 'start',
       isDone: done,
-      isReady: input.impact.noGoAhead === null && input.gate.alarms.length === 0,
+      isReady: input.impact.noGoAhead === null && input.gate.alarms.length === 0 && emptied.length === 0,
     },
     watchStep(input),
   ]

@@ -45,6 +45,7 @@ export function diagnosisOf(
     confirmedAt: null,
     alarms: [],
     seenEmpty: [],
+    unreadDisks: [],
     plan: makePlan({
       clusterId: 'here',
       evidences: evidences.filter(({ state }) => state.leader === null),

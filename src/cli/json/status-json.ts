@@ -28,7 +28,7 @@ export function statusToJson(status: ClusterStatus, name: string | null, seen: r
     viewIsOld: status.reachability.viewIsOld,
     underMinIsr: status.underMinIsr.map(({ topic, partition }) => ({ topic, partition })),
     alarms: status.alarms.flatMap(alarmToJson),
-    start: status.situation.starts.map(startToJson),
+    start: status.situation.starts.map((start) => startToJson(start, status.situation)),
     seenEmpty: status.situation.seenEmpty.map(({ broker, seenAt, partitions }) => ({ broker, seenAt, partitions })),
     refills: status.situation.refills.map(({ broker, seenAt, elected }) => ({ broker, seenAt, partitions: elected })),
     unreadDisks: status.situation.unreadDisks,
@@ -59,12 +59,16 @@ export function alarmToJson({ code, text, broker, partitions, alsoStop, commands
 }
 
 /** In the order in which to start them; none while an alarm is active. Numbers are of partitions. */
-function startToJson({ bringsBack, harms, emptiedWipes, ...start }: StartAdvice) {
+function startToJson(
+  { bringsBack, harms, emptiedWipes, ...start }: StartAdvice,
+  { unreadDisks }: ClusterStatus['situation'],
+) {
   return {
     ...start,
     bringsBack: bringsBack.length,
     harms: harms.length,
     emptiedWipes: emptiedWipes.length,
+    saveFirst: unreadDisks.some(({ broker }) => broker === start.broker),
   }
 }
 

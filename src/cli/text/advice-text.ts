@@ -70,16 +70,13 @@ export function startText(situation: Situation): TextLine[] {
   if (anyStartHarms(alarms)) return [...unsure, ...unread]
   if (forbidsStarts(alarms)) return [...unsure, ...seenEmpty.map((one) => seenEmptyText(one, null)), ...unread]
   const noSafeOrder = noSafeOrderText(seenEmpty, situation)
-  const seen = new Set(seenEmpty.map(({ broker }) => broker))
-  const others = starts.filter(({ broker }) => !seen.has(broker))
-  const useful = others.filter((advice) => isUseful(advice, situation))
-  const useless = others.filter((advice) => !isUseful(advice, situation))
+  const noneMissing = starts.length + seenEmpty.length === 0
+  const useful = starts.filter((advice) => isUseful(advice, situation))
+  const useless = starts.filter((advice) => !isUseful(advice, situation))
   return [
     ...withCommands(uncleanTopicsLines(situation.uncleanTopics, situation.brokers)),
-    ...(starts.length === 0 ? [] : withCommands(uncleanUnknownLines(situation.uncleanUnknown, situation.brokers))),
-    ...(starts.length === 0
-      ? []
-      : withCommands(uncleanByControllerLines(situation.uncleanByController, situation.brokers))),
+    ...(noneMissing ? [] : withCommands(uncleanUnknownLines(situation.uncleanUnknown, situation.brokers))),
+    ...(noneMissing ? [] : withCommands(uncleanByControllerLines(situation.uncleanByController, situation.brokers))),
     ...unsure,
     ...seenEmpty.map((one) => seenEmptyText(one, situation)),
     ...(noSafeOrder === null ? [] : [noSafeOrder]),

@@ -86,7 +86,7 @@ export function codeExplanation(code: AcceptableCode, where: ToldIn): { readonly
     case 'empty':
       return {
         what: 'The best log that was read has no records, but others may.',
-        next: `Start the brokers that were not read, as [3] says; or ${BY_HAND[where]}, and lose what the others hold.`,
+        next: `See [3] for which of the unread brokers may start; or ${BY_HAND[where]}, and lose what the others hold.`,
       }
     case 'unread':
       return {

@@ -10,10 +10,12 @@ import type { PlanningContext } from '../planning/planning-context.js'
 import { betterMissingWarning } from '../planning/warnings.js'
 import { betterMissingBrokers } from './decision-groups.js'
 
+type StartLimits = Pick<Situation, 'alarms' | 'seenEmpty' | 'unreadDisks'>
+
 /** What the situation of the cluster adds to a plan's warnings, and takes from its advice. */
 export function withSituation(
   plan: RecoveryPlan,
-  situation: Pick<Situation, 'alarms' | 'seenEmpty'>,
+  situation: StartLimits,
   context: Pick<PlanningContext, 'brokers'>,
 ): RecoveryPlan {
   const { partitions, skipped } = withSeenEmpty(withAlarmedLeaders(plan, situation.alarms), situation.seenEmpty)
@@ -60,24 +62,25 @@ function withSeenEmpty(plan: RecoveryPlan, seen: readonly SeenEmpty[]): Recovery
   return { ...plan, partitions: plan.partitions.map((planned) => notProbablyMore(planned, brokers)) }
 }
 
-/** A start that an alarm forbids, or of a broker whose log was seen empty, is no advice for a partition without a candidate either. */
+/** A start affects every partition of its broker, so what forbids it anywhere applies to the advice for each. */
 function withStartAdvice(
   skipped: readonly SkippedPartition[],
-  { alarms, seenEmpty }: Pick<Situation, 'alarms' | 'seenEmpty'>,
+  { alarms, seenEmpty, unreadDisks }: StartLimits,
   context: Pick<PlanningContext, 'brokers'>,
 ): readonly SkippedPartition[] {
-  const forbidden = forbidsStarts(alarms)
-  if (!forbidden && seenEmpty.length === 0) return skipped
-  const emptiedOn = emptied(seenEmpty)
-  return skipped.map((one) =>
-    withAdvice(one, context, { forbidden, emptied: new Set(emptiedOn.get(partitionName(one))) }),
-  )
+  const starts = {
+    forbidden: forbidsStarts(alarms),
+    emptied: new Set(seenEmpty.map(({ broker }) => broker)),
+    unsaved: new Set(unreadDisks.map(({ broker }) => broker)),
+  }
+  if (!starts.forbidden && starts.emptied.size + starts.unsaved.size === 0) return skipped
+  return skipped.map((partition) => withAdvice(partition, context, starts))
 }
 
 /** The same for one partition, for where it is reported by itself. */
 export function skippedInSituation(
   skipped: SkippedPartition,
-  situation: Pick<Situation, 'alarms' | 'seenEmpty'>,
+  situation: StartLimits,
   context: Pick<PlanningContext, 'brokers'>,
 ): SkippedPartition {
   return withStartAdvice([skipped], situation, context)[0] ?? skipped

@@ -139,7 +139,7 @@ export async function assemble(
   const grouped = groups.groups()
   // What was seen empty is no start to be advised, whatever its old disk would bring.
   const emptied = new Set(seenEmpty.map(({ broker }) => broker))
-  const advice = starts.advice(emptied).filter(({ broker }) => !emptied.has(broker))
+  const advice = starts.advice(emptied)
   const unreadDisks = cutByStart(remembered.unreadDisks, snapshot)
   const lines = startLines(advice, snapshot.brokers, bringsBack, electableOnce, unreadDisks)
   if (slices.due()) await slices.pause()

@@ -26,6 +26,7 @@ export function composeDiagnosis(parts: DiagnosisParts): Diagnosis {
     overview,
     alarms,
     seenEmpty,
+    unreadDisks: overview.unreadDisks,
     plan,
     context,
     brokers: snapshot.brokers,

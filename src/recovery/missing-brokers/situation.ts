@@ -27,7 +27,7 @@ import { cutByStart, type UnreadDisk } from './unread-disks.js'
 export interface Situation {
   /** The gravest first. */
   readonly alarms: readonly Alarm[]
-  /** In the order in which to start them. Empty while an alarm is active: then nothing is to be started. */
+  /** The brokers to start, in order; never one of `seenEmpty`. Empty while an alarm forbids starts. */
   readonly starts: readonly StartAdvice[]
   /** Topics that allow unclean elections, which may have one by what is advised (uncleanTopics), by name. */
   readonly uncleanTopics: readonly string[]

@@ -74,7 +74,7 @@ const shared = new SharedParts<StartFinding>()
  */
 export interface StartAdviceCollector {
   add(partition: TopicPartition, findings: readonly StartFinding[]): void
-  /** `notToStart`: brokers with emptied disks. No other waits for one of these. */
+  /** `notToStart`: brokers with emptied disks. They are left out, and no other broker waits for them. */
   advice(notToStart: ReadonlySet<number>): StartAdvice[]
 }
 
@@ -89,17 +89,19 @@ export function startAdviceCollector({ brokers }: Pick<AdviceContext, 'brokers'>
       }
     },
     advice: (notToStart) =>
-      inStartOrder(found).map(([broker, findings], index) => ({
-        broker,
-        state: brokers.get(broker) === 'fenced' ? 'fenced' : 'down',
-        order: index + 1,
-        bringsBack: findings.bringsBack,
-        once: byBroker(findings.once),
-        before: byBroker(findings.before).filter((other) => !notToStart.has(other.broker)),
-        cuts: byBroker(findings.cuts),
-        harms: findings.harms,
-        emptiedWipes: findings.emptiedWipes,
-      })),
+      inStartOrder(found)
+        .filter(([broker]) => !notToStart.has(broker))
+        .map(([broker, findings], index) => ({
+          broker,
+          state: brokers.get(broker) === 'fenced' ? 'fenced' : 'down',
+          order: index + 1,
+          bringsBack: findings.bringsBack,
+          once: byBroker(findings.once),
+          before: byBroker(findings.before).filter((other) => !notToStart.has(other.broker)),
+          cuts: byBroker(findings.cuts),
+          harms: findings.harms,
+          emptiedWipes: findings.emptiedWipes,
+        })),
   }
 }
 

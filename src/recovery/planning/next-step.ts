@@ -27,8 +27,10 @@ export function whyNoCandidate(
 interface StartsNow {
   /** An alarm forbids every start. */
   readonly forbidden: boolean
-  /** Brokers whose log of the partition was seen empty: their start helps nothing. */
+  /** Brokers that were seen empty, and whose start would wipe this partition or any other. */
   readonly emptied: ReadonlySet<number>
+  /** Brokers whose start cuts logs that are not saved yet. Absent: none. */
+  readonly unsaved?: ReadonlySet<number>
 }
 
 const NOTHING_KNOWN: StartsNow = { forbidden: false, emptied: new Set() }
@@ -53,24 +55,27 @@ export function withAdvice(
 export function nextStepWithoutCandidate(
   { state, replicas }: PartitionEvidence,
   { brokers }: Pick<PlanningContext, 'brokers'>,
-  { forbidden, emptied } = NOTHING_KNOWN,
+  { forbidden, emptied, unsaved } = NOTHING_KNOWN,
 ): string {
   // The restart that a repaired directory needs is a start, too.
   if (forbidden) return 'do what the ALARM says, and start no broker before'
-  const kinds = new Map<Kind, number[]>()
+  const kinds = new Map<Kind | 'emptied', number[]>()
   for (const broker of [...state.replicas].sort((a, b) => a - b)) {
     const replica = replicas.find((one) => one.broker === broker)
     const kind = kindOf(broker, replica?.kind === 'notRead' ? replica.cause : null, state.offlineReplicas, brokers)
-    if ((kind !== 'down' && kind !== 'fenced') || !emptied.has(broker)) addTo(kinds, kind, broker)
-  }
-  if (kinds.size === 0) {
-    return `do what kafka-recovery status says about ${brokerList(state.replicas.filter((id) => emptied.has(id)))}, seen EMPTY before`
+    addTo(kinds, emptied.has(broker) ? 'emptied' : kind, broker)
   }
   const clauses = (['fenced', 'down', 'directory', 'late', 'other'] as const).flatMap((kind) => {
     const of = kinds.get(kind)
     return of === undefined ? [] : clause(kind, of, lastLeader(state))
   })
-  return `${clauses.join(', or ')}. If none of this is possible, its data is lost`
+  const toStart = (['fenced', 'down', 'directory'] as const).flatMap((kind) => kinds.get(kind) ?? [])
+  const toSave = toStart.filter((broker) => unsaved?.has(broker))
+  const steps = `${toSave.length === 0 ? '' : `save the disks of ${brokerList(toSave)} first; then `}${clauses.join(', or ')}`
+  const blocked = kinds.get('emptied')
+  if (blocked === undefined) return `${steps}. If none of this is possible, its data is lost`
+  const warning = `NOT start ${brokerList(blocked)} yet (seen with an EMPTY log): kafka-recovery status says what comes first`
+  return clauses.length === 0 ? `do ${warning}` : `${steps}. Do ${warning}`
 }
 
 type Kind = 'fenced' | 'down' | 'directory' | 'late' | 'other'

@@ -9,13 +9,14 @@ import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
 import { readStatus } from '../../../src/recovery/use-cases/read-status.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { RUNS } from '../../runs.js'
 import { OPTIONS } from './watched-night.js'
 
 // In night-shift the start of broker 1 makes the empty log of broker 6 leader of ledger-0, and wipes brokers 4 and 5.
 
 const LEDGER = { topic: 'ledger', partition: 0 }
 /** `npm test` tries every fifth request; the long run of the properties tries all. */
-const STRIDE = Number(process.env.FC_RUNS ?? 1) < 1 ? 5 : 1
+const STRIDE = RUNS < 1 ? 5 : 1
 const NEVER_MS = 3_600_000
 
 interface Night {

@@ -26,9 +26,9 @@ it('leaves the order of starts to status', () => {
   )
 })
 
-it('does not name a broker whose log of this partition was seen empty', () => {
+it('warns against the start of a broker that was seen empty', () => {
   expect(nextStepWithoutCandidate(evidence, context, { forbidden: false, emptied: new Set([6]) })).toMatch(
-    /^start broker 1 with its old disk, as kafka-recovery status says\. If/,
+    /^start broker 1 with its old disk, as kafka-recovery status says\. Do NOT start broker 6 yet/,
   )
 })
 

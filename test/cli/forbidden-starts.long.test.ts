@@ -1,0 +1,113 @@
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { statusToJson } from '../../src/cli/json/status-json.js'
+import { partitionName } from '../../src/cluster/snapshot.js'
+import {
+  NOTHING_REMEMBERED,
+  type Remembered,
+  type SeenEmptyStorage,
+} from '../../src/recovery/missing-brokers/remembered.js'
+import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
+import { readStatus } from '../../src/recovery/use-cases/read-status.js'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { OPTIONS } from '../recovery/live/watched-night.js'
+import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
+
+// Broker 6 of night-shift has an empty log of ledger-0. Once it is stopped, only the memory knows that its start wipes.
+
+const folder = ownFolder()
+const simulated = simulators()
+const { events: _, ...night } = loadNamedScenario('night-shift')
+
+/** The brokers that a text says to start. */
+function advisedStarts(text: string): number[] {
+  const phrases = text
+    .replace(/\s+/g, ' ')
+    .matchAll(/(?<!not )\b(?:re)?start (?:brokers? )?(\d+(?:(?:, | and )\d+)*)/gi)
+  return [...new Set([...phrases].flatMap(([, ids = '']) => ids.split(/\D+/).map(Number)))].sort()
+}
+
+function memoryWith(first: Remembered): SeenEmptyStorage {
+  let kept = first
+  return {
+    load: async () => kept,
+    save: async (_cluster, remembered) => {
+      kept = remembered
+    },
+  }
+}
+
+test('no command advises the start of a broker that was seen empty, until that is safe', async () => {
+  const { simulator, server } = await simulated(night)
+  const run = (...args: readonly string[]) => recovery(...args, ...server)
+  const starts = async () => documentOf(await run('status', '--json')).start
+  // Also records which partitions each directory holds.
+  await run('log-dirs')
+  await simulator.apply({ brokerDown: 6 })
+
+  expect(await starts()).toMatchObject([
+    { broker: 1, order: 1 },
+    { broker: 2, order: 2 },
+  ])
+  const [plan, runbook] = [folder.path('plan.json'), folder.path('runbook')]
+  for (const args of [
+    ['status'],
+    ['plan', '--all-offline-partitions', '--all', '--output', plan, '--output-runbook', runbook],
+    ['plan', 'clickstream-5', '--json'],
+    ['elect', '--plan', plan, '--dry-run'],
+  ]) {
+    const { stdout, stderr } = await run(...args)
+    expect(stdout, args.join(' ')).toContain('Do NOT start broker 6')
+    expect(advisedStarts(stdout + stderr), args.join(' ')).toContain(1)
+    expect(advisedStarts(stdout + stderr), args.join(' ')).not.toContain(6)
+  }
+  const files = (await readdir(runbook, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
+  for (const file of [plan, ...files.map(({ parentPath, name }) => join(parentPath, name))]) {
+    expect(advisedStarts(await readFile(file, 'utf8')), file).not.toContain(6)
+  }
+  for (const path of ['/data/a', '/data/b']) {
+    for (const method of ['keep', 'replace']) {
+      const { stdout } = await run('repair', '--broker', '6', '--log-dir', path, '--method', method)
+      expect.soft(stdout, `${path} ${method}`).toMatch(/\[NOT YET\] (Start|Restart) broker 6/)
+      expect.soft(stdout, `${path} ${method}`).not.toContain('start it with its original disks')
+    }
+  }
+
+  expect((await run('elect', '--leader', 'ledger-0=4', '--yes')).exit).toBe(0)
+  expect(await starts()).toContainEqual(expect.objectContaining({ broker: 6 }))
+})
+
+test('no screen advises the start of a broker that was seen empty', async () => {
+  const memory = memoryWith(NOTHING_REMEMBERED)
+  await dataOf(night, [], memory)
+  const data = await dataOf(night, [{ brokerDown: 6 }], memory)
+  const drawn = new DrawnConsole(data, { columns: 200, rows: 60 })
+  const frames = [
+    drawn.frame(),
+    drawn.show('brokers'),
+    ...(data.diagnosis?.partitions ?? []).map((partition) =>
+      drawn.show('compare', { partition: partitionName(partition), details: 'yes' }),
+    ),
+  ]
+  expect(advisedStarts(frames.map(({ text }) => text).join('\n'))).toEqual([1, 2])
+})
+
+test('plan and status --json say to save an unread disk before its broker starts', async () => {
+  const { simulator } = await simulated(night)
+  await simulator.apply({ brokerDown: 6 })
+  const cluster = await connectTo([simulator])
+  const { snapshot } = await readStatus(cluster, 10_000)
+  const partitions = snapshot.partitions
+    .filter(({ leader, replicas }) => leader !== null && replicas.includes(2))
+    .map((state) => ({ ...state, leaderEpoch: state.leaderEpoch - 1 }))
+  const memory = memoryWith({ ...NOTHING_REMEMBERED, unreadDisks: [{ broker: 2, report: null, partitions }] })
+
+  const { start } = statusToJson(await readStatus(cluster, 10_000, memory), null, [])
+  expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])
+  const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, { ...OPTIONS, memory })
+  const starting = plan.skipped.filter(({ reason }) => advisedStarts(reason).includes(2))
+  expect(starting).not.toEqual([])
+  for (const { reason } of starting) expect(reason).toContain('save the disks of broker 2 first')
+})
