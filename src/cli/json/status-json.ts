@@ -27,6 +27,12 @@ export function statusToJson(status: ClusterStatus, name: string | null, seen: r
     leaderNotOnListener: status.reachability.notOnListener,
     viewIsOld: status.reachability.viewIsOld,
     underMinIsr: status.underMinIsr.map(({ topic, partition }) => ({ topic, partition })),
+    underReplicated: status.underReplicated.map(({ topic, partition, replicas, isr }) => ({
+      topic,
+      partition,
+      replicas,
+      isr,
+    })),
     alarms: status.alarms.flatMap(alarmToJson),
     start: status.situation.starts.map((start) => startToJson(start, status.situation)),
     seenEmpty: status.situation.seenEmpty.map(({ broker, seenAt, partitions }) => ({ broker, seenAt, partitions })),

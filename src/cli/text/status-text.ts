@@ -48,6 +48,7 @@ export function statusText(
     ...failedLogDirLines(status, width),
     ...seenFailureLines(seen),
     ...(status.alarms.length === 0 ? advice : []),
+    ...underReplicatedLines(status),
     ...summaryLines(status, seen.length, ordersLeft),
   ]
 }
@@ -206,9 +207,18 @@ function silentAboutDirs({ brokers, logDirs }: Pick<ClusterSnapshot, 'brokers' |
   return brokers.flatMap(({ id }) => (reported.has(id) ? [] : [id]))
 }
 
+function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
+  if (underReplicated.length === 0) return []
+  const behind = new Set(underReplicated.flatMap(({ replicas, isr }) => replicas.filter((id) => !isr.includes(id))))
+  const brokers = brokerList([...behind].sort((a, b) => a - b))
+  return [
+    `under-replicated: ${counted(underReplicated.length, 'online partition')}, out of sync on ${brokers}: ${namesText(underReplicated)}`,
+  ]
+}
+
 /** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
 function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number): string[] {
-  const { underMinIsr, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
+  const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { ledByUnreachable, notOnListener, viewIsOld } = reachability
   const led = underMinIsr.filter(({ leader }) => leader !== null)
   const offlineToo = underMinIsr.length - led.length
@@ -226,9 +236,9 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
       ? 'under min ISR: none known'
       : `under min ISR: ${counted(underMinIsr.length, 'partition')}${aside}${names}`,
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
-    healthy
+    healthy && underReplicated.length === 0
       ? `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
-      : `summary: ${times(offline.length, 'partition')} OFFLINE, ${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
+      : `summary: ${times(offline.length, 'partition')} OFFLINE, ${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${underReplicated.length === 0 ? '' : `${counted(underReplicated.length, 'partition')} under-replicated, `}${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
   ]
 }
 

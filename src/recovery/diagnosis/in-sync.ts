@@ -11,6 +11,11 @@ export function isUnderMinIsr(
   return needed !== null && state.isr.length < needed
 }
 
+/** Fewer in-sync replicas than assigned ones. */
+export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' | 'replicas'>): boolean {
+  return isr.length < replicas.length
+}
+
 /** How a partition that has a leader is replicated. `underMinIsr`: its leader refuses writes with acks=all. */
 export type LedStanding = 'underMinIsr' | 'outOfSync' | 'inSync'
 
@@ -21,7 +26,7 @@ export function ledStanding(
 ): LedStanding | null {
   if (state.leader === null) return null
   if (isUnderMinIsr(state, snapshot)) return 'underMinIsr'
-  return state.isr.length < state.replicas.length ? 'outOfSync' : 'inSync'
+  return isUnderReplicated(state) ? 'outOfSync' : 'inSync'
 }
 
 /** How the partitions of a cluster are replicated, and who leads them. */
@@ -51,7 +56,7 @@ export function replicationCounts(snapshot: Pick<ClusterSnapshot, 'partitions' |
   for (const state of snapshot.partitions) {
     if (typeof state.leader === 'number') countUp(ledBy, state.leader)
     if (state.leader !== null) led += 1
-    if (state.isr.length < state.replicas.length) outOfSync += 1
+    if (isUnderReplicated(state)) outOfSync += 1
     if (!isUnderMinIsr(state, snapshot)) continue
     underMinIsr += 1
     if (state.leader === null) continue

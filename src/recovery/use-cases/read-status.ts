@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import type { ClusterSnapshot, LogDir, PartitionState } from '../../cluster/snapshot.js'
-import { isUnderMinIsr } from '../diagnosis/in-sync.js'
+import { isUnderMinIsr, isUnderReplicated } from '../diagnosis/in-sync.js'
 import { type Reachability, reachabilityOf } from '../diagnosis/reachability.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
 import type { SeenEmptyStorage } from '../missing-brokers/remembered.js'
@@ -19,6 +19,8 @@ export interface ClusterStatus {
   readonly situation: Situation
   /** Nothing of the above, every broker up, and all of it could be read. */
   readonly healthy: boolean
+  /** Partitions with a leader and a replica out of sync. They still serve, so `healthy` and exit codes ignore them. */
+  readonly underReplicated: readonly PartitionState[]
 }
 
 /** What is wrong with a cluster. `logDurationMs`: how long logs may take that are read to see whether there is an alarm. */
@@ -41,6 +43,7 @@ export async function readStatus(
     snapshot,
     offline,
     underMinIsr,
+    underReplicated: snapshot.partitions.filter((state) => state.leader !== null && isUnderReplicated(state)),
     failedLogDirs,
     alarms,
     reachability,

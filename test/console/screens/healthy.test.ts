@@ -56,7 +56,7 @@ describe('a healthy cluster', () => {
     const text = flat(new DrawnConsole(await dataOf(calm([3])), { columns: 80, rows: 24 }).frame().body)
     expect(text).toContain('All 4 partitions have a leader. Watching.')
     expect(text).toContain('Brokers 2 of 3 up, DOWN 3: see [3]')
-    expect(text).toContain('Replicas 4 of 4 partitions have replicas out of sync')
+    expect(text).toContain('Replicas 4 of 4 partitions are under-replicated')
     expect(text).toContain('Log directories 2 online; not reported by 3')
   })
 

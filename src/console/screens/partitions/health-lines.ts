@@ -78,7 +78,7 @@ function replicasFact(snapshot: ClusterSnapshot, isOld: boolean): Fact {
     return { name: 'Replicas', text: 'all in sync', token: partitions === 0 ? 'plain' : 'ok' }
   }
   const below = underMinIsr === 0 ? '' : `; ${wholeNumber(underMinIsr)} below min ISR`
-  const text = `${wholeNumber(outOfSync)} of ${counted(partitions, 'partition')} ${outOfSync === 1 ? 'has' : 'have'} replicas out of sync${below}`
+  const text = `${wholeNumber(outOfSync)} of ${counted(partitions, 'partition')} ${outOfSync === 1 ? 'is' : 'are'} under-replicated${below}`
   return { name: 'Replicas', text, token: 'warning' }
 }
 

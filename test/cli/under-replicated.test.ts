@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest'
+import { checkScenario } from '../../src/simulator/scenario.js'
+import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { documentOf, ownFolder, recovery, simulators } from './harness.js'
+
+ownFolder()
+const simulated = simulators()
+const BROKERS = [1, 2, 3]
+
+/** All brokers are up; those outside the ISR are days behind. */
+function clusterWith(isr: readonly number[], minIsr: number): object {
+  const logs = BROKERS.map((id) => [
+    id,
+    { logDir: '/a', logStartOffset: 0, logEndOffset: isr.includes(id) ? 900_000 : 10, epochs: [[0, 0]] },
+  ])
+  const partition = { partition: 0, assignment: BROKERS, leader: 1, isr, elr: [], lastKnownElr: [] }
+  return {
+    clusterId: 'SIMULATED-lagging',
+    catchUpOffsetsPerSecond: 1,
+    brokers: BROKERS.map((id) => ({ id, state: 'up', logDirs: ['/a'] })),
+    topics: [
+      {
+        name: 'orders',
+        config: { 'min.insync.replicas': String(minIsr) },
+        partitions: [{ ...partition, logs: Object.fromEntries(logs) }],
+      },
+    ],
+  }
+}
+
+test.each([
+  { isr: [1], minIsr: 1, behind: 'brokers 2 and 3', exit: 0 },
+  { isr: [1, 3], minIsr: 3, behind: 'broker 2', exit: 1 },
+])('ISR $isr with min ISR $minIsr is under-replicated, and exits $exit', async ({ isr, minIsr, behind, exit }) => {
+  const scenario = clusterWith(isr, minIsr)
+  const { server } = await simulated(scenario)
+  const text = await recovery('status', '--exit-code', ...server)
+  expect(text.exit).toBe(exit)
+  expect(text.stdout).not.toContain('all is well')
+  expect(text.stdout).toContain(`under-replicated: 1 online partition, out of sync on ${behind}: orders-0`)
+  expect(text.stdout).toMatch(/^summary: .*1 partition under-replicated/m)
+  expect(documentOf(await recovery('status', '--json', ...server)).underReplicated).toEqual([
+    { topic: 'orders', partition: 0, replicas: BROKERS, isr },
+  ])
+  const drawn = new DrawnConsole(await dataOf(checkScenario(scenario, 'test')), { columns: 80, rows: 24 })
+  expect(drawn.frame().text).toContain('1 of 1 partition is under-replicated')
+})
+
+test('all is well when every replica is in sync', async () => {
+  const { server } = await simulated(clusterWith(BROKERS, 1))
+  const { stdout } = await recovery('status', ...server)
+  expect(stdout).toMatch(/^all is well/m)
+  expect(stdout).not.toContain('under-replicated')
+})
