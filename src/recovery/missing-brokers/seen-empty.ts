@@ -16,7 +16,7 @@ export interface SeenEmpty {
   readonly elected: readonly SeenEmptyPartition[]
 }
 
-/** Times and what others held aside: they would have the file written each time a watch looks. */
+/** Times and exact log ends aside: they would have the file written each time a watch looks. */
 export function sameSeen(a: readonly SeenEmpty[], b: readonly SeenEmpty[]): boolean {
   const plain = (seen: readonly SeenEmpty[]) =>
     JSON.stringify(
@@ -30,7 +30,7 @@ export function sameSeen(a: readonly SeenEmpty[], b: readonly SeenEmpty[]): bool
 }
 
 function plainPartition({ held, ...rest }: SeenEmptyPartition) {
-  return { ...rest, held: held.length > 0 }
+  return { ...rest, held: held.length > 0, records: held.some(({ logEndOffset }) => logEndOffset > 0) }
 }
 
 /** Everything that was seen empty on that broker, dangerous now or not. */
