@@ -30,6 +30,7 @@ export function directoriesText(directories: readonly string[]): string {
 export function emptyLeaderLine(
   { broker, partitions, directories, whole, cut, writtenSince }: EmptyLeader,
   { host, cost }: { readonly host: string | null; readonly cost: StoppingCost | null },
+  notToStart: readonly number[] = [],
 ): string {
   const name = brokerWithHost(broker, host)
   const many = counted(partitions.length, 'partition')
@@ -46,12 +47,22 @@ export function emptyLeaderLine(
       : ` ${capitalized(offsetsText(writtenSince))} ${writtenSince === 1 ? 'was' : 'were'} written to it since: this rescue loses ${writtenSince === 1 ? 'it' : 'them'}.`
   const stop = brokerList([broker, ...cut].sort((a, b) => a - b))
   const price = cost === null ? '' : ` ${costText(cost, [broker, ...cut])}`
-  return `${name} leads ${many} ${empty}${directoriesText(directories)}: ${someNames(partitions)}. The replicas on ${others} are unavailable and may still hold the records: started now, ${cuts} to match.${gone} NOW stop ${stop} and whatever restarts ${cut.length === 0 ? 'it' : 'them'} (systemd, Kubernetes). Start no broker before that. THEN start ${others} with ${whole.length === 1 ? 'its original disk' : 'their original disks'}, elect ${partitions.length === 1 ? 'this partition' : 'these partitions'} (status names the command), and start ${stop} last.${since}${price}`
+  const rescue =
+    keepStopped(whole, notToStart) ??
+    `start ${others} with ${whole.length === 1 ? 'its original disk' : 'their original disks'}, elect ${partitions.length === 1 ? 'this partition' : 'these partitions'} (status names the command), and start ${stop} last`
+  return `${name} leads ${many} ${empty}${directoriesText(directories)}: ${someNames(partitions)}. The replicas on ${others} are unavailable and may still hold the records: started now, ${cuts} to match.${gone} NOW stop ${stop} and whatever restarts ${cut.length === 0 ? 'it' : 'them'} (systemd, Kubernetes). Start no broker before that. THEN ${rescue}.${since}${price}`
 }
 
 export function allEmptyLine(broker: number, host: string | null, partitions: number): string {
   const name = brokerWithHost(broker, host)
   return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Elect none of these before.`
+}
+
+/** Replaces the advice to start `brokers` if one of them would wipe another partition. Null: all may start. */
+function keepStopped(brokers: readonly number[], notToStart: readonly number[]): string | null {
+  const blocked = brokers.filter((id) => notToStart.includes(id))
+  if (blocked.length === 0) return null
+  return `keep ${brokerList(blocked)} stopped (seen with an EMPTY log), and run status again for the next step`
 }
 
 /**
@@ -76,10 +87,15 @@ export function unsureLeadersLine(
   if (why === 'mayLead') {
     const [its, start] = unavailable.length === 1 ? ['its disk', 'starts'] : ['their disks', 'start']
     const these = partitions.length === 1 ? 'this partition' : 'these partitions'
-    return `Note: when ${brokerList(unavailable)} ${start}, ${brokerList(brokers)} may become leader of ${many} with an empty log (${names}). Most probably nothing was ever written there. If a directory of ${brokerList(brokers)} was replaced or taken out of log.dirs, the records are lost then. If you are not sure, first look at ${its}: if the .log files of ${these} have 0 bytes, all is well. If not, stop ${brokerList(brokers)}, start ${brokerList(unavailable)}, and look at the status again before you start ${brokerList(brokers)}.`
+    const rescue =
+      keepStopped(unavailable, notToStart) ??
+      `start ${brokerList(unavailable)}, and look at the status again before you start ${brokerList(brokers)}`
+    return `Note: when ${brokerList(unavailable)} ${start}, ${brokerList(brokers)} may become leader of ${many} with an empty log (${names}). Most probably nothing was ever written there. If a directory of ${brokerList(brokers)} was replaced or taken out of log.dirs, the records are lost then. If you are not sure, first look at ${its}: if the .log files of ${these} have 0 bytes, all is well. If not, stop ${brokerList(brokers)}, ${rescue}.`
   }
+  const rescue =
+    keepStopped(away, notToStart) ?? `start ${others} with ${disks}, elect these, and start the others last`
   const logs = partitions.length === 1 ? 'a log that has' : 'logs that have'
-  return `Note: ${leaders} ${lead} ${many} with ${logs} no record from before this outage (${names}). Either nothing was ever written there, or the records are lost with a directory that was replaced or taken out of log.dirs: that is unknown. If records are missing there, do not start ${others}, which would cut theirs: first stop ${brokerList(brokers)} and whatever is in sync with ${brokers.length === 1 ? 'it' : 'them'}, then start ${others} with ${disks}, elect these, and start the others last.`
+  return `Note: ${leaders} ${lead} ${many} with ${logs} no record from before this outage (${names}). Either nothing was ever written there, or the records are lost with a directory that was replaced or taken out of log.dirs: that is unknown. If records are missing there, do not start ${others}, which would cut theirs: first stop ${brokerList(brokers)} and whatever is in sync with ${brokers.length === 1 ? 'it' : 'them'}, then ${rescue}.`
 }
 
 /** The alarm about lost records: what the followers held, and what may be left on their disks. */

@@ -65,6 +65,8 @@ export interface AlarmProgress {
   readonly ledByIt: readonly TopicPartition[]
   /** Unavailable brokers with a replica that may hold more: not seen empty. By id. */
   readonly others: readonly number[]
+  /** The others whose start wipes no other partition. */
+  readonly toStart: readonly number[]
 }
 
 /** Null: an alarm about the whole cluster. */
@@ -99,7 +101,18 @@ export function alarmProgress(
           : stands
             ? 'stands'
             : 'gone'
-  return { stage, broker, host: seen?.host ?? null, state, total: partitions.length, led: led.length, ledByIt, others }
+  const toStart = others.filter((id) => diagnosis?.seenEmpty.some((emptied) => emptied.broker === id) !== true)
+  return {
+    toStart,
+    stage,
+    broker,
+    host: seen?.host ?? null,
+    state,
+    total: partitions.length,
+    led: led.length,
+    ledByIt,
+    others,
+  }
 }
 
 function othersOf(
@@ -199,7 +212,7 @@ export function alarmSteps(alarm: Alarm, data: ConsoleData): Step[] {
       },
     ]
   }
-  const { stage, broker, host, state, total, led, others } = progress
+  const { stage, broker, host, state, total, led, toStart, others } = progress
   if (stage === 'cameTrue' || stage === 'gone') return []
   const name = host === null ? `broker ${broker}` : `broker ${broker} (${host})`
   const alsoStop = alarm.alsoStop ?? []
@@ -256,13 +269,13 @@ export function alarmSteps(alarm: Alarm, data: ConsoleData): Step[] {
           text: 'Wait until it is fenced: some 9 s after a kill, at once after a clean stop.',
           seen: null,
         },
-    ...(elected || others.length === 0
+    ...(elected || toStart.length === 0
       ? []
       : [
           {
             id: 'startOthers' as const,
             state: away ? ('now' as const) : ('later' as const),
-            text: `Start ${brokerList(others)} with ${others.length === 1 ? 'its original disk' : 'their original disks'}, if possible: ${others.length === 1 ? 'it' : 'they'} may hold the most.`,
+            text: `Start ${brokerList(toStart)} with ${toStart.length === 1 ? 'its original disk' : 'their original disks'}, if possible: ${toStart.length === 1 ? 'it' : 'they'} may hold the most.`,
             seen: null,
           },
         ]),
