@@ -18,7 +18,7 @@ export function sentSoFar({
 export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finished'>, planId: string): string {
   if (run?.plan.planId === planId && isSaving(run)) return 'What this plan loses is being saved.'
   if (run?.plan.planId === planId) return `This plan is being applied: ${phaseText(run)}.`
-  if (finished?.plan.planId === planId && finished.report.requests > 0) {
+  if (finished?.plan.planId === planId && finished.report.requests) {
     return `This plan was applied: ${requestsText(finished.report.requests)} sent, see its report.`
   }
   return 'Nothing of this plan has been sent.'
