@@ -11,6 +11,17 @@ export interface CommittedOffset extends TopicPartition {
   readonly leaderEpoch: number | null
 }
 
+/** Where a share group continues in one partition that it reads. */
+export interface ShareOffset extends TopicPartition {
+  readonly group: string
+  /** The stored start offset. Every record below it is done, but it trails the last acknowledgements. Null: unknown. */
+  readonly startOffset: number | null
+  /** `startOffset` plus the records completed above it; too high by what was produced during the read. Null: unknown. */
+  readonly offset: number | null
+  /** Why `offset` is unknown; null when it is known. */
+  readonly offsetReason: string | null
+}
+
 /** How far the coordinators could be read that lead an internal topic. */
 export interface CoordinatorsRead {
   /** Partitions of the internal topic; 0: the cluster does not have it, so nothing is coordinated. Null: unknown. */
@@ -24,7 +35,9 @@ export interface CoordinatorsRead {
 export interface GroupOffsetsRead extends CoordinatorsRead {
   /** Of the partitions that were asked for, by topic, partition and group. */
   readonly offsets: readonly CommittedOffset[]
-  /** Groups whose offsets were read. */
+  /** The same for share groups. */
+  readonly shareOffsets: readonly ShareOffset[]
+  /** Consumer groups whose offsets were read. */
   readonly groups: number
 }
 

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ErrorCode, errorName } from '../protocol/error-codes.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import { errorText } from '../text/error-text.js'
+import { count } from '../text/wording.js'
 import type { BrokerLink } from './broker-link.js'
 import { NoBrokerReachableError } from './connections.js'
 import type { CoordinatorsRead } from './consumers.js'
@@ -89,4 +90,18 @@ export async function readCoordinators(
     if (!isUnusableAnswer(error)) throw error
     return unknown(errorText(error))
   }
+}
+
+type GroupNoun = 'group' | 'share group'
+
+/** "group a", "3 groups (a, ...)". */
+export function groupsText(noun: GroupNoun, ids: readonly string[]): string {
+  return ids.length === 1 ? `${noun} ${ids[0]}` : `${count(ids.length)} ${noun}s (${ids[0]}, ...)`
+}
+
+/** One line for the groups whose offsets a coordinator refused with the same error. */
+export function refusedGroupsText(noun: GroupNoun, api: string, code: number, ids: readonly string[]): string {
+  const why =
+    code === ErrorCode.GROUP_AUTHORIZATION_FAILED ? 'needs Describe on the group' : `${api} answered ${errorName(code)}`
+  return `${groupsText(noun, ids)}: ${why}`
 }

@@ -1,16 +1,17 @@
 import { chunks } from '../lib/groups.js'
-import { ErrorCode, errorName } from '../protocol/error-codes.js'
+import { errorName } from '../protocol/error-codes.js'
 import { ListGroups } from '../protocol/rpc/list-groups.js'
 import { MANY_GROUPS_FROM, OffsetFetch } from '../protocol/rpc/offset-fetch.js'
 import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
-import { count } from '../text/wording.js'
+import { count, counted } from '../text/wording.js'
 import type { BrokerLink } from './broker-link.js'
-import type { CommittedOffset, GroupOffsetsRead } from './consumers.js'
-import { type CoordinatorReading, onceLoaded, readCoordinators } from './coordinators.js'
+import type { CommittedOffset, GroupOffsetsRead, ShareOffset } from './consumers.js'
+import { type CoordinatorReading, onceLoaded, readCoordinators, refusedGroupsText } from './coordinators.js'
 import { BEYOND_EVERY_LOG } from './log-reading.js'
 import { offsetFromWire } from './offset.js'
 import { PartitionMap } from './partition-map.js'
 import { readClusterOperations } from './read-permissions.js'
+import { fetchShareOffsets } from './read-share-offsets.js'
 import type { ClusterSession } from './session.js'
 import { byTopicPartition, groupByTopic, type TopicPartition } from './snapshot.js'
 
@@ -23,7 +24,7 @@ export const MAXIMUM_GROUPS = 10_000
 
 /**
  * What consumer groups have committed for these partitions: one ListGroups to each coordinator, then one OffsetFetch for 100 groups, one after
- * the other. Never fails as a whole. Share groups keep no such offsets, and are left out.
+ * the other. Never fails as a whole. Share groups are read likewise, with DescribeShareGroupOffsets.
  * @param durationMs for all of it; groups that are not read by then are counted in `notRead`. ms
  */
 export async function readGroupOffsets(
@@ -41,6 +42,7 @@ export async function readGroupOffsets(
           partitionIndexes: some.map(({ partition }) => partition),
         }))
   const offsets: CommittedOffset[] = []
+  const shareOffsets: ShareOffset[] = []
   let listed = 0
   let read = 0
   let mayHide = false
@@ -52,25 +54,40 @@ export async function readGroupOffsets(
       link.request(ListGroups, { statesFilter: [] }, { timeoutMs: timeLeft() }),
     )
     if (body.errorCode !== 0) return notRead(`ListGroups answered ${errorName(body.errorCode)}`)
-    const groups = body.groups.filter(({ groupType }) => groupType !== 'share').map(({ groupId }) => groupId)
-    const taken = groups.slice(0, Math.max(0, MAXIMUM_GROUPS - listed))
-    listed += taken.length
-    let left = groups.length
-    try {
-      for (const chunk of chunks(taken, GROUPS_PER_REQUEST)) {
-        const answer = await fetchOffsets(reading, chunk, topics)
-        for (const offset of answer.offsets) if (wanted.get(offset) === true) offsets.push(offset)
-        read += answer.read
-        left -= chunk.length
+    const idsOf = (share: boolean): string[] =>
+      body.groups.filter(({ groupType }) => (groupType === 'share') === share).map(({ groupId }) => groupId)
+    const inChunks = async (
+      noun: string,
+      groups: readonly string[],
+      readChunk: (chunk: readonly string[]) => Promise<void>,
+    ): Promise<void> => {
+      const taken = groups.slice(0, Math.max(0, MAXIMUM_GROUPS - listed))
+      listed += taken.length
+      let left = groups.length
+      try {
+        for (const chunk of chunks(taken, GROUPS_PER_REQUEST)) {
+          await readChunk(chunk)
+          left -= chunk.length
+        }
+      } finally {
+        if (left > 0) notRead(`offsets of ${count(left)} of ${counted(groups.length, noun)} were not read`)
       }
-    } finally {
-      if (left > 0) notRead(`offsets of ${count(left)} of ${count(groups.length)} consumer groups were not read`)
     }
+    await inChunks('consumer group', idsOf(false), async (chunk) => {
+      const answer = await fetchOffsets(reading, chunk, topics)
+      for (const offset of answer.offsets) if (wanted.get(offset) === true) offsets.push(offset)
+      read += answer.read
+    })
+    // Share groups come last: their coordinator asks other brokers, which can use up the time in an outage.
+    await inChunks('share group', idsOf(true), async (chunk) => {
+      for (const offset of await fetchShareOffsets(session, reading, chunk, wanted)) shareOffsets.push(offset)
+    })
   }
   const coordinators = await readCoordinators(session, '__consumer_offsets', durationMs, readBroker)
   const hidden = mayHide ? ['groups may be hidden: listing all of them needs Describe on the cluster'] : []
-  offsets.sort((a, b) => byTopicPartition(a, b) || (a.group < b.group ? -1 : 1))
-  return { ...coordinators, notRead: [...coordinators.notRead, ...hidden], offsets, groups: read }
+  for (const list of [offsets, shareOffsets])
+    list.sort((a, b) => byTopicPartition(a, b) || (a.group < b.group ? -1 : 1))
+  return { ...coordinators, notRead: [...coordinators.notRead, ...hidden], offsets, shareOffsets, groups: read }
 }
 
 type WantedTopics = NonNullable<RequestInput<typeof OffsetFetch>['groups']>[number]['topics']
@@ -126,16 +143,6 @@ async function fetchOffsets(
       }
     }
   }
-  for (const [code, ids] of refused) notRead(refusedText(code, ids))
+  for (const [code, ids] of refused) notRead(refusedGroupsText('group', OffsetFetch.name, code, ids))
   return { offsets, read: groups.length - [...refused.values()].flat().length }
-}
-
-function refusedText(code: number, ids: readonly string[]): string {
-  const [first] = ids
-  const which = ids.length === 1 ? `group ${first}` : `${count(ids.length)} groups (${first}, ...)`
-  const why =
-    code === ErrorCode.GROUP_AUTHORIZATION_FAILED
-      ? 'needs Describe on the group'
-      : `OffsetFetch answered ${errorName(code)}`
-  return `${which}: ${why}`
 }

@@ -17,12 +17,22 @@ import type { PartitionState } from './snapshot.js'
  * since (UnifiedLog.assignEpochStartOffset; measured on 4.4.0: test/kafka/emptied-leader.test.ts).
  * @param durationMs for each leader. ms
  */
-export async function readLeaderStarts(
+export function readLeaderStarts(
   session: ClusterSession,
   partitions: readonly PartitionState[],
   durationMs: number,
 ): Promise<PartitionMap<LogStart>> {
-  const starts = new PartitionMap<LogStart>()
+  return readLeaderOffsets(session, partitions, EARLIEST_TIMESTAMP, durationMs)
+}
+
+/** The same for either end of the logs. @param timestamp EARLIEST_TIMESTAMP or LATEST_TIMESTAMP */
+export async function readLeaderOffsets(
+  session: ClusterSession,
+  partitions: readonly PartitionState[],
+  timestamp: bigint,
+  durationMs: number,
+): Promise<PartitionMap<LogStart>> {
+  const offsets = new PartitionMap<LogStart>()
   const byLeader = new Map<number, PartitionState[]>()
   for (const state of partitions) {
     if (typeof state.leader === 'number') addTo(byLeader, state.leader, state)
@@ -34,20 +44,14 @@ export async function readLeaderStarts(
       if (link === null) return
       try {
         if ((await session.identity(broker, link)).kind === 'wrong') return
-        await listOffsets(
-          link,
-          group,
-          EARLIEST_TIMESTAMP,
-          timeLeft,
-          ({ partition, errorCode, offset, leaderEpoch }) => {
-            if (errorCode !== 0 || offset < 0n || offset > BEYOND_EVERY_LOG) return
-            starts.set(partition, { offset: offsetFromWire(offset), epoch: leaderEpoch < 0 ? null : leaderEpoch })
-          },
-        )
+        await listOffsets(link, group, timestamp, timeLeft, ({ partition, errorCode, offset, leaderEpoch }) => {
+          if (errorCode !== 0 || offset < 0n || offset > BEYOND_EVERY_LOG) return
+          offsets.set(partition, { offset: offsetFromWire(offset), epoch: leaderEpoch < 0 ? null : leaderEpoch })
+        })
       } catch (error) {
         if (!(error instanceof TransportError)) throw error
       }
     }),
   )
-  return starts
+  return offsets
 }

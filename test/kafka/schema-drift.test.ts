@@ -42,8 +42,9 @@ describe('4.4.0', async () => {
 
 describe('3.9.2', async () => {
   const jars = await kafkaJars('3.9.2')
+  const withoutShareGroups = compared.filter(({ name }) => name !== 'DescribeShareGroupOffsets')
 
-  test.each(compared.map((ours) => [ours.name, ours] as const))(
+  test.each(withoutShareGroups.map((ours) => [ours.name, ours] as const))(
     '%s: the versions that it has are the same',
     async (name, ours) => {
       const theirs = await rpcDefinition(jars, name)

@@ -1,6 +1,7 @@
 import { type ConsumerImpact, consumerImpact } from '../../recovery/consumers/impact.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { type ConsumersRead, readConsumers } from '../../recovery/use-cases/read-consumer-impact.js'
+import { withResetCommands } from '../json/consumers-json.js'
 import type { ConsumersOption } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
@@ -14,11 +15,11 @@ export interface ConsumersOfPlan {
 /** Null: --consumers does not ask for it, or there is nothing to elect. */
 export async function consumersOf(
   { interruption }: CommandContext,
-  { cluster }: Connected,
+  { cluster, tools }: Connected,
   { partitions }: RecoveryPlan,
   { consumers }: ConsumersOption,
 ): Promise<ConsumersOfPlan | null> {
   if (consumers !== true || partitions.length === 0) return null
   const read = await interruption.whileReading(readConsumers(cluster, partitions))
-  return { read, impact: consumerImpact(partitions, read.groups, read.transactions) }
+  return { read, impact: withResetCommands(consumerImpact(partitions, read.groups, read.transactions), tools) }
 }

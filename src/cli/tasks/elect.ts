@@ -11,6 +11,7 @@ import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/use-cases/read-consumer-impact.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageToJson } from '../../salvage/report-json.js'
+import { withResetCommands } from '../json/consumers-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -110,7 +111,7 @@ export async function electAndReport(
       ...reportToJson(report),
       ...beside,
       ...(salvage === null ? {} : { salvage: salvageToJson(salvage) }),
-      ...(impact === null ? {} : { consumers: impact }),
+      ...(impact === null ? {} : { consumers: withResetCommands(impact, connected.tools) }),
     })
   } else {
     output.text([

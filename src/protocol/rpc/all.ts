@@ -6,6 +6,7 @@ import { DescribeConfigs } from './describe-configs.js'
 import { DescribeLogDirs } from './describe-log-dirs.js'
 import { DescribeProducers } from './describe-producers.js'
 import { DescribeQuorum } from './describe-quorum.js'
+import { DescribeShareGroupOffsets } from './describe-share-group-offsets.js'
 import { DescribeTopicPartitions } from './describe-topic-partitions.js'
 import { DescribeTransactions } from './describe-transactions.js'
 import { ElectLeaders } from './elect-leaders.js'
@@ -30,6 +31,7 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   DescribeLogDirs,
   DescribeProducers,
   DescribeQuorum,
+  DescribeShareGroupOffsets,
   DescribeTopicPartitions,
   DescribeTransactions,
   ElectLeaders,

@@ -5,6 +5,7 @@ import { count, counted } from '../../text/wording.js'
 import { connectingWords, type ToolConnection } from '../tool-connection.js'
 import type { GroupImpact } from './group-impact.js'
 import type { ConsumerImpact } from './impact.js'
+import { describeCommand, resetCommand, type ShareGroupImpact } from './share-group-impact.js'
 import type { TransactionImpact } from './transaction-impact.js'
 
 const EXAMPLES = 3
@@ -12,7 +13,7 @@ const SHOWN = 20
 
 /** For people, in both front ends: each group and transaction, at most 20 of each unless `all`; then what is unknown. */
 export function impactLines(
-  { readers, groups, transactions, notRead }: ConsumerImpact,
+  { readers, groups, shareReaders, shareGroups, transactions, notRead }: ConsumerImpact,
   all: boolean,
   tools: ToolConnection,
 ): string[] {
@@ -26,6 +27,7 @@ export function impactLines(
     ),
     ...(groups.some(({ resumes }) => resumes.kind === 'reset') ? [RESET] : []),
     ...openTransactionLines(transactions, all, tools),
+    ...shareGroupLines(shareReaders, shareGroups, all, tools),
     ...notRead.map((line) => `unknown: ${line}`),
   ]
 }
@@ -71,6 +73,47 @@ function placeText({ offset, resumes }: GroupImpact): string {
   if (resumes.kind === 'offset') return `goes back from ${count(offset)} to ${count(resumes.offset)}`
   const { logStartOffset, logEndOffset } = resumes
   return `at ${count(offset)} resets by auto.offset.reset (log ${count(logStartOffset)} to ${count(logEndOffset)})`
+}
+
+function shareGroupLines(
+  readers: number,
+  affected: readonly ShareGroupImpact[],
+  all: boolean,
+  tools: ToolConnection,
+): string[] {
+  if (readers === 0) return []
+  if (affected.length === 0) return [`Share groups: ${count(readers)} read; none is past the end of an elected log.`]
+  const groups = new Set(affected.map(({ group }) => group)).size
+  const verb = affected.every(({ skips }) => skips !== null) ? 'will' : 'may'
+  return [
+    `Share groups: ${count(groups)} of ${count(readers)} ${verb} SKIP new records. Keep their consumers stopped until this is done:`,
+    ...limited(
+      affected.map((impact) => sharePartitionLines(impact, tools)),
+      all,
+      'share partition',
+    ),
+    '  If your kafka-share-groups.sh has no --to-offset, use the one from Kafka 4.4 or later.',
+  ]
+}
+
+function sharePartitionLines(impact: ShareGroupImpact, tools: ToolConnection): string[] {
+  const { group, offset, offsetReason, logEndOffset, resetTo, skips } = impact
+  const position =
+    offset === null || skips === null
+      ? `is at an unknown offset (${offsetReason})`
+      : `is at ${count(offset)} and skips ${counted(skips, 'new offset')}`
+  const state = `  ${group}: ${partitionName(impact)} is cut to ${count(logEndOffset)}; the group ${position}.`
+  const reset = `    ${resetCommand(impact, tools)}`
+  if (resetTo === null) {
+    return [
+      `${state} After the election, read its START-OFFSET:`,
+      `    ${describeCommand(impact, tools)}`,
+      `  Then reset it, with the smaller of START-OFFSET and ${logEndOffset} as OFFSET:`,
+      reset,
+    ]
+  }
+  const repeats = resetTo < logEndOffset ? ` (records from ${count(resetTo)} on may be delivered twice)` : ''
+  return [`${state} Reset it after the election${repeats}:`, reset]
 }
 
 function transactionLines(

@@ -4,6 +4,7 @@ import type { ReplicaLog } from '../../cluster/replica-log.js'
 import { count, counted } from '../../text/wording.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { type GroupImpact, resumption } from './group-impact.js'
+import { type ShareGroupImpact, shareGroupImpact } from './share-group-impact.js'
 import { type TransactionImpact, transactionImpact } from './transaction-impact.js'
 
 /** What electing the leaders of a plan means for those who read its partitions. */
@@ -12,6 +13,10 @@ export interface ConsumerImpact {
   readonly readers: number
   /** Those that do not go on where they were, by partition. */
   readonly groups: readonly GroupImpact[]
+  /** Share groups that read these partitions. */
+  readonly shareReaders: number
+  /** Those that skip new records, or whose offset is unknown, by partition. */
+  readonly shareGroups: readonly ShareGroupImpact[]
   readonly transactions: readonly TransactionImpact[]
   /** What could not be read, and is therefore unknown; one line each. */
   readonly notRead: readonly string[]
@@ -35,6 +40,11 @@ export function consumerImpact(
   return {
     readers: new Set(groups.offsets.map(({ group }) => group)).size,
     groups: affected,
+    shareReaders: new Set(groups.shareOffsets.map(({ group }) => group)).size,
+    shareGroups: groups.shareOffsets.flatMap((position) => {
+      const log = logs.get(position)
+      return log === undefined ? [] : (shareGroupImpact(position, log.logEndOffset) ?? [])
+    }),
     transactions: transactionImpact(transactions),
     notRead: [
       ...offlineLine(groups, '__consumer_offsets', 'consumer groups'),

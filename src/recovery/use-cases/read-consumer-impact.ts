@@ -4,6 +4,7 @@ import { partitionName } from '../../cluster/snapshot.js'
 import { errorText } from '../../text/error-text.js'
 import type { RecoveryReport } from '../apply/outcome.js'
 import { type ConsumerImpact, consumerImpact } from '../consumers/impact.js'
+import { earliestKnownOffsets } from '../consumers/share-group-impact.js'
 import type { PlannedPartition } from '../planning/plan.js'
 
 /** Groups and transactions that are not read within this time are unknown: they hold up no plan. ms */
@@ -46,16 +47,25 @@ export async function impactAfterElection(
   if (leaders.size === 0) return null
   const elected = planned.filter((one) => leaders.get(partitionName(one)) === one.designatedLeader)
   const of = ({ offsets }: GroupOffsetsRead) => offsets.filter((one) => leaders.has(partitionName(one)))
+  const shareOffsets = before.groups.shareOffsets.filter((position) => leaders.has(partitionName(position)))
   try {
     const now = await readConsumers(cluster, elected)
     const known = new Set(before.groups.offsets.map(({ group }) => group))
     const added = now.groups.offsets.filter(({ group }) => !known.has(group))
-    const groups = { ...now.groups, offsets: [...of(before.groups), ...added] }
+    const groups = {
+      ...now.groups,
+      offsets: [...of(before.groups), ...added],
+      shareOffsets: earliestKnownOffsets(shareOffsets, now.groups.shareOffsets),
+    }
     return consumerImpact(elected, groups, now.transactions)
   } catch (error) {
     const { groups, transactions } = before
     const openInLogs = transactions.openInLogs.filter((one) => leaders.has(partitionName(one)))
-    const impact = consumerImpact(elected, { ...groups, offsets: of(groups) }, { ...transactions, openInLogs })
+    const impact = consumerImpact(
+      elected,
+      { ...groups, offsets: of(groups), shareOffsets },
+      { ...transactions, openInLogs },
+    )
     return { ...impact, notRead: [`not read again after the election: ${errorText(error)}`, ...impact.notRead] }
   }
 }

@@ -8,7 +8,11 @@ export interface SimulatedGroup {
   readonly id: string
   readonly type?: 'classic' | 'consumer' | 'share' | 'streams' | undefined
   readonly refused?: boolean | undefined
-  readonly offsets: readonly (Place & { readonly offset: number; readonly leaderEpoch?: number | undefined })[]
+  readonly offsets: readonly (Place & {
+    readonly offset: number
+    readonly leaderEpoch?: number | undefined
+    readonly startOffset?: number | undefined
+  })[]
 }
 
 export interface SimulatedTransaction {

@@ -179,8 +179,8 @@ const group = z.strictObject({
   type: z.enum(['classic', 'consumer', 'share', 'streams']).optional(),
   /** Its user may not see it (error 30). */
   refused: z.boolean().optional(),
-  /** Without leaderEpoch: as clients commit that do not know it. */
-  offsets: z.array(z.strictObject({ ...place, offset, leaderEpoch: id.optional() })),
+  /** Without leaderEpoch: as clients commit that do not know it. startOffset: of a share group, if below `offset`. */
+  offsets: z.array(z.strictObject({ ...place, offset, leaderEpoch: id.optional(), startOffset: offset.optional() })),
 })
 
 /** A transaction. Replicas whose log ends at or before `endMarker` have it open; so has its coordinator where there is none. */

@@ -9,6 +9,7 @@ import { describeLogDirs } from './handlers/log-dirs.js'
 import { metadata } from './handlers/metadata.js'
 import { initProducerId, produce } from './handlers/produce.js'
 import { getReplicaLogInfo } from './handlers/replica-log-info.js'
+import { describeShareGroupOffsets } from './handlers/share-groups.js'
 import { describeTopicPartitions } from './handlers/topic-partitions.js'
 import { describeProducers, describeTransactions, listTransactions } from './handlers/transactions.js'
 import { alterPartitionReassignments, electLeaders, listPartitionReassignments } from './handlers/writes.js'
@@ -51,6 +52,7 @@ const SHARED: readonly Api[] = [
   initProducerId,
   listGroups,
   offsetFetch,
+  describeShareGroupOffsets,
   describeProducers,
   listTransactions,
   describeTransactions,
@@ -75,7 +77,7 @@ function tableOf(apis: readonly Api[], unserved: ReadonlyMap<number, string>): A
 
 const STOCK: readonly Api[] = [...SHARED, { ...electLeaders, versions: [0, FIRST_KIP_1275_VERSION - 1] }]
 
-/** What 3.9 has in ZooKeeper mode: no quorum, no ELR, no fenced brokers. */
+/** What 3.9 has in ZooKeeper mode: no quorum, no ELR, no fenced brokers, no share groups. */
 function inZookeeperMode(apis: readonly Api[]): Api[] {
   const newest = new Map([
     [metadata, 12],
@@ -83,7 +85,7 @@ function inZookeeperMode(apis: readonly Api[]): Api[] {
     [alterPartitionReassignments, 0],
   ])
   return apis
-    .filter((one) => one !== describeQuorum && one !== describeTopicPartitions)
+    .filter((one) => one !== describeQuorum && one !== describeTopicPartitions && one !== describeShareGroupOffsets)
     .map((one) => ({ ...one, versions: [one.versions[0], newest.get(one) ?? one.versions[1]] }))
 }
 

@@ -3,20 +3,23 @@ import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { kafkaJars } from './jars.js'
 
-const SOURCE = fileURLToPath(new URL('java/ConsumersAndTransactions.java', import.meta.url))
-
 /** Kafka's own consumer and transactional producer, in one JVM. */
 export interface JavaClients {
-  /** One command of java/ConsumersAndTransactions.java; resolves to its answer. */
+  /** One command of the Java program; resolves to its answer. */
   ask(command: string): Promise<string>
   stop(): Promise<void>
 }
 
-export async function startJavaClients(version: string): Promise<JavaClients> {
+/** @param program ShareConsumers is apart because it does not compile against older versions of Kafka */
+export async function startJavaClients(
+  version: string,
+  program: 'ConsumersAndTransactions' | 'ShareConsumers' = 'ConsumersAndTransactions',
+): Promise<JavaClients> {
+  const source = fileURLToPath(new URL(`java/${program}.java`, import.meta.url))
   const { classpath } = await kafkaJars(version)
   const running = execa(
     'java',
-    ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', classpath, SOURCE],
+    ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', classpath, source],
     { buffer: false, reject: false },
   )
   const answers = createInterface({ input: running.stdout })[Symbol.asyncIterator]()

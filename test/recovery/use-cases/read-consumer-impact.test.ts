@@ -1,9 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { withResetCommands } from '../../../src/cli/json/consumers-json.js'
 import { connectCluster } from '../../../src/cluster/connect.js'
 import { MAXIMUM_GROUPS } from '../../../src/cluster/read-group-offsets.js'
 import type { RecoveryReport } from '../../../src/recovery/apply/outcome.js'
 import { consumerImpact } from '../../../src/recovery/consumers/impact.js'
 import { impactLines } from '../../../src/recovery/consumers/impact-lines.js'
+import { earliestKnownOffsets } from '../../../src/recovery/consumers/share-group-impact.js'
 import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { impactAfterElection, readConsumers } from '../../../src/recovery/use-cases/read-consumer-impact.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
@@ -28,7 +30,7 @@ const coordinator = (name: string, leaders: readonly number[]) => ({
 const TOOLS = { servers: 'b1:9092', commandConfig: null }
 
 /** Broker 1 led orders-0 last and is down; broker 2 has 900 of its 1,000 records. */
-async function night(more: object, coordinators = { groups: [2], transactions: [3] }) {
+async function night(more: object, coordinators = { groups: [2], transactions: [3] }, readOnly = true) {
   const requests: string[] = []
   const scenario = {
     clusterId: 'SIMULATED-consumers',
@@ -71,7 +73,7 @@ async function night(more: object, coordinators = { groups: [2], transactions: [
     endpoints: new Map(),
     requestTimeoutMs: 10_000,
     replicaLogInfoApiKey: null,
-    transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
+    transport: { clientId: 'test', tls: null, sasl: null, readOnly },
   })
   onTestFinished(() => cluster.close())
   const { plan } = await planRecovery(
@@ -186,4 +188,91 @@ it('reads 10,000 groups with few requests, and says how many more there are', as
   expect(requests.filter((api) => api === 'OffsetFetch')).toHaveLength(100)
   expect(requests.length).toBeLessThan(120)
   expect(read.notRead).toEqual([expect.stringMatching(/offsets of 50 of 10,050 consumer groups were not read$/)])
+})
+
+const shareGroup = (id: string, offset: number, more: object = {}) =>
+  committed(id, offset, undefined, { type: 'share', ...more })
+const RESET =
+  'kafka-share-groups.sh --bootstrap-server b1:9092 --group ahead --reset-offsets --topic orders:0 --to-offset 900 --execute'
+
+it('names every share group of an offline partition, then those that the election leaves past its end', async () => {
+  const { cluster, orders } = await night(
+    {
+      groups: [
+        shareGroup('ahead', 905),
+        shareGroup('one-past', 901),
+        shareGroup('trailing', 0, { offsets: [{ topic: 'orders', partition: 0, offset: 910, startOffset: 880 }] }),
+        shareGroup('at-end', 900),
+        shareGroup('elsewhere', 0, { offsets: [] }),
+      ],
+    },
+    undefined,
+    false,
+  )
+  const before = await readConsumers(cluster, orders)
+  const planned = consumerImpact(orders, before.groups, before.transactions)
+  expect(withResetCommands(planned, TOOLS).shareGroups).toMatchObject(
+    ['ahead', 'at-end', 'one-past', 'trailing'].map((group) => ({ group, offset: null, resetCommand: null })),
+  )
+  expect(impactLines(planned, false, TOOLS).join('\n')).toContain(
+    `the smaller of START-OFFSET and 900 as OFFSET:\n    ${RESET.replace('900', 'OFFSET')}`,
+  )
+
+  await cluster.elect({ kind: 'unclean', partitions: orders }, 10_000)
+  const report = {
+    outcome: [{ topic: 'orders', partition: 0, result: 'elected', leader: 2 }],
+  } as unknown as RecoveryReport
+  const after = (await impactAfterElection(cluster, before, orders, report))!
+  expect(withResetCommands(after, TOOLS).shareGroups).toMatchObject([
+    { group: 'ahead', offset: 905, skips: 5, resetCommand: RESET },
+    // A lag of -1 also means unknown.
+    { group: 'one-past', offset: null, resetTo: 900 },
+    { group: 'trailing', offset: 910, skips: 10, resetTo: 880 },
+  ])
+  expect(impactLines(after, false, TOOLS).slice(1, 4)).toEqual([
+    expect.stringMatching(/^Share groups: 3 of 4 may SKIP new records/),
+    expect.stringMatching(/^ {2}ahead: orders-0 is cut to 900; the group is at 905 and skips 5 new offsets\./),
+    `    ${RESET}`,
+  ])
+})
+
+it('keeps a share offset from before the election, and a group that cannot be read again', () => {
+  const at = (group: string, offset: number | null) => ({
+    topic: 't',
+    partition: 0,
+    group,
+    offset,
+    startOffset: offset,
+    offsetReason: null,
+  })
+  expect(earliestKnownOffsets([at('a', 0), at('b', null), at('c', null)], [at('a', 9), at('b', 7)])).toEqual([
+    at('a', 0),
+    at('b', 7),
+    at('c', null),
+  ])
+})
+
+it.each([
+  ['share group jobs: needs Describe on the group', { refused: true }, {}],
+  ['share group jobs: this broker does not support', {}, { personality: 'zookeeper' }],
+  ['answered COORDINATOR_NOT_AVAILABLE', {}, { faults: [{ api: 'DescribeShareGroupOffsets', error: 15 }] }],
+  [
+    'offsets of 1 of 1 share group were not read',
+    {},
+    { faults: [{ api: 'DescribeShareGroupOffsets', closeConnection: true }] },
+  ],
+])('still reads consumer groups, and reports as unknown: %s', async (reason, group, scenario) => {
+  const { impact } = await impactOf({
+    groups: [shareGroup('jobs', 1000, group), committed('ahead', 1000, 4)],
+    ...scenario,
+  })
+  expect(impact.groups).toHaveLength(1)
+  expect(impact.notRead).toContainEqual(expect.stringContaining(reason))
+})
+
+it('neither asks for nor mentions share groups where there are none', async () => {
+  const { cluster, orders, requests } = await night({ groups: [committed('ahead', 1000, 4)] })
+  const { groups, transactions } = await readConsumers(cluster, orders)
+  expect(requests).not.toContain('DescribeShareGroupOffsets')
+  expect(impactLines(consumerImpact(orders, groups, transactions), true, TOOLS).join()).not.toMatch(/share/i)
 })
