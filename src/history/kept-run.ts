@@ -1,5 +1,6 @@
 import { hostname, userInfo } from 'node:os'
 import { z } from 'zod'
+import { partitionName, type TopicPartition } from '../cluster/snapshot.js'
 import { packageVersion } from '../folders/package-version.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { firstIssue } from '../lib/schema-issue.js'
@@ -91,5 +92,12 @@ export function keptRunFromJson(value: unknown, file: string): KeptRun {
   }
   const { endedAt, by, clusterName, salvage, ...report } = parsed.data
   const plan = planInReport({ value, errorAt })
-  return { endedAt: new Date(endedAt), by, clusterName, report, plan, salvage }
+  // Total losses are taken from the plan: reports of earlier versions do not mark them.
+  const total = new Set(plan.partitions.filter(({ loss }) => loss.all).map(partitionName))
+  const mark = (partition: TopicPartition): { all?: true } => (total.has(partitionName(partition)) ? { all: true } : {})
+  const outcome = report.outcome.map((entry) =>
+    entry.loss.predicted === null ? entry : { ...entry, loss: { ...entry.loss, ...mark(entry) } },
+  )
+  const saved = salvage && { ...salvage, partitions: salvage.partitions.map((entry) => ({ ...entry, ...mark(entry) })) }
+  return { endedAt: new Date(endedAt), by, clusterName, report: { ...report, outcome }, plan, salvage: saved }
 }

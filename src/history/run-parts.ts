@@ -1,7 +1,14 @@
 import { type ReplicaRead, reportedLog } from '../cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../cluster/snapshot.js'
 import type { PartitionOutcome, RecoveryPhase, RecoveryReport } from '../recovery/apply/outcome.js'
-import { countsInWords, incompleteIn, lossSums, RESULT_WORDS } from '../recovery/apply/report.js'
+import {
+  countsInWords,
+  incompleteIn,
+  lossSums,
+  lossVerdict,
+  outcomeLossText,
+  RESULT_WORDS,
+} from '../recovery/apply/report.js'
 import { electedOf, type UnreadDisk } from '../recovery/missing-brokers/unread-disks.js'
 import { saveDisksSteps } from '../recovery/missing-brokers/unread-disks-advice.js'
 import { unknownLossText } from '../recovery/planning/loss.js'
@@ -10,7 +17,7 @@ import { isPlanned } from '../recovery/planning/plan-partition.js'
 import { choiceReason } from '../recovery/planning/rank-reason.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { commandText } from '../text/command-text.js'
-import { capitalized, count, counted, durationText, lossText, secondsText, utcText } from '../text/wording.js'
+import { capitalized, count, counted, durationText, lostOffsetsText, secondsText, utcText } from '../text/wording.js'
 import type { KeptRun } from './kept-run.js'
 
 /** One table of what is said about an election; text and Markdown are made of the same. Cells are not escaped. */
@@ -55,6 +62,8 @@ export function runTitle({ endedAt }: Pick<KeptRun, 'endedAt'>): string {
 
 function factRows({ by, clusterName, report, plan, salvage }: KeptRun): string[][] {
   const lost = lossSums(report.outcome, incompleteIn(plan))
+  const uncounted = lost.committed === 0 && lost.predicted.allIn !== undefined
+  const committed = uncounted ? 'unknown' : `at least ${count(lost.committed)}`
   const open = electedOf(plan.partitions, report).filter(({ loss }) => loss.known === null)
   return [
     ['Cluster', clusterName === null ? plan.clusterId : `${clusterName} (${plan.clusterId})`],
@@ -62,12 +71,13 @@ function factRows({ by, clusterName, report, plan, salvage }: KeptRun): string[]
     ['Planned at', utcText(plan.createdAt)],
     ['Took', tookText(report.durationMs)],
     ['Result', countsInWords(report.summary, count).join(', ')],
-    ['Lost, predicted', `${lossText(lost.predicted)} offsets, committed: at least ${count(lost.committed)}`],
+    ...lossVerdict(report, plan).total.map((line) => ['Total loss', line]),
+    ['Lost, predicted', `${lostOffsetsText(lost.predicted)}, committed: ${committed}`],
     [
       'Lost, measured',
       lost.measured === null
         ? 'not measured'
-        : `${lossText(lost.measured)} offsets in ${count(lost.measuredIn)} of ${counted(lost.elected, 'partition')}`,
+        : `${lostOffsetsText(lost.measured)}${lost.measured.allIn === undefined ? '' : '; measured'} in ${count(lost.measuredIn)} of ${counted(lost.elected, 'partition')}`,
     ],
     ...(open.length === 0 ? [] : [['Unknown', unknownLossText(open.map(({ evidence }) => evidence))]]),
     ['Saved before', salvage === null ? 'nothing' : `${savedText(salvageTotals(salvage))}, in ${salvage.folder}`],
@@ -123,15 +133,14 @@ function partitionRows({ report, plan, salvage }: KeptRun): string[][] {
   return report.outcome.map((outcome) => {
     const name = partitionName(outcome)
     const choice = planned.get(name)
-    const lost = (offsets: number | null) =>
-      offsets === null ? '-' : lossText({ known: choice?.loss.known === null ? null : offsets, atLeast: offsets })
+    const incomplete = choice?.loss.known === null
     const salvaged = saved.get(name)
     return [
       name,
       RESULT_WORDS[outcome.result],
       outcome.leader === null ? '-' : String(outcome.leader),
-      lost(outcome.loss.predicted),
-      lost(outcome.loss.measured),
+      outcomeLossText(outcome, 'predicted', incomplete),
+      outcomeLossText(outcome, 'measured', incomplete),
       salvaged === undefined ? '-' : count(salvaged.records),
       reasonOf(outcome, choice, plan.strategy),
     ]

@@ -2,7 +2,7 @@ import { type BrokerState, type PartitionState, partitionName, type TopicPartiti
 import { type Alarm, alarmedBrokers, forbidsStarts } from '../recovery/missing-brokers/alarm.js'
 import { effectOfReturn, isHarmful } from '../recovery/missing-brokers/return-effect.js'
 import type { PlanningContext } from '../recovery/planning/planning-context.js'
-import { brokerList } from '../text/wording.js'
+import { brokerList, counted } from '../text/wording.js'
 import { type AffectedPartition, type Role, rolesOf, rolesUnknown } from './affected-partitions.js'
 import type { HeldPartitions } from './held-partitions.js'
 
@@ -138,6 +138,26 @@ export function gateLines({ open, holds, writtenOff, heldUnknown, alarms, noGoAh
     )
   }
   if (writtenOff.length > 0) lines.push(`written off by name: ${writtenOff.map(partitionName).join(' ')}`)
-  if (open) lines.push(`no partition without a leader names broker ${broker} any more: it returns as a follower`)
+  lines.push(...writeOffCosts(writtenOff))
+  const other = writtenOff.length > 0 ? 'other ' : ''
+  if (open)
+    lines.push(`no ${other}partition without a leader names broker ${broker} any more: it returns as a follower`)
   return lines
+}
+
+const NAMED_WRITE_OFFS = 5
+
+/** What writing these off gives up, one line for those without another copy and one for the rest. */
+export function writeOffCosts(holds: readonly GateHold[]): string[] {
+  const cost = (some: readonly GateHold[], why: string): string[] => {
+    const names =
+      some.length > NAMED_WRITE_OFFS ? counted(some.length, 'partition') : some.map(partitionName).join(', ')
+    return some.length === 0 ? [] : [`ALL records of ${names} are given up: ${why}`]
+  }
+  const onlyCopies = holds.filter(({ otherCopies }) => otherCopies === 'no')
+  const others = holds.filter(({ otherCopies }) => otherCopies !== 'no')
+  return [
+    ...cost(onlyCopies, 'the only copy is on the failed disk'),
+    ...cost(others, 'if the empty log becomes leader, every other copy is deleted'),
+  ]
 }

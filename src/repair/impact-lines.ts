@@ -77,6 +77,7 @@ function lossText(lost: RestartImpact['emptiedLeads'][number]['outcome']['lost']
       return 'what is lost is not known'
     case 'offsets':
     case 'all':
+      if (lost.kind === 'all' && lost.atLeast === 0) return 'ALL its records are lost'
       return `${lost.kind === 'all' ? 'all that the others hold is lost: ' : ''}${lost.open ? `${count(lost.atLeast)} + ? offsets` : offsetsText(lost.atLeast)}`
   }
 }

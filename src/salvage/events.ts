@@ -15,6 +15,8 @@ export type SalvageEvent =
 export interface SalvagedPartition extends TopicPartition {
   /** Offsets that the election cuts, as the plan has it. */
   readonly lost: number
+  /** The election cuts all its records, counted in `lost` or not. */
+  readonly all?: true
   /** Of these, offsets that the saved files cover. */
   readonly saved: number
   readonly records: number

@@ -1,5 +1,6 @@
+import { allInMark } from '../recovery/planning/loss-summary.js'
 import { bytesText } from '../text/bytes.js'
-import { count, counted, recordTimeText } from '../text/wording.js'
+import { count, counted, lostOffsetsText, recordTimeText } from '../text/wording.js'
 import type { SalvagedPartition, SalvageReport } from './events.js'
 
 /** Over all partitions of a salvage. */
@@ -7,6 +8,8 @@ export interface SalvageTotals
   extends Pick<SalvagedPartition, 'lost' | 'saved' | 'records' | 'bytes' | 'firstTimestamp' | 'lastTimestamp'> {
   /** Some replica was not read for the plan: what it holds is lost, too, and `lost` is a lower bound. */
   readonly someNotRead: boolean
+  /** Partitions that lose all their records. Absent: none. */
+  readonly allIn?: number
 }
 
 export function salvageTotals({ partitions }: Pick<SalvageReport, 'partitions'>): SalvageTotals {
@@ -22,6 +25,7 @@ export function salvageTotals({ partitions }: Pick<SalvageReport, 'partitions'>)
     firstTimestamp: times.length === 0 ? null : times.reduce((a, b) => Math.min(a, b)),
     lastTimestamp: times.length === 0 ? null : times.reduce((a, b) => Math.max(a, b)),
     someNotRead: partitions.some(({ notRead }) => notRead.length > 0),
+    ...allInMark(partitions.filter(({ all }) => all).length),
   }
 }
 
@@ -29,7 +33,7 @@ export function salvageTotals({ partitions }: Pick<SalvageReport, 'partitions'>)
 export function savedText(totals: SalvageTotals): string {
   const { lost, saved, records, bytes, someNotRead } = totals
   const what = [counted(records, 'record'), bytesText(bytes), ...timesText(totals)]
-  const cut = someNotRead ? `${count(lost)} + ? offsets` : counted(lost, 'offset')
+  const cut = lostOffsetsText({ known: someNotRead ? null : lost, atLeast: lost, ...allInMark(totals.allIn ?? 0) })
   return `the plan cuts ${cut}, saved ${count(saved)}${saved === 0 ? '' : ` (${what.join(', ')})`}`
 }
 

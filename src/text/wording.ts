@@ -30,9 +30,36 @@ export function offsetsText(offsets: number): string {
   return counted(offsets, 'offset')
 }
 
-/** Offsets that are lost; `361 + ?` while a replica of the assignment was not read: never a bare number then. */
-export function lossText(loss: { readonly known: number | null; readonly atLeast: number }): string {
-  return loss.known === null ? `${count(loss.atLeast)} + ?` : count(loss.known)
+/** The loss of one partition or of several, in offsets. */
+export interface ShownLoss {
+  readonly known: number | null
+  readonly atLeast: number
+  /** Of one partition: it loses all its records. */
+  readonly all?: true
+  /** Of a sum: this many of its partitions lose all their records. Absent: none. */
+  readonly allIn?: number
+}
+
+/**
+ * Offsets that are lost; `361 + ?` while a replica of the assignment was not read: never a bare number then.
+ * A total loss reads `ALL`, since `0 + ?` is also what a harmless election shows.
+ * @param form `cell` fits a narrow column, and starts with the part that must not be cut off
+ */
+export function lossText({ known, atLeast, all, allIn }: ShownLoss, form: 'sentence' | 'cell' = 'sentence'): string {
+  const offsets = known === null ? `${count(atLeast)} + ?` : count(known)
+  if (all === true) return known === null ? 'ALL' : `ALL ${offsets}`
+  if (allIn === undefined) return offsets
+  const total = `ALL in ${form === 'cell' ? count(allIn) : counted(allIn, 'partition')}`
+  if (atLeast === 0) return total
+  return form === 'cell' ? `${total}; ${offsets}` : `${offsets} (${total})`
+}
+
+/** The same with its unit: "361 + ? offsets", "ALL records of 1 partition". */
+export function lostOffsetsText({ known, atLeast, allIn }: ShownLoss): string {
+  const offsets = known === null ? `${count(atLeast)} + ? offsets` : offsetsText(known)
+  if (allIn === undefined) return offsets
+  const total = `ALL records of ${counted(allIn, 'partition')}`
+  return atLeast === 0 ? total : `${offsets} (${total})`
 }
 
 /** "? is what brokers 1 and 3 may hold: not read". */

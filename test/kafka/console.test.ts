@@ -91,7 +91,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
 
   opened.send('\r')
   await opened.waitFor('3 elected', LIMIT)
-  await opened.waitFor('measured 0 + ?')
+  await opened.waitFor('Loss unknown: broker')
   const after = await state()
   expect(after.map((views) => views.map(({ replicas, leader }) => [replicas, leader]))).toEqual(
     TOPICS.map(({ assignment }) => assignment.map((replicas) => [replicas, 2])),

@@ -141,7 +141,7 @@ describe('what if, on the copy', () => {
   it('an unread disk with the only copy is replaced: that copy is deleted, also in a failed directory', async () => {
     const [failed] = await whatIfOn(failedDirectory, { topic: 'clicks', partition: 0 }, ['start 1 empty'])
     expect(failed?.partitions.filter(({ onlyCopyDeleted }) => onlyCopyDeleted)).toMatchObject([
-      { topic: 'notes', lost: { known: null } },
+      { topic: 'notes', lost: { known: null, all: true } },
     ])
     expect(changeLines(failed!, false).join('\n')).toContain('notes-0: its only copy is deleted')
   })

@@ -211,7 +211,7 @@ describe('state Z', () => {
     await acknowledge(screen, text)
     screen.send(`${text}\r`)
     await screen.waitFor('15 elected')
-    await screen.waitFor('measured 0 + ?')
+    await screen.waitFor('Loss unknown: broker')
     // What only waits for 4's other directory was left alone.
     expect(started.leaderOf('audit', 0)).toBe(-1)
 

@@ -76,7 +76,7 @@ function historyLines(runs: EarlierRuns['runs'], width: number | null): string[]
       run.clusterName ?? run.clusterId,
       numberText(run.elected),
       numberText(run.notElected),
-      run.lost.elected === 0 ? '-' : lossText(run.lost.measured ?? run.lost.predicted),
+      run.lost.elected === 0 ? '-' : lossText(run.lost.measured ?? run.lost.predicted, 'cell'),
       run.saved === null ? '-' : numberText(run.saved),
     ]),
     width,

@@ -2,6 +2,7 @@ import { partitionName } from '../../cluster/snapshot.js'
 import { countUp } from '../../lib/groups.js'
 import { GRAVEST_WARNINGS, leadsEmpty, worstFirst } from '../../recovery/planning/gravity.js'
 import { unknownLossText } from '../../recovery/planning/loss.js'
+import { summedLoss, totalLossLines } from '../../recovery/planning/loss-summary.js'
 import {
   isLedAsWanted,
   type PlannedPartition,
@@ -64,8 +65,13 @@ function partitionLines(partitions: readonly PlannedPartition[], width: number |
         { title: 'NEW LEADERS (PARTITIONS)', short: 'NEW LEADERS' },
       ],
       shown.map(([topic, some]) => {
-        const { atLeast, committed, open } = lossOf(some)
-        return [topic, numberText(some.length), openText(atLeast, open), openText(committed, open), leadersText(some)]
+        return [
+          topic,
+          numberText(some.length),
+          lossText(summedLoss(some), 'cell'),
+          committedText(some),
+          leadersText(some),
+        ]
       }),
       width,
     ),
@@ -100,7 +106,7 @@ function partitionRows(partitions: readonly PlannedPartition[], width: number | 
       `${entry.designatedLeader}${entry.byHand ? ' by hand' : ''}`,
       entry.method,
       `${lossText(entry.loss)}${leadsEmpty(entry) ? ', EMPTY log' : ''}`,
-      openText(entry.committedAtLeast, entry.loss.known === null),
+      committedText([entry]),
       ids(entry.electionOrder),
       ids(entry.evidence.state.replicas),
       entry.kafkaWouldElect === null ? 'none' : String(entry.kafkaWouldElect),
@@ -137,7 +143,8 @@ export function planSummary(plan: RecoveryPlan): string[] {
   const { partitions } = plan
   const left = leftOf(plan)
   const led = plan.skipped.length - left.length
-  const { atLeast, committed, open } = lossOf(partitions)
+  const lost = summedLoss(partitions)
+  const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && lost.atLeast === 0))
   const methods = codesText(partitions.map(({ method }) => ({ code: method })))
   const alarmed = partitions.filter(({ warnings }) => warnings.some(({ code }) => code === 'alarmedLeader'))
   const leaders = [...new Set(alarmed.map(({ designatedLeader }) => designatedLeader))]
@@ -151,27 +158,22 @@ export function planSummary(plan: RecoveryPlan): string[] {
     ...(partitions.length === 0
       ? []
       : [
-          `to elect: ${numberText(partitions.length)} (${methods}), lost at least ${openText(atLeast, open)}, of it committed at least ${openText(committed, open)}`,
+          `to elect: ${numberText(partitions.length)} (${methods}), lost at least ${lossText(lost)}, of it committed at least ${committedText(partitions)}`,
         ]),
     ...(left.length === 0 ? [] : [`needs your decision: ${codesText(left)}`]),
-    ...(open
-      ? [`${unknownLossText(partitions.flatMap(({ loss, evidence }) => (loss.known === null ? evidence : [])))}.`]
-      : []),
+    ...(unknown.length === 0 ? [] : [`${unknownLossText(unknown.map(({ evidence }) => evidence))}.`]),
+    ...totalLossLines(partitions).map((line) => `WARNING: ${line}`),
   ]
 }
 
-function lossOf(partitions: readonly PlannedPartition[]): { atLeast: number; committed: number; open: boolean } {
-  let atLeast = 0
-  let committed = 0
-  for (const planned of partitions) {
-    atLeast += planned.loss.atLeast
-    committed += planned.committedAtLeast
+/** A partition that loses all its records loses all committed ones. */
+function committedText(partitions: readonly PlannedPartition[]): string {
+  const atLeast = partitions.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
+  const lost = summedLoss(partitions)
+  if (atLeast === 0 && lost.allIn !== undefined) {
+    return lost.allIn === partitions.length ? 'ALL' : lossText({ ...lost, atLeast }, 'cell')
   }
-  return { atLeast, committed, open: partitions.some(({ loss }) => loss.known === null) }
-}
-
-function openText(offsets: number, open: boolean): string {
-  return lossText({ known: open ? null : offsets, atLeast: offsets })
+  return lossText({ known: lost.known === null ? null : atLeast, atLeast })
 }
 
 export function leftOf({ skipped }: RecoveryPlan): SkippedPartition[] {

@@ -6,6 +6,8 @@ import {
   isDone,
   type LossSums,
   lossSums,
+  lossVerdict,
+  outcomeLossText,
   RESULT_WORDS,
 } from '../../recovery/apply/report.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
@@ -23,13 +25,15 @@ import { counted, lossText, numberText } from './words.js'
 export function reportText(report: RecoveryReport, plan: RecoveryPlan, { width, all }: PlanTextOptions): string[] {
   const { outcome } = report
   const incomplete = incompleteIn(plan)
-  const sums = lossSums(outcome, incomplete)
+  const { sums, total, unknown } = lossVerdict(report, plan)
   return [
     ...(listsEach(outcome.length, all)
       ? outcomeRows(outcome, incomplete, width)
       : topicRows(outcome, incomplete, width)),
     ...(isGrouped(failuresOf(report), all) ? groupedLines(failuresOf(report)) : []),
-    ...(sums.elected === 0
+    ...total,
+    ...unknown,
+    ...(sums === null
       ? []
       : [
           `lost by the ${numberText(sums.elected)} elected: predicted at least ${lossText(sums.predicted)}${committedText(sums)}, measured ${measuredText(sums)}`,
@@ -56,8 +60,8 @@ function outcomeRows(
       partitionName(one),
       RESULT_WORDS[one.result],
       one.leader === null ? '-' : String(one.leader),
-      outcomeLoss(one.loss.predicted, incomplete.has(partitionName(one))),
-      outcomeLoss(one.loss.measured, incomplete.has(partitionName(one))),
+      outcomeLossText(one, 'predicted', incomplete.has(partitionName(one))),
+      outcomeLossText(one, 'measured', incomplete.has(partitionName(one))),
     ]),
     width,
   )
@@ -98,10 +102,6 @@ function measuredText({ measured, measuredIn, elected }: LossSums): string {
   if (measured === null) return '-'
   const part = measuredIn < elected ? ` (in ${numberText(measuredIn)} of ${numberText(elected)})` : ''
   return `${lossText(measured)}${part}`
-}
-
-function outcomeLoss(offsets: number | null, incomplete: boolean): string {
-  return offsets === null ? '-' : lossText({ known: incomplete ? null : offsets, atLeast: offsets })
 }
 
 export function summaryText({ summary }: RecoveryReport): string {

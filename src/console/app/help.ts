@@ -44,6 +44,7 @@ const SIGNS: readonly (readonly [string, string])[] = [
   ['~', 'that row has left the list: keys act on nothing until the cursor is moved'],
   ['*', 'marked'],
   ['1,200 + ?', 'at least 1,200; what was not read comes on top'],
+  ['ALL', 'every record is lost; ALL in 2: in 2 partitions'],
   ['NOT YET', 'a step that must not be done now: the reason is below it'],
   ['later', 'a step whose turn comes after the others'],
 ]

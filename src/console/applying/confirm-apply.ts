@@ -2,7 +2,7 @@ import { previewRequests } from '../../recovery/apply/requests-preview.js'
 import { electText, refusedText } from '../../recovery/confirm/election-policy.js'
 import { electionRefusal } from '../../recovery/confirm/election-refusal.js'
 import { codeWords, needDecision } from '../../recovery/planning/code-words.js'
-import { leadsEmpty } from '../../recovery/planning/gravity.js'
+import { totalLossLines } from '../../recovery/planning/loss-summary.js'
 import type { AcknowledgedCode, PlannedPartition, RecoveryPlan } from '../../recovery/planning/plan.js'
 import { cutsRecords } from '../../salvage/take/expected-salvage.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -181,12 +181,9 @@ function gravest(partitions: readonly PlannedPartition[]): string[] {
   const warned = (code: string) => partitions.filter(({ warnings }) => warnings.some((one) => one.code === code)).length
   const mayHaveMore = warned('betterMissing')
   const byHand = partitions.filter((one) => one.byHand).length
-  const empty = partitions.filter(leadsEmpty).length
   return [
     ...(committed > 0 ? [`COMMITTED data is lost: at least ${wholeNumber(committed)} offsets.`] : []),
-    ...(empty > 0
-      ? [`EMPTY logs lead ${partitionsText(empty)}: whatever others hold of ${empty === 1 ? 'it' : 'them'} is lost.`]
-      : []),
+    ...totalLossLines(partitions),
     ...(mayHaveMore > 0
       ? [
           `For ${partitionsText(mayHaveMore)} an unread replica probably holds more. That data is lost when the replica returns.`,

@@ -3,6 +3,7 @@ import { type PreviewedRequest, previewRequests, requestLines } from '../../reco
 import { isInternal } from '../../recovery/diagnosis/decision-groups.js'
 import { codeWords, partitionsNeedDecision } from '../../recovery/planning/code-words.js'
 import { worstFirst } from '../../recovery/planning/gravity.js'
+import { totalLossLines } from '../../recovery/planning/loss-summary.js'
 import {
   ACCEPTABLE_CODES,
   type AcceptableCode,
@@ -126,6 +127,7 @@ function textRows(plan: OpenedPlan, now: PlanNow, options: PlanRowsOptions): Pla
         : `${partitionsText(partitions.length)} to elect, lost at least ${lostText(lossOf(partitions))}`,
     ),
   )
+  for (const line of totalLossLines(partitions)) add(wrapped(line))
   const committed = partitions.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
   if (committed > 0) add(wrapped(`committed data is lost: at least ${wholeNumber(committed)} offsets`))
   if (internal.length > 0) {

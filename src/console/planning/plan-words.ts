@@ -1,16 +1,11 @@
 import { countUp } from '../../lib/groups.js'
 import type { Diagnosis } from '../../recovery/diagnosis/diagnosis.js'
 import { codeWords } from '../../recovery/planning/code-words.js'
-import type { PlannedPartition, RecoveryPlan, SkippedPartition } from '../../recovery/planning/plan.js'
+import type { RecoveryPlan, SkippedPartition } from '../../recovery/planning/plan.js'
 import { wholeNumber } from '../layout/amounts.js'
 
+export { summedLoss as lossOf } from '../../recovery/planning/loss-summary.js'
 export { lossText as lostText } from '../../text/wording.js'
-
-/** What the whole of these loses. */
-export function lossOf(partitions: readonly PlannedPartition[]): { known: number | null; atLeast: number } {
-  const atLeast = partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0)
-  return { atLeast, known: partitions.every(({ loss }) => loss.known !== null) ? atLeast : null }
-}
 
 /** "1 partition", "1,200 partitions". */
 export function partitionsText(number: number): string {

@@ -1,7 +1,8 @@
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { partitionName } from '../../cluster/snapshot.js'
+import { type GateHold, writeOffCosts } from '../../repair/gate.js'
 import type { ConsoleControl } from '../app/screen.js'
-import { wholeNumber } from '../layout/amounts.js'
 import { type Line, span } from '../layout/line.js'
+import type { Sentence } from '../layout/sentence.js'
 import type { RepairState } from '../model/console-data.js'
 import { type ConsoleData, confirmedIn } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
@@ -14,7 +15,7 @@ export async function writeOff(
   control: Control,
   { repairs }: ConsoleServices,
   state: RepairState,
-  partitions: readonly TopicPartition[],
+  partitions: readonly GateHold[],
 ): Promise<void> {
   const [first] = partitions
   if (first === undefined) return
@@ -26,9 +27,8 @@ export async function writeOff(
     label: `Type: ${text}`,
     expected: text,
     body: [
-      {
-        sentence: `${partitions.length === 1 ? 'This partition' : `These ${wholeNumber(partitions.length)} partitions`} will not keep broker ${state.broker} from starting with ${state.path} emptied. What only that directory holds of ${partitions.length === 1 ? 'it' : 'them'} is LOST then, and other copies may be wiped.`,
-      },
+      ...writeOffCosts(partitions).map((cost): Sentence => ({ sentence: `${cost}.`, token: 'danger' })),
+      { sentence: `Starting broker ${state.broker} with ${state.path} emptied will no longer wait for:` },
       ...partitions.map((one): Line => [span('danger', partitionName(one))]),
     ],
   })

@@ -41,6 +41,8 @@ export interface PartitionOutcome {
     readonly committed: number | null
     /** Worked out after the election; null: not measured. */
     readonly measured: number | null
+    /** As the plan has it: with the designated leader, the partition loses all its records. */
+    readonly all?: true
   }
   /** Absent: no leader was elected, or its log was not read. */
   readonly leaderLog?: LeaderLog

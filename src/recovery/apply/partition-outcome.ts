@@ -1,4 +1,5 @@
 import type { PartitionState } from '../../cluster/snapshot.js'
+import { allMark } from '../planning/loss-summary.js'
 import { isLedAsWanted, type PlannedPartition, reasonWithNextStep, type SkippedPartition } from '../planning/plan.js'
 import { skippedNow } from '../planning/plan-partition.js'
 import type { Candidate, Verdict } from './candidate.js'
@@ -25,7 +26,7 @@ export function outcomeOf(candidate: Candidate, order: OrderResult | undefined):
     loss:
       verdict.kind === 'alreadyHasLeader'
         ? { predicted: null, committed: null, measured: null }
-        : { predicted: loss.atLeast, committed: committedAtLeast, measured: null },
+        : { predicted: loss.atLeast, committed: committedAtLeast, measured: null, ...allMark(loss) },
     ...leaderLogOf(candidate, verdict),
   }
 }
@@ -76,7 +77,7 @@ export function outcomeNotAttempted(planned: PlannedPartition, why: { code: stri
     leader: null,
     designatedLeader,
     attempts: 0,
-    loss: { predicted: loss.atLeast, committed: committedAtLeast, measured: null },
+    loss: { predicted: loss.atLeast, committed: committedAtLeast, measured: null, ...allMark(loss) },
   }
 }
 

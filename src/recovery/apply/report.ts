@@ -1,5 +1,7 @@
 import { byTopicPartition, partitionName } from '../../cluster/snapshot.js'
-import type { Loss, RecoveryPlan } from '../planning/plan.js'
+import { lossText, type ShownLoss } from '../../text/wording.js'
+import { allInMark, allMark, totalLossLines, uncountedLossLines } from '../planning/loss-summary.js'
+import type { RecoveryPlan } from '../planning/plan.js'
 import type {
   OrderLeft,
   OrderReplaced,
@@ -91,11 +93,11 @@ const RESULTS: readonly OutcomeResult[] = [
 export interface LossSums {
   readonly elected: number
   /** `known` null: some replica was not read, or has no epochs. */
-  readonly predicted: Pick<Loss, 'known' | 'atLeast'>
+  readonly predicted: ShownLoss
   /** Of the predicted, what had been committed; at least. */
   readonly committed: number
   /** Null: none was measured. */
-  readonly measured: Pick<Loss, 'known' | 'atLeast'> | null
+  readonly measured: ShownLoss | null
   /** In so many it was measured. */
   readonly measuredIn: number
 }
@@ -105,9 +107,10 @@ export function lossSums(outcomes: readonly PartitionOutcome[], incomplete: Read
   const elected = outcomes.filter(({ result }) => result === 'elected')
   const measured = elected.flatMap(({ loss }) => loss.measured ?? [])
   const whole = !elected.some((one) => incomplete.has(partitionName(one)))
+  const total = allInMark(elected.filter(({ loss }) => loss.all).length)
   const sumOf = (offsets: readonly number[]) => {
     const atLeast = offsets.reduce((sum, one) => sum + one, 0)
-    return { known: whole && offsets.length === elected.length ? atLeast : null, atLeast }
+    return { known: whole && offsets.length === elected.length ? atLeast : null, atLeast, ...total }
   }
   return {
     elected: elected.length,
@@ -121,4 +124,36 @@ export function lossSums(outcomes: readonly PartitionOutcome[], incomplete: Read
 /** partitionName of those whose planned loss is a lower bound. */
 export function incompleteIn({ partitions }: Pick<RecoveryPlan, 'partitions'>): ReadonlySet<string> {
   return new Set(partitions.filter(({ loss }) => loss.known === null).map(partitionName))
+}
+
+/** One outcome's loss for a table; "-": there is no such number. `incomplete`: its planned loss is a lower bound. */
+export function outcomeLossText(
+  { loss }: PartitionOutcome,
+  which: 'predicted' | 'measured',
+  incomplete: boolean,
+): string {
+  const offsets = loss[which]
+  return offsets === null ? '-' : lossText({ known: incomplete ? null : offsets, atLeast: offsets, ...allMark(loss) })
+}
+
+/** What a report says about its loss. */
+export interface LossVerdict {
+  /** Null: nothing was elected, or the sums would only read `0 + ?`. */
+  readonly sums: LossSums | null
+  /** Sentences about partitions that lost all their records. */
+  readonly total: readonly string[]
+  /** Sentences that replace sums of `0 + ?`. */
+  readonly unknown: readonly string[]
+}
+
+export function lossVerdict({ outcome }: RecoveryReport, plan: RecoveryPlan): LossVerdict {
+  const names = new Set(outcome.filter(({ result }) => result === 'elected').map(partitionName))
+  const elected = plan.partitions.filter((planned) => names.has(partitionName(planned)))
+  const sums = lossSums(outcome, incompleteIn(plan))
+  const uncounted = sums.predicted.known === null && sums.predicted.atLeast + (sums.measured?.atLeast ?? 0) === 0
+  return {
+    sums: uncounted || sums.elected === 0 ? null : sums,
+    total: totalLossLines(elected),
+    unknown: uncounted ? uncountedLossLines(elected) : [],
+  }
 }

@@ -1,14 +1,16 @@
 import { hasRole, partitionName } from '../../cluster/snapshot.js'
 import { isInternal } from '../../cluster/system-topics.js'
 import { addTo, countUp } from '../../lib/groups.js'
+import type { ShownLoss } from '../../text/wording.js'
 import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
 import type { StartFinding } from '../missing-brokers/start-advice.js'
+import { allInMark } from '../planning/loss-summary.js'
 import type { SkipCode } from '../planning/plan.js'
 import { isPlanned } from '../planning/plan-partition.js'
 import { type DecidedPartition, type DiagnosedPartition, type GroupId, waitsFor } from './diagnosed-partition.js'
 
 /** What is lost over several partitions, offsets. `open`: some replica was not read, so more may be ("N + ?"). */
-export interface LossSum {
+export interface LossSum extends Pick<ShownLoss, 'all' | 'allIn'> {
   readonly atLeast: number
   readonly open: boolean
 }
@@ -115,11 +117,12 @@ interface Collected {
   readonly codes: Map<SkipCode, number>
   planned: number
   atLeast: number
+  allIn: number
   open: boolean
 }
 
 function newCollected(id: GroupId): Collected {
-  return { id, internal: new Map(), others: new Map(), codes: new Map(), planned: 0, atLeast: 0, open: false }
+  return { id, internal: new Map(), others: new Map(), codes: new Map(), planned: 0, atLeast: 0, allIn: 0, open: false }
 }
 
 function collect(into: Collected, partition: DiagnosedPartition, internal: boolean): void {
@@ -130,6 +133,7 @@ function collect(into: Collected, partition: DiagnosedPartition, internal: boole
   if (isPlanned(decided)) {
     into.planned += 1
     into.atLeast += decided.loss.atLeast
+    if (decided.loss.all) into.allIn += 1
     into.open ||= decided.loss.known === null
     if (partition.group !== 'D') return
   }
@@ -137,12 +141,12 @@ function collect(into: Collected, partition: DiagnosedPartition, internal: boole
   countUp(into.codes, code)
 }
 
-function groupFrom({ id, internal, others, codes, planned, atLeast, open }: Collected): DecisionGroup {
+function groupFrom({ id, internal, others, codes, planned, atLeast, allIn, open }: Collected): DecisionGroup {
   return {
     id,
     waitsFor: waitsFor(id),
     partitions: [...inOrder(internal), ...inOrder(others)].flat(),
-    loss: id === 'A' || id === 'B' || (id === 'D' && planned > 0) ? { atLeast, open } : null,
+    loss: id === 'A' || id === 'B' || (id === 'D' && planned > 0) ? { atLeast, open, ...allInMark(allIn) } : null,
     codes: [...codes]
       .map(([code, count]) => ({ code, count }))
       .sort((a, b) => b.count - a.count || (a.code < b.code ? -1 : 1)),

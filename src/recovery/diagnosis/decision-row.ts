@@ -1,6 +1,7 @@
 import type { LastWrittenEpoch, PartitionEvidence, ReplicaRead } from '../../cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../cluster/snapshot.js'
 import { lossIfElected } from '../planning/loss.js'
+import { allMark } from '../planning/loss-summary.js'
 import type { SkipCode, WarningCode } from '../planning/plan.js'
 import { isPlanned } from '../planning/plan-partition.js'
 import { isEmptyLog } from '../planning/rank.js'
@@ -49,7 +50,7 @@ export function decisionRow(partition: DiagnosedPartition, internalTopics: Reado
     loss:
       planned === null
         ? lossUnderBest(partition)
-        : { atLeast: planned.loss.atLeast, open: planned.loss.known === null },
+        : { atLeast: planned.loss.atLeast, open: planned.loss.known === null, ...allMark(planned.loss) },
     designatedLeader: planned?.designatedLeader ?? null,
     left: skipped === null ? null : { code: skipped.code, reason: skipped.reason },
     warnings: planned?.warnings.map(({ code }) => code) ?? [],
@@ -83,6 +84,6 @@ function lossUnderBest({ decided }: DiagnosedPartition): LossSum | null {
   const eligible = new Set(decided.ranking.filter((replica) => replica.eligible).map(({ broker }) => broker))
   const logs = decided.evidence.replicas.filter((replica) => replica.kind === 'read')
   const read = logs.filter(({ broker }) => eligible.has(broker))
-  const { atLeast, known } = lossIfElected(best, read, decided.evidence)
-  return { atLeast, open: known === null }
+  const loss = lossIfElected(best, read, decided.evidence)
+  return { atLeast: loss.atLeast, open: loss.known === null, ...allMark(loss) }
 }

@@ -1,5 +1,6 @@
 import type { DecisionGroup, LossSum } from '../diagnosis/decision-groups.js'
 import { type Diagnosis, findPartition } from '../diagnosis/diagnosis.js'
+import { allInMark } from '../planning/loss-summary.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { isPlanned } from '../planning/plan-partition.js'
 import type { Draft, DraftChoice } from './draft.js'
@@ -24,11 +25,12 @@ export function lossWithChoices(
     if (found?.group !== group.id) continue
     const chosen = plannedByHand(entry.choice)
     const { decided } = found
-    const ranked = decided !== null && isPlanned(decided) && group.loss !== null ? decided.loss.atLeast : 0
+    const ranked = decided !== null && isPlanned(decided) && group.loss !== null ? decided.loss : null
     if (chosen === null && sum === null) continue
     sum = {
-      atLeast: (sum?.atLeast ?? 0) - ranked + (chosen?.loss.atLeast ?? 0),
+      atLeast: (sum?.atLeast ?? 0) - (ranked?.atLeast ?? 0) + (chosen?.loss.atLeast ?? 0),
       open: sum?.open === true || (chosen !== null && chosen.loss.known === null),
+      ...allInMark((sum?.allIn ?? 0) - (ranked?.all ? 1 : 0) + (chosen?.loss.all ? 1 : 0)),
     }
   }
   return sum

@@ -1,6 +1,7 @@
 import { groupByTopic } from '../../cluster/snapshot.js'
 import type { DecisionGroup, LossSum } from '../diagnosis/decision-groups.js'
 import type { DiagnosedPartition } from '../diagnosis/diagnosed-partition.js'
+import { allInMark } from '../planning/loss-summary.js'
 import { isPlanned } from '../planning/plan-partition.js'
 import type { DraftChoice } from './draft.js'
 import { plannedByHand } from './loss-with-choices.js'
@@ -32,15 +33,17 @@ export function lossOver(
   choiceOf: (partition: DiagnosedPartition) => DraftChoice | undefined = () => undefined,
 ): LossSum {
   let atLeast = 0
+  let allIn = 0
   let open = false
   for (const partition of partitions) {
     const choice = choiceOf(partition)
     const planned = choice === undefined ? partition.decided : plannedByHand(choice)
     if (planned === null || !isPlanned(planned)) continue
     atLeast += planned.loss.atLeast
+    if (planned.loss.all) allIn += 1
     open ||= planned.loss.known === null
   }
-  return { atLeast, open }
+  return { atLeast, open, ...allInMark(allIn) }
 }
 
 function isPlannedPartition({ decided }: DiagnosedPartition): boolean {

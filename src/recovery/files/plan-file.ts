@@ -10,6 +10,7 @@ import { partitionName } from '../../cluster/snapshot.js'
 import { firstIssue } from '../../lib/schema-issue.js'
 import { brokerLists } from '../../lib/shared-lists.js'
 import { type JsonDocument, pathText } from '../../lib/strict-json.js'
+import { markTotalLoss } from '../planning/loss.js'
 import type { PlannedPartition, RankedReplica, RecoveryPlan, SkippedPartition } from '../planning/plan.js'
 import { sharedText } from '../planning/shared-parts.js'
 
@@ -256,7 +257,11 @@ function sameMembers(order: readonly number[], replicas: readonly { readonly bro
 }
 
 function plannedFromJson(entry: z.output<typeof planned>): PlannedPartition {
-  return { ...entry, evidence: evidenceFromJson(entry.evidence), ranking: rankingFromJson(entry.evidence) }
+  const evidence = evidenceFromJson(entry.evidence)
+  const leader = evidence.replicas.find(({ broker }) => broker === entry.designatedLeader)
+  // The mark is derived, not read: files of earlier versions lack it.
+  const loss = leader?.kind === 'read' ? markTotalLoss(entry.loss, leader) : entry.loss
+  return { ...entry, loss, evidence, ranking: rankingFromJson(entry.evidence) }
 }
 
 function skippedFromJson(entry: z.output<typeof skipped>): SkippedPartition {

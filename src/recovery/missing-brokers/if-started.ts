@@ -11,7 +11,7 @@ export type StartLoss =
   /** The log that would lead was not read. */
   | { readonly kind: 'unknown' }
   | { readonly kind: 'offsets'; readonly atLeast: number; readonly open: boolean }
-  /** Everything that the others hold. */
+  /** Every record of the partition. */
   | { readonly kind: 'all'; readonly atLeast: number; readonly open: boolean }
 
 /** What becomes of one partition if a missing broker starts. */
@@ -80,13 +80,15 @@ function lossOfStart(
   if (effect.kind === 'unknown') return { kind: 'unknown' }
   if (effect.kind !== 'leads') return { kind: 'nothing' }
   const open = state.replicas.some((id) => id !== effect.broker && !others.some(({ broker }) => broker === id))
+  const log = reportedLog(replicas.find(({ broker }) => broker === effect.broker))
   if (emptied) {
     const nothing = { logStartOffset: 0, logEndOffset: 0, epochs: [] }
     const atLeast = distinctOffsets(others.flatMap((log) => lossOf(nothing, log).ranges))
-    return { kind: effect.mayLose.length === 0 ? 'offsets' : 'all', atLeast, open }
+    if (effect.mayLose.length > 0) return { kind: 'all', atLeast, open }
+    // No follower that was read has a record, so the replaced disk or an unread replica may hold the only copy.
+    const mayHold = open || log === undefined || log.logEndOffset > log.logStartOffset
+    return { kind: mayHold ? 'all' : 'offsets', atLeast, open: mayHold }
   }
-  const replica = replicas.find(({ broker }) => broker === effect.broker)
-  const log = reportedLog(replica)
   if (log === undefined) return { kind: 'unknown' }
   const losses = others.map((follower) => lossOf(log, follower))
   const compared = losses.every(({ offsets }) => offsets !== null)

@@ -95,11 +95,16 @@ export function lossUnder(leader: ReplicaLog, read: readonly ReplicaLog[], assig
  */
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
   const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas)
-  return emptiedLastLeader(evidence) === null ? loss : { ...loss, known: null }
+  return markTotalLoss(emptiedLastLeader(evidence) === null ? loss : { ...loss, known: null }, leader)
+}
+
+/** A leader with an empty log loses everything, unless the partition is known to have held nothing. */
+export function markTotalLoss(loss: Loss, leader: ReplicaLog): Loss {
+  return leader.logEndOffset <= leader.logStartOffset && loss.known !== 0 ? { ...loss, all: true } : loss
 }
 
 /** It is back and does not lead, and nothing was ever written to any log that there is now: its disk is a new one. Null: no such broker. */
-function emptiedLastLeader({ state, replicas }: PartitionEvidence): number | null {
+export function emptiedLastLeader({ state, replicas }: PartitionEvidence): number | null {
   const last = state.leader === null ? lastLeader(state) : null
   const isBack = replicas.some(({ broker, kind }) => broker === last && kind === 'read')
   return isBack && replicas.every((replica) => (reportedLog(replica)?.logEndOffset ?? 0) === 0) ? last : null

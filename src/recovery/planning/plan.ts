@@ -82,6 +82,8 @@ export interface Loss {
   /** Distinct (epoch, offset) lost over all replicas; null unless every replica of the assignment was read. */
   readonly known: number | null
   readonly atLeast: number
+  /** The partition keeps no record, and had or may have had some. Absent otherwise. */
+  readonly all?: true
   readonly perReplica: readonly ReplicaLoss[]
 }
 

@@ -4,6 +4,7 @@ import { readSituationNow } from '../../recovery/use-cases/read-situation.js'
 import type { BrokerState } from '../../simulator/model/broker.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
+import type { ShownLoss } from '../../text/wording.js'
 import { patienceWith } from '../capture/patience.js'
 import type { Change } from './change.js'
 import { lostRecords } from './lost-records.js'
@@ -30,7 +31,7 @@ export interface ChangedPartition extends TopicPartition {
    * Records that no replica holds any more. `known` null: the log of the broker that changed, or of a leader, was not read when the cluster was
    * captured, and what it holds is unknown.
    */
-  readonly lost: { readonly known: number | null; readonly atLeast: number }
+  readonly lost: ShownLoss
   /** No replica holds a record of it any more: the disk that was replaced had the only copy. */
   readonly onlyCopyDeleted: boolean
 }
@@ -133,6 +134,9 @@ function changeOf(was: Inspected, now: Inspected, unread: ReadonlySet<number>, c
   const unreadDeleted = replacesDisk(change) && unread.has(broker) && now.leader < 0
   const unknown = ledByUnread || (unread.has(broker) && was.leader < 0)
   if (was.leader === now.leader && sameIsr && atLeast === 0 && !unreadDeleted) return []
+  const onlyCopyDeleted = replacesDisk(change) && holdsOnlyCopy(was, unread, broker)
+  const leadsEmptied = replacesDisk(change) && now.leader === broker && now.logs.get(broker)?.logEndOffset === 0
+  const all = onlyCopyDeleted || (leadsEmptied && (unknown || atLeast > 0))
   return [
     {
       topic: now.topic,
@@ -140,8 +144,8 @@ function changeOf(was: Inspected, now: Inspected, unread: ReadonlySet<number>, c
       leaderBefore: was.leader < 0 ? null : was.leader,
       leader: now.leader < 0 ? null : now.leader,
       isr: now.isr,
-      lost: { known: unknown ? null : atLeast, atLeast },
-      onlyCopyDeleted: replacesDisk(change) && holdsOnlyCopy(was, unread, broker),
+      lost: { known: unknown ? null : atLeast, atLeast, ...(all ? { all } : {}) },
+      onlyCopyDeleted,
     },
   ]
 }

@@ -29,7 +29,7 @@ export function whatIfLines(
     narrow ? ` IF ${broker} UP ${disk}` : `   IF ${broker} STARTS  ${disk} disk`
   const leftWidth = Math.max(narrow ? 18 : 25, ...ifStarted.map((outcome) => startTitle(outcome).length + 2))
   const rights = [
-    ...candidates.map(({ loss }) => lossText({ atLeast: loss.atLeast, open: loss.known === null })),
+    ...candidates.map(({ loss }) => lossText({ ...loss, open: loss.known === null })),
     ...ifStarted.map(({ lost }) => startLossText(lost)),
   ]
   const rightWidth = Math.max(13, ...rights.map(({ length }) => length))
@@ -72,7 +72,7 @@ export function whatIfLines(
       ...row(
         ` ${here ? signs.cursor : ' '} ${candidate.broker}  ${by}`,
         lossesText(candidate),
-        lossText({ atLeast: candidate.loss.atLeast, open }),
+        lossText({ ...candidate.loss, open }),
         open || candidate.empty ? 'unknown' : 'plain',
         here,
       ),
@@ -132,6 +132,6 @@ function startLossText(lost: StartLoss): string {
 }
 
 function tokenOf({ harmful, lost }: StartOutcome): 'plain' | 'unknown' | 'danger' {
-  if (harmful) return 'danger'
+  if (harmful || lost.kind === 'all') return 'danger'
   return lost.kind === 'unknown' || (lost.kind === 'offsets' && lost.open) ? 'unknown' : 'plain'
 }

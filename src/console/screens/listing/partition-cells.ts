@@ -1,4 +1,5 @@
 import { partitionName } from '../../../cluster/snapshot.js'
+import type { LossSum } from '../../../recovery/diagnosis/decision-groups.js'
 import { betterMissingBrokers } from '../../../recovery/diagnosis/decision-groups.js'
 import { decisionRow, type ReplicaStanding } from '../../../recovery/diagnosis/decision-row.js'
 import {
@@ -11,6 +12,7 @@ import { plannedByHand } from '../../../recovery/drafts/loss-with-choices.js'
 import { codeWords } from '../../../recovery/planning/code-words.js'
 import type { PlannedPartition } from '../../../recovery/planning/plan.js'
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
+import { lossText as shownLossText } from '../../../text/wording.js'
 import { clockText, wholeNumber } from '../../layout/amounts.js'
 
 /** The texts of one row of a list of partitions. */
@@ -142,8 +144,8 @@ function whyText(partition: DiagnosedPartition): string {
 }
 
 /** "361", or "361 + ?" while some replica is unread: never a bare number then. */
-export function lossText({ atLeast, open }: { readonly atLeast: number; readonly open: boolean }): string {
-  return open ? `${wholeNumber(atLeast)} + ?` : wholeNumber(atLeast)
+export function lossText(loss: LossSum): string {
+  return shownLossText({ ...loss, known: loss.open ? null : loss.atLeast }, 'cell')
 }
 
 /** What electing it loses: with the leader that was chosen by hand, else as ranked. */
@@ -157,7 +159,7 @@ export function lossCell(
     return { text: loss, open: lossOpen }
   }
   const open = chosen.loss.known === null
-  return { text: lossText({ atLeast: chosen.loss.atLeast, open }), open }
+  return { text: shownLossText(chosen.loss), open }
 }
 
 /** "before 03:07": it was offline already when the console opened. */

@@ -38,7 +38,7 @@ const CHANGED_COLUMNS: readonly ListColumn<ChangedRow>[] = [
     want: 13,
     align: 'right',
     cell: ({ changed: { lost } }) =>
-      span(lost.atLeast > 0 ? 'danger' : lost.known === null ? 'unknown' : 'plain', lostText(lost)),
+      span(lost.all || lost.atLeast > 0 ? 'danger' : lost.known === null ? 'unknown' : 'plain', lostText(lost)),
   },
 ]
 
@@ -97,8 +97,8 @@ function resultLines(result: ChangeResult, columns: number): Line[] {
 }
 
 /** Deleted copies, then lost records, then partitions that have no leader any more. */
-function weight({ onlyCopyDeleted, lost, leader, leaderBefore }: ChangedPartition): number {
-  if (onlyCopyDeleted) return Number.MAX_SAFE_INTEGER
+function weight({ lost, leader, leaderBefore }: ChangedPartition): number {
+  if (lost.all) return Number.MAX_SAFE_INTEGER
   if (lost.atLeast > 0) return 2 + lost.atLeast
   return leader === null && leaderBefore !== null ? 2 : leader !== leaderBefore ? 1 : 0
 }

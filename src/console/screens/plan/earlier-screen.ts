@@ -93,7 +93,7 @@ function reportedRow(run: EarlierRun): Row {
   const cells = {
     cluster: run.clusterName ?? run.clusterId,
     elected: span(elected === partitions ? 'ok' : 'plain', `${wholeNumber(elected)}/${wholeNumber(partitions)}`),
-    lost: lost.elected === 0 ? '-' : lostText(lost.measured ?? lost.predicted),
+    lost: lost.elected === 0 ? '-' : lostText(lost.measured ?? lost.predicted, 'cell'),
     saved: saved === null ? '-' : wholeNumber(saved),
   }
   return { kind: 'reported', run, key: run.id, at: run.endedAt, cells }

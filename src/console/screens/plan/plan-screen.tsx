@@ -59,7 +59,10 @@ const columnsFor = (changed: boolean): readonly ListColumn<PlanRow>[] => [
     cell(row) {
       if (row.kind === 'left') return span('warning', 'your decision')
       if (row.kind !== 'elect') return '-'
-      return span(row.planned.loss.known === null ? 'unknown' : 'plain', lostText(row.planned.loss))
+      return span(
+        row.planned.loss.all ? 'danger' : row.planned.loss.known === null ? 'unknown' : 'plain',
+        lostText(row.planned.loss),
+      )
     },
   },
   { title: 'notes', min: 11, want: changed ? 50 : 26, drop: 1, cell: (row, room) => notesCell(row, room?.width ?? 0) },

@@ -1,6 +1,6 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import type { PartitionOutcome } from '../../../recovery/apply/outcome.js'
-import { incompleteIn, RESULT_WORDS } from '../../../recovery/apply/report.js'
+import { incompleteIn, outcomeLossText, RESULT_WORDS } from '../../../recovery/apply/report.js'
 import type { RehearsedPartition } from '../../../rehearsal/compare.js'
 import { differenceText } from '../../../rehearsal/difference-text.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
@@ -16,7 +16,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { RehearsalState } from '../../model/rehearsal-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { PLAN_SCREEN } from '../../planning/open-plan.js'
-import { lostText, partitionsText } from '../../planning/plan-words.js'
+import { partitionsText } from '../../planning/plan-words.js'
 
 interface RehearsalRow {
   readonly key: string
@@ -136,8 +136,7 @@ function factsOf(partitions: readonly RehearsedPartition[]): Span[] {
 }
 
 function lostCell({ outcome, bound }: RehearsalRow): string {
-  const measured = outcome?.loss.measured ?? null
-  return measured === null ? '-' : lostText({ known: bound ? null : measured, atLeast: measured })
+  return outcome === null ? '-' : outcomeLossText(outcome, 'measured', bound)
 }
 
 /** What differs for the one under the cursor, and why it was not elected. */

@@ -1,6 +1,14 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import type { OutcomeResult, PartitionOutcome, RecoveryReport } from '../../../recovery/apply/outcome.js'
-import { countedResults, incompleteIn, isDone, lossSums, RESULT_WORDS } from '../../../recovery/apply/report.js'
+import {
+  countedResults,
+  incompleteIn,
+  isDone,
+  type LossSums,
+  lossVerdict,
+  outcomeLossText,
+  RESULT_WORDS,
+} from '../../../recovery/apply/report.js'
 import { restoredByToolText } from '../../../recovery/apply/restore-guard.js'
 import { saveDisksSteps } from '../../../recovery/missing-brokers/unread-disks-advice.js'
 import { salvageTotals, savedText } from '../../../salvage/report.js'
@@ -204,30 +212,27 @@ function reportRows(run: FinishedRun, { place, watched }: ConsoleData, width: nu
 /** `after`: what the cluster has done since. */
 function headLines(run: FinishedRun, after: readonly Line[], width: number): Line[] {
   const { report, plan, saved, salvage } = run
-  const { elected, predicted, committed, measured, measuredIn } = lossSums(report.outcome, incompleteIn(plan))
+  const { sums, total, unknown } = lossVerdict(report, plan)
   const where =
     saved === null
       ? []
       : 'path' in saved
         ? sentenceLines(`Saved: ${saved.path}`, width, 'muted')
         : sentenceLines(`The report is not saved: ${saved.problem}`, width, 'danger')
-  const part = measuredIn < elected ? ` in ${wholeNumber(measuredIn)} of ${wholeNumber(elected)}` : ''
-  const lost: Span[] =
-    elected === 0
-      ? []
-      : [
-          `lost by the ${wholeNumber(elected)} elected: predicted at least ${lostText(predicted)}`,
-          ...(committed > 0 ? [span('danger', `of it committed at least ${wholeNumber(committed)}`)] : []),
-          `measured ${measured === null ? '-' : `${lostText(measured)}${part}`}`,
-        ]
   return [
     ...headingLines(`Report: ${run.title}`, [span('muted', `took ${durationText(report.durationMs)}`)], width),
     ...factLines(summarySpans(report.summary), width, ', '),
-    ...(lost.length === 0 ? [] : factLines(lost, width, ', ')),
+    ...total.flatMap((line) => sentenceLines(line, width, 'danger')),
+    ...unknown.flatMap((line) => sentenceLines(line, width, 'warning')),
+    ...(sums === null ? [] : factLines(lostSpans(sums), width, ', ')),
     ...after,
     ...(salvage === null
       ? []
-      : sentenceLines(`Salvage: ${savedText(salvageTotals(salvage))}, in ${salvage.folder}`, width, 'ok')),
+      : sentenceLines(
+          `Salvage: ${savedText(salvageTotals(salvage))}, in ${salvage.folder}`,
+          width,
+          total.length > 0 ? 'warning' : 'ok',
+        )),
     ...where,
   ]
 }
@@ -240,10 +245,17 @@ function summarySpans(summary: RecoveryReport['summary']): Span[] {
   )
 }
 
-function lostCell(row: ReportRow, which: keyof PartitionOutcome['loss']): string {
-  const offsets = row.kind === 'text' ? null : row.outcome.loss[which]
-  if (row.kind === 'text' || offsets === null) return '-'
-  return lostText({ known: row.bound ? null : offsets, atLeast: offsets })
+function lostSpans({ elected, predicted, committed, measured, measuredIn }: LossSums): Span[] {
+  const part = measuredIn < elected ? ` in ${wholeNumber(measuredIn)} of ${wholeNumber(elected)}` : ''
+  return [
+    `lost by the ${wholeNumber(elected)} elected: predicted at least ${lostText(predicted)}`,
+    ...(committed > 0 ? [span('danger', `of it committed at least ${wholeNumber(committed)}`)] : []),
+    `measured ${measured === null ? '-' : `${lostText(measured)}${part}`}`,
+  ]
+}
+
+function lostCell(row: ReportRow, which: 'predicted' | 'measured'): string {
+  return row.kind === 'text' ? '-' : outcomeLossText(row.outcome, which, row.bound)
 }
 
 /** Why the one under the cursor is still offline, or not known to be anything. */
