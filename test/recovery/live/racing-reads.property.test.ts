@@ -15,7 +15,7 @@ import { OPTIONS } from './watched-night.js'
 // In night-shift the start of broker 1 makes the empty log of broker 6 leader of ledger-0, and wipes brokers 4 and 5.
 
 const LEDGER = { topic: 'ledger', partition: 0 }
-/** `npm test` tries every fifth request; the long run of the properties tries all. */
+/** `npm test` tries every fifth request of a whole read; the long run of the properties tries all. */
 const STRIDE = RUNS < 1 ? 5 : 1
 const NEVER_MS = 3_600_000
 
@@ -75,9 +75,12 @@ async function inNight<Result>(play: (night: Night) => Promise<Result>): Promise
 }
 
 /** Plays a new night for each request number, until `play` reports that the read has no such request. */
-async function forEachRequest(play: (night: Night, request: number) => Promise<boolean>): Promise<void> {
+async function forEachRequest(
+  play: (night: Night, request: number) => Promise<boolean>,
+  stride = STRIDE,
+): Promise<void> {
   let request = 1
-  while (await inNight((night) => play(night, request))) request += STRIDE
+  while (await inNight((night) => play(night, request))) request += stride
   expect(request).toBeGreaterThan(10)
 }
 
@@ -95,7 +98,7 @@ describe('a broker that returns before any one request of a read', () => {
       if (raced === null) return false
       expect(raced.result.partitions.filter(({ leader, elr }) => leader === null && elr === null)).toEqual([])
       return true
-    }))
+    }, 1))
 
   it('has the same status report the wipe, and no false alarm', () =>
     forEachRequest(async ({ simulator, cluster, memory, race, expectWipeRemembered }, request) => {
