@@ -14,3 +14,10 @@ export function crc32c(bytes: Buffer): number {
     .digest('binary')
     .reduce((value, byte) => value * 256 + byte, 0)
 }
+
+/** CRC-32C of data too large to hold in memory. It has its own hasher, because others may run between two pieces. */
+export async function crc32cOfPieces(pieces: AsyncIterable<Buffer>): Promise<number> {
+  const hasher = (await createCRC32(POLYNOMIAL)).init()
+  for await (const piece of pieces) hasher.update(piece)
+  return Number.parseInt(hasher.digest('hex'), 16)
+}

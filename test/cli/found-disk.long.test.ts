@@ -16,13 +16,13 @@ afterEach(() => {
 })
 
 /** t-0 is offline. Brokers 1, 2, 3 and 4 hold 10, 8, 5 and 9 records of it; broker 1 is down, and its disk is mounted. */
-async function outage(assignment: number[], up: readonly number[]) {
+async function outage(assignment: number[], up: readonly number[], config: Record<string, string> = {}) {
   const logs = Object.fromEntries(assignment.map((id) => [id, log([10, 8, 5, 9][id - 1]!)]))
   const partition = { partition: 0, assignment, leader: -1, leaderEpoch: 1, isr: [], elr: [1], logs }
   const { simulator, server } = await simulated({
     clusterId,
     brokers: [1, 2, 3, 4, 5].map((id) => ({ id, state: [...up, 5].includes(id) ? 'up' : 'down', logDirs: ['/d'] })),
-    topics: [{ name: 't', partitions: [partition] }],
+    topics: [{ name: 't', config, partitions: [partition] }],
   })
   const tryElecting = (leader: number, ...more: string[]) =>
     recovery('elect', '--leader', `t-0=${leader}`, '--yes', ...ACCEPT_ALL, ...more, ...server)
@@ -42,7 +42,7 @@ async function outage(assignment: number[], up: readonly number[]) {
   const take = (report: string, from = disk) =>
     recovery('salvage', 'take', '--log-dir', from, '--report', report, '--output', found)
   const unread = async () => documentOf(await recovery('status', '--json', ...server)).unreadDisks
-  return { simulator, server, tryElecting, elect, disk, found, take, unread }
+  return { simulator, server, tryElecting, elect, disk, batches, found, take, unread }
 }
 
 async function offsetsIn(salvage: string): Promise<number[]> {
@@ -79,6 +79,34 @@ test('a disk counts as saved only against the last election of its partition', a
   writeFileSync(join(disk, 't-0', `${'0'.repeat(20)}.log`), '')
   expect(await take(second)).toMatchObject({ exit: 1, stderr: expect.stringContaining('t-0: emptyLog') })
   expect(await unread()).toMatchObject([{ broker: 2 }])
+})
+
+test('a damaged disk stays unsaved until every wanted offset is accounted for', async () => {
+  const { elect, disk, batches, found, take, unread } = await outage([1, 3], [3])
+  const report = await elect(3)
+  const [file, size] = [join(disk, 't-0', `${'0'.repeat(20)}.log`), batches[0]!.length]
+  writeFileSync(file, Buffer.concat(batches).fill(0, 6 * size, 8 * size))
+  const damaged = await take(report)
+  expect(damaged.exit).toBe(1)
+  expect(damaged.stderr).toContain(`offsets 6 to 7 (${file} is damaged at byte ${6 * size})`)
+  expect(damaged.stderr).toContain('--acknowledge-unsaved 1')
+  expect(await offsetsIn(found)).toEqual([5, 8, 9])
+  expect(await unread()).toMatchObject([{ broker: 1 }])
+
+  writeFileSync(file, Buffer.concat(batches))
+  expect((await take(report)).exit).toBe(0)
+  expect((await offsetsIn(found)).sort()).toEqual([5, 6, 7, 8, 9])
+  expect(await unread()).toEqual([])
+})
+
+test.each([
+  ['compact', 0],
+  ['delete', 1],
+])('with cleanup.policy=%s in the report, a gap on the disk exits with %i', async (policy, exit) => {
+  const { elect, disk, batches, found, take } = await outage([1, 3], [3], { 'cleanup.policy': policy })
+  writeFileSync(join(disk, 't-0', `${'0'.repeat(20)}.log`), Buffer.concat(batches.filter((_, offset) => offset !== 7)))
+  expect((await take(await elect(3))).exit).toBe(exit)
+  expect(await offsetsIn(found)).toEqual([5, 6, 8, 9])
 })
 
 // A gap could hold the marker that aborts a transaction, or the newest value of a key.
@@ -164,7 +192,7 @@ test.each([
   // A replica that was not read may lead, too.
   expect(ran).toMatchObject({ exit: 1, stderr: expect.stringContaining('t-0: unknownResult') })
   expect(ran.stderr).toContain('broker 1 may hold unsaved records of t-0')
-  expect(ran.stderr).toContain(`warning: ${folder.path('earlier')}`)
+  expect(ran.stderr).toContain(`keep ${folder.path('earlier')} and produce it too`)
   expect(await offsetsIn(found)).toEqual([5, 6, 7, 8, 9])
   await elect(leader)
   const produced = await recovery('salvage', 'produce', found, '--yes', '--json', ...server)

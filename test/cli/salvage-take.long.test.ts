@@ -1,4 +1,14 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { parseReportFile } from '../../src/recovery/files/report-file.js'
@@ -228,9 +238,31 @@ describe('salvage take', () => {
     writeFileSync(join(disk, 'first-0', `${'0'.repeat(20)}.log`), batch([0], { leaderEpoch: 900 }))
     const found = await recovery(...take, folder.path('found'))
     expect(found.exit, found.stderr).toBe(0)
-    expect(found.stderr).toContain('save them into the same folder, which keeps each record once')
+    expect(found.stdout).toContain("1 of the report's 2 partitions not found: second-0")
     // Without servers the command would be refused.
     const commands = found.stdout.replaceAll(/\s*\\?\n\s*/g, ' ')
     expect(commands).toMatch(/salvage show \S+found next: .* salvage produce \S+found --bootstrap-server HOST:PORT/)
+
+    const other = folder.path('mounted-too')
+    cpSync(disk, other, { recursive: true })
+    renameSync(join(other, 'first-0'), join(other, 'second-0'))
+    const takeJson = (output: string, ...dirs: string[]) =>
+      recovery(
+        'salvage',
+        'take',
+        ...dirs.flatMap((dir) => ['--log-dir', dir]),
+        '--report',
+        report,
+        '--json',
+        '--output',
+        folder.path(output),
+      )
+    expect(documentOf(await takeJson('repeated', disk, other))).toMatchObject({ records: 2, notFound: [] })
+    expect(documentOf(await takeJson('listed', `${disk},${other}`))).toMatchObject({ records: 2, notFound: [] })
+    // What was saved from the broker's other directory has been lost since.
+    rmSync(join(folder.path('found'), 'first-0'), { recursive: true })
+    const second = await takeJson('found', other)
+    expect(documentOf(second).notFound).toEqual([{ topic: 'first', partition: 0 }])
+    expect(second.stderr).toContain('lacks records of first-0 from broker 1')
   })
 })

@@ -1,12 +1,15 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { Produce } from '../../src/protocol/rpc/produce.js'
+import { encodeBatch } from '../../src/records/encode-batch.js'
 import { COMPRESSIONS } from '../../src/records/layout.js'
 import { batchesIn } from '../../src/records/read-batches.js'
 import { recordsOf } from '../../src/records/read-records.js'
 import { readManifest } from '../../src/salvage/manifest-file.js'
-import { ACCEPT_ALL, documentOf, ownFolder, recovery } from '../cli/harness.js'
+import { ACCEPT_ALL, documentOf, ownFolder, recovery, reportPathOf } from '../cli/harness.js'
+import { record } from '../salvage/made-salvage.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { kafkaJars } from './harness/jars.js'
 import { produceWithJava } from './harness/java-producer.js'
@@ -20,6 +23,14 @@ const MANY = 'many'
 /** Each record as large as brokers take one by default; as many as are written while 3, 2 and 1 brokers run. */
 const LARGE = { topic: 'large', counts: [2, 3, 2] }
 const largeValue = (n: number) => String(n).padStart(1_000_000, 'x')
+/** Topics with a new segment every 10 records, whose healthy logs have gaps, lack their start or end in zeros. */
+const ROLLED = {
+  plain: {},
+  compacted: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' },
+  expired: { 'retention.bytes': '2000' },
+  preallocated: { preallocate: 'true', 'segment.bytes': '1048576' },
+}
+const ROLLED_END = 60
 const folder = ownFolder()
 const saved = folder.path
 let kafka: TestCluster
@@ -28,12 +39,24 @@ let server: string[]
 let report = ''
 
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await startCluster({
+    version: '4.4.0',
+    config: {
+      'log.cleaner.backoff.ms': '500',
+      'log.retention.check.interval.ms': '500',
+      'log.initial.task.delay.ms': '0',
+    },
+  })
   const config = { 'max.message.bytes': '4000000' }
   const assignment = [[1, 2, 3]]
   await kafka.createTopics([
     ...COMPRESSIONS.map((name) => ({ name, assignment, config })),
     { name: LARGE.topic, assignment },
+    ...Object.entries(ROLLED).map(([name, own]) => ({
+      name,
+      assignment,
+      config: { 'segment.ms': '9', 'file.delete.delay.ms': '0', ...own },
+    })),
   ])
   writer = await PartitionWriter.onNew(kafka, [
     { name: MANY, assignment: Array.from({ length: PARTITIONS }, () => [1, 2, 3]) },
@@ -54,16 +77,35 @@ beforeAll(async () => {
     await kafka.untilFenced(broker)
   }
   await write(0, 20, [1, 2, 3])
+  await writeRolled(0, 5)
   await lose(3)
   await write(20, 15, [1, 2])
   await lose(2)
   await write(35, 10, [1])
+  await writeRolled(5, ROLLED_END)
+  const onDisk = (topic: string, name: string) => join(kafka.broker(1).logDirOf(topic, 0), name)
+  await vi.waitFor(() => {
+    expect(readFileSync(onDisk('compacted', 'cleaner-offset-checkpoint'), 'utf8')).toContain('compacted 0 50')
+    expect(readdirSync(onDisk('expired', 'expired-0')).join()).not.toContain('10.log')
+    expect(readFileSync(onDisk('plain', 'replication-offset-checkpoint'), 'utf8')).toContain(`plain 0 ${ROLLED_END}`)
+  }, 90_000)
   await lose(1)
   await kafka.start(2, 3)
   await writer.untilLeaderless([2, 3])
   server = ['--bootstrap-server', kafka.bootstrapServers]
 })
 afterAll(() => kafka?.dispose())
+
+/** One batch for each offset, 1 ms apart. Every seventh record has a key of its own; the others share one. */
+async function writeRolled(from: number, end: number): Promise<void> {
+  for (let n = from; n < end; n += 1) {
+    const key = Buffer.from(n % 7 === 0 ? `key-${n}` : 'shared')
+    const records = encodeBatch({ records: [record(0, { key, value: Buffer.from(String(n)), timestamp: 1000 + n })] })
+    const topicData = Object.keys(ROLLED).map((name) => ({ name, partitionData: [{ index: 0, records }] }))
+    const { responses } = await kafka.broker(1).ask(Produce, { acks: -1, timeoutMs: 20_000, topicData })
+    for (const { partitionResponses } of responses) expect(partitionResponses).toMatchObject([{ errorCode: 0 }])
+  }
+}
 
 /** The values of the saved records, by partition, in their order; every checksum holds, for `salvage show` has read them. */
 async function valuesIn(name: string): Promise<ReadonlyMap<string, string[]>> {
@@ -144,5 +186,42 @@ it("Kafka's own DumpLogSegments reads the saved files", async () => {
     expect(stdout.match(/^\| offset: /gm)?.length, `${dirname(path)}\n${stdout.slice(0, 500)}`).toBeGreaterThanOrEqual(
       records,
     )
+  }
+})
+
+it('healthy disks count as saved whatever Kafka did to their segments, and damaged copies do not', async () => {
+  const leaders = Object.keys(ROLLED).flatMap((topic) => ['--leader', `${topic}-0=3`])
+  const elected = await recovery('elect', ...leaders, '--yes', ...ACCEPT_ALL, '--json', ...server)
+  expect(elected.exit, elected.stderr).toBe(0)
+  const take = (dirs: readonly string[], name: string, from = reportPathOf(elected)) =>
+    recovery('salvage', 'take', '--log-dir', dirs.join(), '--report', from, '--output', saved(name), '--json')
+  const written = (keeps: (n: number) => boolean) => [...Array(ROLLED_END).keys()].slice(5).filter(keeps).map(String)
+
+  // The printed report has no plan, so only the disk shows that a topic is compacted.
+  writeFileSync(folder.path('printed.json'), elected.stdout)
+  const killed = await take(kafka.broker(1).logDirs, 'killed', folder.path('printed.json'))
+  expect(killed.exit, killed.stderr).toBe(0)
+  expect(killed.stderr).toMatch(/preallocated-0.* with zeros/)
+  const values = await valuesIn('killed')
+  for (const name of ['plain-0', 'preallocated-0']) expect(values.get(name)).toEqual(written(() => true))
+  expect(values.get('compacted-0')).toEqual(written((n) => n % 7 === 0 || n >= 48))
+  expect(values.get('expired-0')?.slice(-20)).toEqual(written((n) => n >= 40))
+
+  const copy = folder.path('damaged-disk')
+  cpSync(kafka.broker(1).logDirOf('plain', 0), copy, { recursive: true, filter: (path) => !path.includes(`/${MANY}-`) })
+  const segment = (base: number) => join(copy, 'plain-0', `${String(base).padStart(20, '0')}.log`)
+  writeFileSync(segment(10), readFileSync(segment(10)).fill(0, 0, 30))
+  rmSync(segment(30))
+  truncateSync(segment(50), readFileSync(segment(50)).length - 1)
+  const damaged = await take([copy], 'damaged')
+  expect(damaged.exit).toBe(1)
+  expect(damaged.stderr).toMatch(/offset 10 .*byte 0.*offsets 30 to 39 .*is missing.*offset 59 /)
+  expect((await valuesIn('damaged')).get('plain-0')).toEqual(written((n) => n !== 10 && (n < 30 || n > 39) && n !== 59))
+
+  // Broker 2 has truncated its logs to follow the elected leaders.
+  await kafka.broker(2).stop()
+  for (const from of [report, reportPathOf(elected)]) {
+    const stopped = await take(kafka.broker(2).logDirs, 'stopped', from)
+    expect(stopped.exit, stopped.stderr).toBe(0)
   }
 })

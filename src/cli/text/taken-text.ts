@@ -11,11 +11,13 @@ export function takenText(
   connection: ConnectionOptions,
   width: number | null,
   suggestsNext = true,
+  hasUnknownEnd = false,
 ): string[] {
   const totals = salvageTotals({ partitions })
   const notRead = partitions.flatMap((one) => one.notRead)
   return [
-    `${savedText(totals)} in ${folder}`,
+    `${savedText(hasUnknownEnd ? { ...totals, someNotRead: true } : totals)} in ${folder}`,
+    ...(hasUnknownEnd ? ['? is what a log may have held beyond its damaged end'] : []),
     ...(totals.saved <= totals.records
       ? []
       : [`${offsetsText(totals.saved - totals.records)} without a record: markers of transactions, or compacted`]),

@@ -22,6 +22,9 @@ export interface ElectedPartition extends TopicPartition {
   readonly leaderLog: LeaderLog
   /** Only where the result is unknown: the logs of all replicas that were read, any of which may lead. `leader` is the planned one then. */
   readonly possibleLeaders?: readonly ReplicaLog[]
+  /** Set if the plan says so. Absent means no or unknown: the output of `elect --json` has no plan. */
+  readonly isCompacted?: true
+  readonly isTiered?: true
 }
 
 /** Whether `leader` is taken for the one that was elected. */
@@ -114,7 +117,29 @@ export function parseReportFile(bytes: Uint8Array, file: string): ElectionReport
   const elected = [...known, ...perhapsElected(unknown, document, file)]
   if (elected.length === 0)
     throw new InputFileError(`${file}: names no elected log to compare a disk with: ${FIND_REPORT}`)
-  return { clusterId, elected, salvageFolder: salvage?.folder ?? null }
+  const planned = plannedWarnings.safeParse(document.value).data?.plan.partitions ?? []
+  return { clusterId, elected: withTopicKinds(elected, planned), salvageFolder: salvage?.folder ?? null }
+}
+
+/** Only this part of the plan is parsed, so that a report stays usable whatever else its plan holds. */
+const plannedWarnings = z.object({
+  plan: z.object({
+    partitions: z.array(z.object({ topic: z.string(), warnings: z.array(z.object({ code: z.string() })) })),
+  }),
+})
+
+function withTopicKinds(
+  elected: readonly ElectedPartition[],
+  planned: readonly { readonly topic: string; readonly warnings: readonly { readonly code: string }[] }[],
+): ElectedPartition[] {
+  const topicsWith = (warning: PlannedPartition['warnings'][number]['code']) =>
+    new Set(planned.filter(({ warnings }) => warnings.some(({ code }) => code === warning)).map(({ topic }) => topic))
+  const [compacted, tiered] = [topicsWith('compacted'), topicsWith('tiered')]
+  return elected.map((partition) => ({
+    ...partition,
+    ...(compacted.has(partition.topic) ? { isCompacted: true } : {}),
+    ...(tiered.has(partition.topic) ? { isTiered: true } : {}),
+  }))
 }
 
 const FIND_REPORT = 'use the report file of the last election, see kafka-recovery history'
@@ -144,7 +169,7 @@ export function planInReport({ value, errorAt }: Pick<JsonDocument, 'value' | 'e
 }
 
 function asElected({ clusterId, partitions }: RecoveryPlan): ElectionReport {
-  return { clusterId, elected: partitions.flatMap(asPlanned), salvageFolder: null }
+  return { clusterId, elected: withTopicKinds(partitions.flatMap(asPlanned), partitions), salvageFolder: null }
 }
 
 /** Empty where the log of its designated leader was not read. */

@@ -51,7 +51,7 @@ export function unsavedRefusal(broker: number, disks: readonly UnreadDisk[]): st
 
 /** Not every broker that is down has lost its host. */
 function inPlace(one: boolean): string {
-  const together = one ? '' : ' Save all of them into one folder: it keeps once what several disks hold.'
+  const together = one ? '' : ' Repeat --log-dir to save all of them at once.'
   return `${together} Where ${one ? 'the' : 'a'} disk is still in its host, run the command there, with a copy of the report, while ${one ? 'the' : 'its'} broker is stopped.`
 }
 

@@ -10,10 +10,15 @@ export class SegmentFile {
 
   private constructor(private readonly handle: FileHandle) {}
 
-  /** @throws the system's error; EEXIST where it is there already */
-  static async create(folder: string, path: string): Promise<SegmentFile> {
+  /** Null: the name is taken. @throws the system's error */
+  static async create(folder: string, path: string): Promise<SegmentFile | null> {
     makeFolder(dirname(join(folder, path)))
-    return new SegmentFile(await open(join(folder, path), 'wx', 0o600))
+    try {
+      return new SegmentFile(await open(join(folder, path), 'wx', 0o600))
+    } catch (error) {
+      if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return null
+      throw error
+    }
   }
 
   /** Written so far. */

@@ -33,7 +33,7 @@ export async function intactFiles(
   return { files, problems }
 }
 
-/** What the salvage of an election has already: replicas mostly hold the same, and a record that two folders have would be produced twice. */
+/** What the salvage of an election has already: replicas mostly hold the same, so a disk need not supply it again. */
 export class AlreadySaved {
   private readonly ranges = new Map<string, LostRange[]>()
 

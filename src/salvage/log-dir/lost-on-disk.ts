@@ -1,149 +1,147 @@
-import { join } from 'node:path'
-import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../cluster/replica-log.js'
 import { type PartitionState, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { type ElectedPartition, type ElectionReport, isResultKnown } from '../../recovery/files/report-file.js'
-import { lossOf } from '../../recovery/planning/loss.js'
-import type { Loss, LostRange } from '../../recovery/planning/plan.js'
+import { distinctOffsets, lossOf } from '../../recovery/planning/loss.js'
+import type { LostRange, ReplicaLoss } from '../../recovery/planning/plan.js'
 import type { EpochHistory } from '../../recovery/planning/truncation.js'
-import { errorText } from '../../text/error-text.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
 import { offsetsIn, withoutRanges } from '../take/ranges.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
 import { AlreadySaved } from './already-saved.js'
-import { type MountedLogDir, topicIdIn } from './mounted-log-dir.js'
+import type { Warn } from './checkpoints.js'
+import { diskCluster } from './disk-cluster.js'
+import { errorCode } from './disk-file.js'
+import { copiesOf, type LogCopy } from './log-copies.js'
+import { type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
 import { StoredLog } from './stored-log.js'
 
-/** What a disk holds beyond the leaders that were elected without it. */
+/** What the directories of one broker hold of an elected partition. */
+export interface FoundReplica {
+  readonly elected: ElectedPartition
+  readonly broker: number
+  readonly logs: readonly StoredLog[]
+  /** Folders that could not be compared with the leader; one line each. */
+  readonly unreadable: readonly string[]
+  /** False: only -stray, -future or -delete folders were found. */
+  readonly hasCurrent: boolean
+  /** It never had a record, though its leader had: this may be a new disk, or a copy that failed. */
+  readonly isEmpty: boolean
+}
+
+/** What disks hold beyond the leaders that were elected without them. */
 export interface LostOnDisk {
   readonly plan: PlanToSave
-  /** Reads the disk as a salvage reads brokers. */
+  /** Reads the disks as a salvage reads brokers. */
   readonly disk: ClusterToSave
-  /** Partitions of the report that are on the disk and could not be compared; one line each. */
-  readonly unreadable: readonly (TopicPartition & { readonly reason: string })[]
-  /** Partitions that never had a record on this disk, though their leader had: it may be a new disk, or a copy that failed. */
-  readonly empty: readonly TopicPartition[]
-  /** Partitions on the disk whose elected leader is its own broker: that log lost nothing. */
-  readonly ledByIt: number
+  readonly replicas: readonly FoundReplica[]
+  /** Partitions of the report that no directory holds. */
+  readonly notFound: readonly TopicPartition[]
+  readonly warnings: readonly string[]
 }
 
 /**
- * Compares the logs of a directory with those that the elections of a report made leaders.
+ * Compares the logs in directories of one or more brokers with those that the elections of a report made leaders.
  * @param before what was saved before that election
  * @throws InputFileError for a disk of another cluster
  */
 export async function lostOnDisk(
-  dir: MountedLogDir,
-  { clusterId, elected }: Pick<ElectionReport, 'clusterId' | 'elected'>,
+  dirs: readonly MountedLogDir[],
+  report: Pick<ElectionReport, 'clusterId' | 'elected'>,
   before = new AlreadySaved([]),
 ): Promise<LostOnDisk> {
-  if (dir.clusterId !== null && dir.clusterId !== clusterId) {
-    throw new InputFileError(`${dir.path}: is of cluster ${dir.clusterId}, the report is of ${clusterId}`)
+  const { clusterId } = report
+  const foreign = dirs.find((dir) => dir.clusterId !== null && dir.clusterId !== clusterId)
+  if (foreign !== undefined) {
+    throw new InputFileError(`${foreign.path}: is of cluster ${foreign.clusterId}, the report is of ${clusterId}`)
   }
-  const logs = new Map<string, StoredLog>()
+  const logsByName = new Map<string, readonly StoredLog[]>()
   const partitions: PartitionLoss[] = []
-  const unreadable: (TopicPartition & { readonly reason: string })[] = []
-  const empty: TopicPartition[] = []
-  let ledByIt = 0
-  for (const one of elected) {
-    const name = partitionName(one)
-    if (!dir.folders.has(name)) continue
-    if (one.leader === dir.broker && isResultKnown(one)) {
-      ledByIt += 1
-      continue
+  const replicas: FoundReplica[] = []
+  const notFound: TopicPartition[] = []
+  const warnings = dirs.flatMap((dir) => dir.warnings)
+  for (const elected of report.elected) {
+    const found: FoundReplica[] = []
+    for (const [broker, copies] of groupBy(await copiesOf(dirs, elected), ({ dir }) => dir.broker)) {
+      found.push(await openReplica(elected, broker, copies, (text) => warnings.push(text)))
     }
-    const log = await storedLog(dir, one)
-    if (typeof log === 'string') unreadable.push({ topic: one.topic, partition: one.partition, reason: log })
-    else {
-      logs.set(name, log)
-      if (log.log.logEndOffset === 0 && one.leaderLog.logEndOffset > 0) empty.push(one)
-      const lost = lossOfDisk(one, log)
-      // Where another leader may lack more, what was saved lies in the middle. A gap there could hide the marker that aborts a transaction.
-      partitions.push(isResultKnown(one) ? { ...lost, loss: before.withoutSaved(lost, lost.loss) } : lost)
-    }
+    if (found.length === 0) notFound.push({ topic: elected.topic, partition: elected.partition })
+    replicas.push(...found)
+    const logs = found.flatMap((replica) => replica.logs)
+    if (logs.length === 0) continue
+    logsByName.set(partitionName(elected), logs)
+    const lost = lossOfDisks(elected, logs)
+    // Where another leader may lack more, what was saved lies in the middle. A gap there could hide an abort marker.
+    partitions.push(isResultKnown(elected) ? { ...lost, loss: before.withoutSaved(lost, lost.loss) } : lost)
   }
   const plan = { clusterId, planId: null, partitions }
-  return { plan, disk: clusterOf(clusterId, partitions, logs), unreadable, empty, ledByIt }
+  return { plan, disk: diskCluster(clusterId, partitions, logsByName), replicas, notFound, warnings }
 }
 
-async function storedLog(dir: MountedLogDir, one: ElectedPartition): Promise<StoredLog | string> {
-  const name = partitionName(one)
-  const folder = join(dir.path, name)
-  const topicId = await topicIdIn(folder)
-  if (topicId !== null && one.leaderLog.topicId !== null && topicId !== one.leaderLog.topicId) {
-    return 'this disk holds another topic of that name: it was deleted and created again'
+async function openReplica(
+  elected: ElectedPartition,
+  broker: number,
+  copies: readonly LogCopy[],
+  warn: Warn,
+): Promise<FoundReplica> {
+  const leaderEnd = elected.leaderLog.logEndOffset
+  const isLeader = elected.leader === broker && isResultKnown(elected)
+  const logs: StoredLog[] = []
+  const unreadable: string[] = []
+  // The current log of the elected leader lost nothing.
+  for (const { dir, path, isCurrent, mismatch } of copies.filter((copy) => !(isLeader && copy.isCurrent))) {
+    if (mismatch !== null) {
+      unreadable.push(mismatch)
+      continue
+    }
+    const checkpoints = isCurrent ? dir.checkpointsOf(elected) : NO_CHECKPOINTS
+    const isCompacted = elected.isCompacted === true || dir.checkpointsOf(elected).cleanedTo !== null
+    const context = { broker, checkpoints, isCompacted, isTiered: elected.isTiered === true, leaderEnd }
+    try {
+      logs.push(await StoredLog.open(path, context, warn))
+    } catch (error) {
+      unreadable.push(`${path} cannot be read (${errorCode(error)})`)
+    }
   }
-  return StoredLog.open(folder, dir.broker, dir.deletedTo.get(name) ?? 0).catch(errorText)
+  const isEmpty = !isLeader && leaderEnd > 0 && logs.length > 0 && logs.every(({ log }) => log.logEndOffset === 0)
+  return { elected, broker, logs, unreadable, hasCurrent: copies.some(({ isCurrent }) => isCurrent), isEmpty }
 }
 
-/** The logs that may have become leader, without that of this broker. */
-function otherLeaders({ leader, leaderLog, possibleLeaders }: ElectedPartition, broker: number): EpochHistory[] {
-  return (possibleLeaders ?? [{ ...leaderLog, broker: leader }]).filter((log) => log.broker !== broker)
-}
-
-/** All that one of these leaders cuts from the log. What the real one still has is left out when it is produced. */
-function lossUnderAny(leaders: readonly EpochHistory[], log: ReplicaLog): Loss {
-  const losses = leaders.map((leader) => lossOf(leader, log))
+/** All that any possible leader cuts from a broker's logs. What the real one still has is left out when producing. */
+function replicaLoss(elected: ElectedPartition, broker: number, logs: readonly StoredLog[]): ReplicaLoss {
+  const { leaderLog, possibleLeaders } = elected
+  const leaders: readonly EpochHistory[] = possibleLeaders?.filter((log) => log.broker !== broker) ?? [leaderLog]
+  const losses = logs.flatMap(({ log }) => leaders.map((leader) => lossOf(leader, log)))
   const ranges: LostRange[] = []
   for (const loss of losses) ranges.push(...withoutRanges(loss.ranges, ranges))
   ranges.sort((a, b) => a.from - b.from)
-  const atLeast = offsetsIn(ranges)
-  const known = losses.every(({ offsets }) => offsets !== null) ? atLeast : null
-  return { known, atLeast, perReplica: [{ broker: log.broker, offsets: known, ranges }] }
+  return { broker, offsets: losses.every(({ offsets }) => offsets !== null) ? offsetsIn(ranges) : null, ranges }
 }
 
-function lossOfDisk(elected: ElectedPartition, { log }: StoredLog): PartitionLoss {
+function lossOfDisks(elected: ElectedPartition, logs: readonly StoredLog[]): PartitionLoss {
   const { topic, partition, leader } = elected
   const { topicId, epochs } = elected.leaderLog
+  const byBroker = groupBy(logs, ({ log }) => log.broker)
   const state: PartitionState = {
     topic,
     topicId,
     partition,
     leader,
     leaderEpoch: (epochs.at(-1)?.epoch ?? 0) + 1,
-    replicas: [leader, log.broker],
+    replicas: [leader, ...byBroker.keys()],
     isr: [],
     elr: null,
     lastKnownElr: null,
     offlineReplicas: [],
   }
-  const loss = lossUnderAny(otherLeaders(elected, log.broker), log)
-  return { topic, topicId, partition, loss, evidence: { state, replicas: [log], readAt: new Date(0) } }
-}
-
-function clusterOf(
-  clusterId: string,
-  partitions: readonly PartitionLoss[],
-  logs: ReadonlyMap<string, StoredLog>,
-): ClusterToSave {
+  const perReplica = [...byBroker].map(([broker, copies]) => replicaLoss(elected, broker, copies))
+  const atLeast = distinctOffsets(perReplica.flatMap(({ ranges }) => ranges))
   return {
-    readPartitions: async () => ({
-      found: partitions.map(({ evidence }) => evidence.state),
-      missing: [],
-      brokersUp: new Set(),
-      clusterId,
-    }),
-    directories: async () => ({ kind: 'read', logDirs: [], topics: new Set() }),
-    // Whether a topic is compacted is not written on a disk.
-    topicConfigs: async () => new Map(),
-    readReplicaLogs: async (partitions) =>
-      partitions.map((state): PartitionEvidence => {
-        const log = logs.get(partitionName(state))?.log
-        return { state, replicas: log === undefined ? [] : [log satisfies ReplicaRead], readAt: new Date(0) }
-      }),
-    records: {
-      async fetch(_broker, wanted, { maxBytes }) {
-        // One log after the other: a disk reads best in one go.
-        const [first] = wanted
-        const log = first === undefined ? undefined : logs.get(partitionName(first))
-        if (first === undefined || log === undefined) return []
-        const { topic, partition, offset } = first
-        try {
-          return [{ topic, partition, kind: 'records', bytes: await log.read(offset, maxBytes) }]
-        } catch (error) {
-          return [{ topic, partition, kind: 'error', code: -1, text: errorText(error), retriable: true }]
-        }
-      },
-    },
+    topic,
+    topicId,
+    partition,
+    loss: { known: perReplica.every(({ offsets }) => offsets !== null) ? atLeast : null, atLeast, perReplica },
+    evidence: { state, replicas: logs.map(({ log }) => log), readAt: new Date(0) },
+    unknownEnds: logs.flatMap(({ log, doubt }) => (doubt === null ? [] : { broker: log.broker, reason: doubt })),
   }
 }

@@ -1,8 +1,14 @@
-import { readdir, readFile, realpath, stat } from 'node:fs/promises'
+import { readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readIfThere } from '../../recovery/files/cluster-file.js'
 import { isInUse } from './broker-lock.js'
+import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
+import { errorCode } from './disk-file.js'
+import { withoutSuffix } from './folder-names.js'
+import type { EndEvidence } from './segment-index.js'
 
 /** A log directory of a broker that does not run. */
 export interface MountedLogDir {
@@ -10,14 +16,62 @@ export interface MountedLogDir {
   /** Null: it was written by a version that notes none. */
   readonly clusterId: string | null
   readonly broker: number
-  /** Offsets below which records were deleted, by partitionName; of others the first segment says it. */
-  readonly deletedTo: ReadonlyMap<string, number>
-  /** Names of its folders. */
-  readonly folders: ReadonlySet<string>
+  /** The names of its folders, grouped by their name without a suffix. */
+  readonly folders: ReadonlyMap<string, readonly string[]>
+  readonly checkpointsOf: (partition: TopicPartition) => LogCheckpoints
+  /** One line for each checkpoint file that cannot be used. */
+  readonly warnings: readonly string[]
+}
+
+/** What a log directory records about the current log of a partition. Null: it has no such entry. */
+export interface LogCheckpoints {
+  readonly logStart: number | null
+  /** The log cleaner has compacted the offsets below this one. */
+  readonly cleanedTo: number | null
+  readonly recoveryPoint: number | null
+  readonly ends: readonly EndEvidence[]
+  readonly isCleanShutdown: boolean
+}
+
+export const NO_CHECKPOINTS: LogCheckpoints = {
+  logStart: null,
+  cleanedTo: null,
+  recoveryPoint: null,
+  ends: [],
+  isCleanShutdown: false,
+}
+
+/**
+ * Opens each directory once.
+ * @param lists paths, or comma-separated lists of them as in log.dirs
+ * @throws InputFileError in one line
+ */
+export async function openLogDirs(lists: readonly string[]): Promise<MountedLogDir[]> {
+  const dirs = new Map<string, MountedLogDir>()
+  for (const list of lists) {
+    const paths = await pathsIn(list)
+    if (paths.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
+    for (const path of paths) dirs.set(await realPathOf(resolve(path)), await openLogDir(path))
+  }
+  return [...dirs.values()]
+}
+
+/** A comma separates two paths, unless it is part of a path that exists. */
+async function pathsIn(list: string): Promise<string[]> {
+  const exists = async (path: string) => (await stat(path).catch(() => null)) !== null
+  if (await exists(list)) return [list]
+  const parts = list.split(',')
+  const paths: string[] = []
+  while (parts.length > 0) {
+    let length = parts.length
+    while (length > 1 && !(await exists(parts.slice(0, length).join(',').trim()))) length -= 1
+    paths.push(parts.splice(0, length).join(',').trim())
+  }
+  return paths.filter((path) => path !== '')
 }
 
 /** @throws InputFileError in one line: it is no log directory, or in use */
-export async function openLogDir(path: string): Promise<MountedLogDir> {
+async function openLogDir(path: string): Promise<MountedLogDir> {
   const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
     throw new InputFileError(
       `${path}: ${error.code === 'ENOENT' ? 'no such directory' : `cannot be read (${error.code})`}`,
@@ -33,12 +87,42 @@ export async function openLogDir(path: string): Promise<MountedLogDir> {
   if (!Number.isSafeInteger(broker) || broker < 0) {
     throw new InputFileError(`${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`)
   }
+  const names = await readdir(path).catch((error: unknown) => {
+    throw new InputFileError(`${path}: cannot be read (${errorCode(error)})`)
+  })
+  const warnings: string[] = []
   return {
     path,
     clusterId: meta.get('cluster.id') ?? null,
     broker,
-    deletedTo: startsIn(await textOf(join(path, 'log-start-offset-checkpoint'))),
-    folders: new Set(await readdir(path)),
+    folders: groupBy(names, withoutSuffix),
+    checkpointsOf: await readCheckpoints(path, names.includes('.kafka_cleanshutdown'), (text) => warnings.push(text)),
+    warnings,
+  }
+}
+
+async function readCheckpoints(
+  path: string,
+  isCleanShutdown: boolean,
+  warn: Warn,
+): Promise<MountedLogDir['checkpointsOf']> {
+  const read = async (kind: string) => {
+    const file = join(path, `${kind}-offset-checkpoint`)
+    return { file, offsets: await readOffsetCheckpoint(file, warn) }
+  }
+  const starts = await read('log-start')
+  const cleaned = await read('cleaner')
+  const flushed = await read('recovery-point')
+  const highWatermarks = await read('replication')
+  return (partition) => {
+    const name = partitionName(partition)
+    return {
+      logStart: starts.offsets.get(name) ?? null,
+      cleanedTo: cleaned.offsets.get(name) ?? null,
+      recoveryPoint: flushed.offsets.get(name) ?? null,
+      ends: [flushed, highWatermarks].map(({ file, offsets }) => ({ file, endOffset: offsets.get(name) ?? 0 })),
+      isCleanShutdown,
+    }
   }
 }
 
@@ -56,31 +140,14 @@ async function realPathOf(path: string): Promise<string> {
   return join(await realPathOf(dirname(path)), basename(path))
 }
 
-/** The id of the topic that a partition's folder belongs to; null: none is noted (before Kafka 2.8). */
-export async function topicIdIn(folder: string): Promise<string | null> {
-  const text = await readFile(join(folder, 'partition.metadata'), 'utf8').catch(() => '')
-  return /^topic_id: *(\S+)$/m.exec(text)?.[1] ?? null
-}
-
 async function textOf(path: string): Promise<string> {
   try {
     return String((await readIfThere(path)) ?? '')
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown error'
-    throw new InputFileError(`${path}: cannot be read (${code})`)
+    throw new InputFileError(`${path}: cannot be read (${errorCode(error)})`)
   }
 }
 
 function propertiesIn(text: string): ReadonlyMap<string, string> {
   return new Map([...text.matchAll(/^([\w.]+)=(.*?)\s*$/gm)].map(([, key = '', value = '']) => [key, value]))
-}
-
-/** Lines of `topic partition offset` below a version and a count (org.apache.kafka.storage.internals.checkpoint.OffsetCheckpointFile). */
-function startsIn(text: string): ReadonlyMap<string, number> {
-  return new Map(
-    [...text.matchAll(/^(\S+) (\d+) (\d+)$/gm)].map(([, topic, partition, offset]) => [
-      `${topic}-${partition}`,
-      Number(offset),
-    ]),
-  )
 }

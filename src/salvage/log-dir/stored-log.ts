@@ -1,153 +1,175 @@
-import { open, readdir, stat } from 'node:fs/promises'
-import { join } from 'node:path'
 import { type EpochStart, type ReplicaLog, writtenEpoch } from '../../cluster/replica-log.js'
-import { MalformedBatchError } from '../../records/malformed-batch-error.js'
-import { batchesIn, batchSize } from '../../records/read-batches.js'
-import { type BatchPlace, batchPlaces } from './segment-headers.js'
+import { count } from '../../text/wording.js'
+import type { Gap } from '../take/log-source.js'
+import { appendAscending, epochAt, fitsEpochs, type Run } from './batch-runs.js'
+import type { Warn } from './checkpoints.js'
+import { logEndOf } from './log-end.js'
+import { type LogFiles, listLogFiles } from './log-files.js'
+import type { LogCheckpoints } from './mounted-log-dir.js'
+import { StoredSegment } from './stored-segment.js'
 
-interface Segment {
-  readonly path: string
-  readonly baseOffset: number
-  readonly bytes: number
+/** What is known about a log from outside its folder. */
+export interface LogContext {
+  readonly broker: number
+  readonly checkpoints: LogCheckpoints
+  /** There is evidence that the topic is, or was, compacted. */
+  readonly isCompacted: boolean
+  readonly isTiered: boolean
+  /** The log end offset of the elected leader. */
+  readonly leaderEnd: number
 }
 
-/** Where the batch with this offset begins. */
-interface Place {
-  readonly offset: number
-  readonly segment: Segment
-  readonly at: number
-}
+/** What a log has at an offset. */
+export type Finding = Gap | { readonly kind: 'run'; readonly segment: StoredSegment; readonly run: Run }
 
-/** One partition's log, as it lies in its folder. */
+/** One partition's log in its folder. `log` describes it as it was before any damage, as far as the disk shows that. */
 export class StoredLog {
-  /** Where the last answer ended: most is read in one go. */
-  private last: Place | null = null
-
   private constructor(
-    private readonly segments: readonly Segment[],
+    private readonly segments: readonly StoredSegment[],
+    private readonly swaps: readonly StoredSegment[],
+    private readonly context: LogContext,
     readonly log: ReplicaLog,
+    /** One line: why the log may have held offsets beyond those of `log`. */
+    readonly doubt: string | null,
   ) {}
 
   /**
-   * Reads where the log begins and ends, and its epochs. Of most segments a header is enough.
-   * @param deletedTo offsets below it were deleted (log-start-offset-checkpoint)
-   * @throws MalformedBatchError for messages of format 0 or 1, and the system's error
+   * Reads only the newest segment if that confirms the epoch checkpoint, and otherwise all of them.
+   * @throws the system's error if the folder cannot be listed
    */
-  static async open(folder: string, broker: number, deletedTo: number): Promise<StoredLog> {
-    const segments = await segmentsIn(folder)
-    const { epochs, logEndOffset } = await historyOf(segments)
-    const logStartOffset = Math.min(logEndOffset, Math.max(deletedTo, segments[0]?.baseOffset ?? deletedTo))
-    const known = epochs
-      .map(({ epoch, startOffset }) => ({ epoch, startOffset: Math.max(startOffset, logStartOffset) }))
+  static async open(folder: string, context: LogContext, warn: Warn): Promise<StoredLog> {
+    const files = await listLogFiles(folder, warn)
+    const { broker, checkpoints, isCompacted } = context
+    const stored = (names: LogFiles['segments'], epochs: readonly EpochStart[]) =>
+      names.map((name) => new StoredSegment(name, { isCompacted: isCompacted || name.isSwap, epochs }))
+    const checked = stored(files.segments, files.epochs)
+    const isConfirmed = (await newestRuns(checked)).every((run) => fitsEpochs(run, files.epochs))
+    const checkpoint = isConfirmed ? files.epochs : []
+    const segments = isConfirmed ? checked : stored(files.segments, checkpoint)
+    const swaps = stored(files.swaps, checkpoint)
+    const end = logEndOf(files, await segments.at(-1)?.scan(), checkpoints)
+    if (end.warning !== null) warn(end.warning)
+    const logEndOffset = Math.max(end.offset, ((await newestRuns(swaps)).at(-1)?.to ?? -1) + 1)
+    const logStartOffset = Math.min(logEndOffset, logStartOf(files, context))
+    const epochs = (await historyOf(segments, checkpoint, logStartOffset))
+      .map(({ epoch, startOffset }, index) => ({
+        epoch,
+        startOffset: index === 0 ? logStartOffset : Math.max(startOffset, logStartOffset),
+      }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
-    const last = known.at(-1)
-    return new StoredLog(segments, {
+    const last = epochs.at(-1)
+    const log: ReplicaLog = {
       kind: 'read',
       broker,
       logStartOffset,
       logEndOffset,
       lastWrittenEpoch: last === undefined ? { kind: 'none' } : writtenEpoch(last.epoch),
-      epochs: known,
+      epochs,
       epochCoverage: 'whole',
       highWatermark: null,
-      sizeBytes: segments.reduce((sum, { bytes }) => sum + bytes, 0),
+      sizeBytes: files.bytes,
       logDir: folder,
-    })
-  }
-
-  /** Whole batches from the one that holds `offset`, or the next one, and possibly a part of one more; at least one. Empty: the log has no more. */
-  async read(offset: number, maxBytes: number): Promise<Buffer> {
-    const place = this.last?.offset === offset ? this.last : await this.find(offset)
-    if (place === null) return NOTHING
-    const { segment, at } = place
-    const bytes = await readFrom(segment, at, maxBytes)
-    const first = sizeOfFirst(bytes)
-    const whole = first > bytes.length ? await readFrom(segment, at, first) : bytes
-    this.last = placeBehind(whole, place)
-    return whole
-  }
-
-  private async find(offset: number): Promise<Place | null> {
-    const first = this.segments.findLastIndex(({ baseOffset }) => baseOffset <= offset)
-    for (const segment of this.segments.slice(Math.max(0, first))) {
-      let at = 0
-      for await (const place of batchPlaces(segment.path)) {
-        if (place.lastOffset >= offset) break
-        at = place.at + place.size
-      }
-      // Where a damaged segment has no further batch, what is there is read, and then named as damaged.
-      if (at < segment.bytes) return { offset, segment, at }
     }
-    return null
+    const doubt = end.doubt ?? (checkpoint.length === 0 ? await unknownLastEpoch(segments, log) : null)
+    return new StoredLog(segments, swaps, context, log, doubt)
   }
-}
 
-const NOTHING = Buffer.alloc(0)
-
-async function readFrom({ path, bytes }: Segment, at: number, most: number): Promise<Buffer> {
-  const file = await open(path, 'r')
-  try {
-    const buffer = Buffer.allocUnsafe(Math.min(most, bytes - at))
-    const { bytesRead } = await file.read(buffer, 0, buffer.length, at)
-    return buffer.subarray(0, bytesRead)
-  } finally {
-    await file.close()
+  /** What the segment has at this offset, followed by what a swap file has there. */
+  async find(offset: number): Promise<Finding[]> {
+    const found = await this.findInSegments(offset)
+    const swap = this.swaps.findLast(({ name }) => name.baseOffset <= offset)
+    if (found.kind === 'run' || swap === undefined) return [found]
+    const { runs } = await swap.scan()
+    return offset > (runs.at(-1)?.to ?? -1) ? [found] : [found, await this.findIn(swap, offset, undefined)]
   }
-}
 
-/** 0: there is none. */
-function sizeOfFirst(bytes: Buffer): number {
-  try {
-    return batchSize(bytes) ?? 0
-  } catch (error) {
-    if (error instanceof MalformedBatchError) return 0
-    throw error
+  private async findInSegments(offset: number): Promise<Finding> {
+    const index = this.segments.findLastIndex(({ name }) => name.baseOffset <= offset)
+    const [segment, next] = [this.segments[index], this.segments[index + 1]]
+    if (segment !== undefined) return this.findIn(segment, offset, next)
+    const end = next?.name.baseOffset ?? this.log.logEndOffset
+    return { kind: 'gap', end, damage: `${this.log.logDir} has no segment before offset ${count(end)}` }
   }
-}
 
-/** Where the next batch lies; null: it has to be looked for. */
-function placeBehind(bytes: Buffer, { segment, at }: Place): Place | null {
-  let end = at
-  let offset: number | null = null
-  try {
-    for (const batch of batchesIn(bytes)) {
-      end += batch.bytes.length
-      offset = batch.lastOffset + 1
+  private async findIn(segment: StoredSegment, offset: number, next: StoredSegment | undefined): Promise<Finding> {
+    const { path, isSwap } = segment.name
+    const { runs, tail, indexed, damageText } = await segment.scan()
+    const index = runs.findLastIndex(({ to }) => to < offset)
+    const [before, run] = [runs[index], runs[index + 1]]
+    if (run !== undefined && run.from <= offset) {
+      if (epochAt(this.log.epochs, offset) === run.epoch) return { kind: 'run', segment, run }
+      const damage = `${path} has leader epoch ${run.epoch} at byte ${run.at}, which contradicts the log's epoch history`
+      return { kind: 'gap', end: run.to + 1, damage }
     }
-  } catch (error) {
-    if (!(error instanceof MalformedBatchError)) throw error
+    const at = before?.end ?? 0
+    const end = Math.min(run?.from ?? Number.POSITIVE_INFINITY, next?.name.baseOffset ?? this.log.logEndOffset)
+    const gap = (damage: string | null): Gap => ({ kind: 'gap', end, damage })
+    if (run === undefined ? tail !== 'none' : run.at > at) return gap(damageText(at, run?.at))
+    if (run !== undefined) {
+      if (this.context.isCompacted || isSwap) return gap(null)
+      return gap(`${path} skips them at byte ${at}, and the topic is not known to be compacted`)
+    }
+    const isTruncated = indexed.some(({ endOffset }) => endOffset > (before?.to ?? -1) + 1)
+    if (!isTruncated && next !== undefined && (await this.isCleanedBetween(segment, next))) return gap(null)
+    return gap(
+      at === 0 ? `${path} is empty` : `${path} ends at byte ${at}: it is truncated, or the next segment is missing`,
+    )
   }
-  return offset === null || end === segment.bytes ? null : { offset, segment, at: end }
+
+  /** A lost file also leaves a gap between segments, so the cleaner must be known to have come this far. */
+  private async isCleanedBetween(segment: StoredSegment, next: StoredSegment): Promise<boolean> {
+    const { isCompacted, checkpoints } = this.context
+    if (!isCompacted) return false
+    if (segment.name.isSwap || next.name.baseOffset <= (checkpoints.cleanedTo ?? 0)) return true
+    // A follower copies the gaps of its leader, and has no cleaner checkpoint for them.
+    for (const later of this.segments.slice(this.segments.indexOf(next))) {
+      if ((await later.scan()).showsCompaction) return true
+    }
+    return false
+  }
 }
 
-async function segmentsIn(folder: string): Promise<Segment[]> {
-  const names = (await readdir(folder)).filter((name) => /^\d{20}\.log$/.test(name)).sort()
-  return Promise.all(
-    names.map(async (name) => {
-      const path = join(folder, name)
-      return { path, baseOffset: Number(name.slice(0, 20)), bytes: (await stat(path)).size }
-    }),
-  )
+/** Below the first segment if segments are missing: retention would have moved the checkpoints too. */
+function logStartOf({ segments, epochs, isHeadDeleted }: LogFiles, context: LogContext): number {
+  const { checkpoints, isTiered, leaderEnd } = context
+  const recorded = epochs[0]?.startOffset ?? checkpoints.logStart ?? leaderEnd
+  const first = segments[0]?.baseOffset ?? recorded
+  // The oldest segments of a tiered log are remote. Their absence matters only where the leader does not reach.
+  const expected = isTiered ? Math.max(recorded, leaderEnd) : recorded
+  return Math.max(checkpoints.logStart ?? 0, isHeadDeleted ? first : Math.min(first, expected))
 }
 
-async function historyOf(segments: readonly Segment[]): Promise<{ epochs: EpochStart[]; logEndOffset: number }> {
-  const epochs: EpochStart[] = []
-  let logEndOffset = segments.at(-1)?.baseOffset ?? 0
-  const firsts = await Promise.all(segments.map(({ path }) => firstOf(path)))
-  for (const [index, segment] of segments.entries()) {
-    const next = firsts.slice(index + 1).find((place) => place !== null)
-    const first = firsts[index]
-    // Epochs only grow: between two equal ones there is no other.
-    const isOneEpoch = first != null && next !== undefined && next.leaderEpoch === first.leaderEpoch
-    for await (const { baseOffset, lastOffset, leaderEpoch } of isOneEpoch ? [first] : batchPlaces(segment.path)) {
-      if (epochs.at(-1)?.epoch !== leaderEpoch) epochs.push({ epoch: leaderEpoch, startOffset: baseOffset })
-      logEndOffset = Math.max(logEndOffset, lastOffset + 1)
+/** The runs of the last segment that has any. */
+async function newestRuns(segments: readonly StoredSegment[]): Promise<readonly Run[]> {
+  for (const segment of [...segments].reverse()) {
+    const { runs } = await segment.scan()
+    if (runs.length > 0) return runs
+  }
+  return []
+}
+
+/** The checkpoint, preceded by the epochs of the batches that it does not cover. */
+async function historyOf(
+  segments: readonly StoredSegment[],
+  checkpoint: readonly EpochStart[],
+  logStartOffset: number,
+): Promise<readonly EpochStart[]> {
+  const [first = { epoch: Number.POSITIVE_INFINITY, startOffset: Number.POSITIVE_INFINITY }] = checkpoint
+  if (first.startOffset <= logStartOffset) return checkpoint
+  const runs: Run[] = []
+  for (const segment of segments.filter(({ name }) => name.baseOffset < first.startOffset)) {
+    for (const run of (await segment.scan()).runs) {
+      if (run.from < first.startOffset && run.epoch <= first.epoch) appendAscending(runs, run)
     }
   }
-  return { epochs, logEndOffset }
+  // A gap between two epochs counts as the later one, so that it is wanted whenever the leader may lack it.
+  const read = runs.map(({ epoch }, index) => ({ epoch, startOffset: (runs[index - 1]?.to ?? -1) + 1 }))
+  return [...read, ...checkpoint].filter(({ epoch }, index, all) => epoch !== all[index - 1]?.epoch)
 }
 
-async function firstOf(path: string): Promise<BatchPlace | null> {
-  for await (const place of batchPlaces(path)) return place
-  return null
+/** Without a checkpoint, unreadable offsets at the log end may be of an epoch that the leader never had. */
+async function unknownLastEpoch(segments: readonly StoredSegment[], log: ReplicaLog): Promise<string | null> {
+  const from = Math.max(log.logStartOffset, ((await newestRuns(segments)).at(-1)?.to ?? -1) + 1)
+  if (from >= log.logEndOffset) return null
+  return `offsets from ${count(from)} on may be missing: ${log.logDir} has neither their batches nor their leader epochs`
 }

@@ -23,9 +23,14 @@ export class LogCursor {
     return this.index < this.ranges.length ? this.position : null
   }
 
+  /** The range that is being read; null: all was read or skipped. */
+  get range(): LostRange | null {
+    return this.ranges[this.index] ?? null
+  }
+
   /** The last offset of the range that is being read; null: all was read or skipped. */
   get rangeEnd(): number | null {
-    return this.ranges[this.index]?.to ?? null
+    return this.range?.to ?? null
   }
 
   /** What was read of the ranges, offsets that no batch has any more included. */
@@ -62,7 +67,8 @@ export class LogCursor {
     this.position = Math.max(offset, this.ranges[this.index]?.from ?? offset)
   }
 
-  private readTo(offset: number): void {
+  /** Counts the offsets before `offset` as read. */
+  readTo(offset: number): void {
     for (const range of within(this.ranges.slice(this.index), this.position, offset)) {
       const last = this.covered.at(-1)
       // One entry for each range, however many batches it has.

@@ -89,10 +89,22 @@ export class LogSaver {
   private async segment(baseOffset: number): Promise<OpenSegment> {
     const { broker, alsoOn } = this.wanted
     const { topic, topicId, partition } = this.partition
-    const path = salvagedPath({ topic, partition, broker }, baseOffset)
-    const file = await SegmentFile.create(this.folder, path)
+    const { path, file } = await this.createFile(baseOffset)
     const saved = { topic, topicId, partition, broker, alsoOn, path, ranges: [], batches: 0, bytes: 0, sha256: '' }
     return { file, baseOffset, saved: { ...saved, ...NO_RECORDS } }
+  }
+
+  /**
+   * Another file may start with the same offset, as when one batch spans the cuts of two elections. The nearest free
+   * lower name is then used if there is one, because Kafka's tools expect no batch below a segment's name.
+   */
+  private async createFile(baseOffset: number): Promise<{ readonly path: string; readonly file: SegmentFile }> {
+    const replica = { ...this.partition, broker: this.wanted.broker }
+    for (let taken = 0; ; taken += 1) {
+      const path = salvagedPath(replica, taken <= baseOffset ? baseOffset - taken : taken)
+      const file = await SegmentFile.create(this.folder, path)
+      if (file !== null) return { path, file }
+    }
   }
 
   private async append(batches: readonly RecordBatch[], read: readonly LostRange[]): Promise<void> {

@@ -1,4 +1,5 @@
 import { reportedLog } from '../../cluster/replica-log.js'
+import { addTo, groupBy } from '../../lib/groups.js'
 import { distinctOffsets } from '../../recovery/planning/loss.js'
 import type { PlannedPartition } from '../../recovery/planning/plan.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
@@ -6,13 +7,17 @@ import type { SalvagedPartition } from '../events.js'
 import { type MissingRecords, NOT_READ_YET, type SalvagedFile } from '../manifest.js'
 import { NO_RECORDS, sumOf } from './counted-batches.js'
 import type { SavedRecords } from './log-saver.js'
+import { ascendingPart, withoutRanges } from './ranges.js'
 import type { ReadingLog } from './reading-log.js'
 import { type WantedLog, wantedLogs } from './wanted-logs.js'
 
 const NONE: ReadonlySet<number> = new Set()
 
 /** What of a planned partition a salvage depends on. */
-export type PartitionLoss = Pick<PlannedPartition, 'topic' | 'topicId' | 'partition' | 'loss' | 'evidence'>
+export interface PartitionLoss extends Pick<PlannedPartition, 'topic' | 'topicId' | 'partition' | 'loss' | 'evidence'> {
+  /** Mounted logs whose end is damaged: they may have held more than `loss` names. */
+  readonly unknownEnds?: readonly Pick<MissingRecords, 'broker' | 'reason'>[]
+}
 
 /** How far a planned partition is saved: by an earlier take, and by the logs that this one reads. */
 export class PartitionSalvage {
@@ -29,7 +34,15 @@ export class PartitionSalvage {
 
   /** What is to be read now: a replica that has failed in this take is not asked again, but another that holds the same. */
   get wanted(): readonly WantedLog[] {
-    return this.contradiction === null ? this.notSaved(new Set(this.faults.keys())) : []
+    if (this.contradiction !== null) return []
+    const failed = this.logs.filter(({ hasFailed }) => hasFailed).map(({ wanted }) => wanted.broker)
+    const untried = this.planned.loss.perReplica.map((replica) => {
+      const tried = this.logs.flatMap(({ wanted }) => (wanted.broker === replica.broker ? wanted.ranges : []))
+      return { ...replica, ranges: withoutRanges(replica.ranges, tried) }
+    })
+    const logs = this.notSaved(new Set([...this.leftOut.keys(), ...failed]), untried)
+    // Diverged copies on one broker's disks overlap. The next round reads what is left out here.
+    return logs.map((log) => ({ ...log, ranges: ascendingPart(log.ranges) }))
   }
 
   get isSaved(): boolean {
@@ -50,6 +63,12 @@ export class PartitionSalvage {
   }
 
   get missing(): readonly MissingRecords[] {
+    const { topic, topicId, partition, unknownEnds = [] } = this.planned
+    const beyond = unknownEnds.map(({ broker, reason }) => ({ topic, topicId, partition, broker, ranges: [], reason }))
+    return [...this.missingRanges, ...beyond]
+  }
+
+  private get missingRanges(): readonly MissingRecords[] {
     const { topic, topicId, partition } = this.planned
     const { contradiction, faults } = this
     return this.notSaved(NONE).map(({ broker, alsoOn, ranges }) => {
@@ -61,16 +80,20 @@ export class PartitionSalvage {
   }
 
   get files(): readonly SalvagedFile[] {
-    const reasons = new Map(this.missing.map(({ broker, reason }) => [broker, reason]))
+    const reasons = groupBy(this.missing, ({ broker }) => broker)
     return this.saved.map((file) => {
-      const reason = reasons.get(file.broker) ?? null
+      const reason =
+        reasons
+          .get(file.broker)
+          ?.map((missing) => missing.reason)
+          .join('; ') ?? null
       return { ...file, complete: reason === null, reason }
     })
   }
 
   get report(): SalvagedPartition {
     const { topic, partition, loss, evidence } = this.planned
-    const { missing, saved } = this
+    const { missingRanges: missing, saved } = this
     const lost = distinctOffsets(loss.perReplica.flatMap(({ ranges }) => ranges))
     const notSaved = distinctOffsets(missing.flatMap(({ ranges }) => ranges))
     return {
@@ -94,17 +117,15 @@ export class PartitionSalvage {
     return this.stopped ?? this.logs.find(({ contradicts }) => contradicts)?.fault ?? null
   }
 
-  private get faults(): ReadonlyMap<number, string> {
-    const ended = this.logs.flatMap(({ fault, wanted }): [number, string][] =>
-      fault === null ? [] : [[wanted.broker, fault]],
-    )
-    return new Map([...this.leftOut, ...ended])
+  private get faults(): ReadonlyMap<number, readonly string[]> {
+    const faults = new Map([...this.leftOut].map(([broker, reason]) => [broker, [reason]]))
+    for (const { fault, wanted } of this.logs) if (fault !== null) addTo(faults, wanted.broker, fault)
+    return faults
   }
 
-  private notSaved(unreadable: ReadonlySet<number>): readonly WantedLog[] {
-    const { loss, partition } = this.planned
+  private notSaved(unreadable: ReadonlySet<number>, perReplica = this.planned.loss.perReplica): readonly WantedLog[] {
     const held = [...this.kept, ...this.logs.map(({ wanted, saved }) => ({ broker: wanted.broker, ranges: saved }))]
-    return wantedLogs(loss.perReplica, held, unreadable, partition)
+    return wantedLogs(perReplica, held, unreadable, this.planned.partition)
   }
 
   private incomplete(missing: readonly MissingRecords[], offsets: number): string | null {
@@ -116,6 +137,7 @@ export class PartitionSalvage {
         : [
             `${offsetsText(offsets)} of ${count(distinctOffsets(this.planned.loss.perReplica.flatMap(({ ranges }) => ranges)))} not saved: ${[...new Set(missing.map(({ reason }) => reason))].join('; ')}`,
           ]),
+      ...(this.planned.unknownEnds ?? []).map(({ reason }) => reason),
       ...(unknown.length === 0
         ? []
         : [

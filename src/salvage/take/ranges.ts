@@ -25,6 +25,16 @@ export function within(ranges: readonly LostRange[], from: number, end: number):
   })
 }
 
+/** The ranges that one file can hold: those whose offsets and epochs continue the ones before. */
+export function ascendingPart(ranges: readonly LostRange[]): LostRange[] {
+  const part: LostRange[] = []
+  for (const range of ranges) {
+    const last = part.at(-1)
+    if (last === undefined || (last.to < range.from && (last.epoch ?? -1) <= (range.epoch ?? -1))) part.push(range)
+  }
+  return part
+}
+
 export function offsetsIn(ranges: readonly LostRange[]): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0)
 }

@@ -1,9 +1,9 @@
-import type { ClusterRecords, FetchedRecords, WantedRecords } from '../../cluster/records.js'
 import { partitionName } from '../../cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import type { RecordBatch } from '../../records/batch.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../recovery/apply/retry.js'
 import { errorText } from '../../text/error-text.js'
+import type { LogAnswer, LogRequest, LogSource } from './log-source.js'
 import { Pace } from './pace.js'
 import type { LogBounds, ReadingLog } from './reading-log.js'
 
@@ -43,7 +43,7 @@ export class BrokerReader {
   private readonly unfinished: Set<ReadingLog>
 
   constructor(
-    private readonly records: Pick<ClusterRecords, 'fetch'>,
+    private readonly records: LogSource,
     private readonly broker: number,
     private readonly logs: readonly ReadingLog[],
     private readonly options: BrokerReadOptions,
@@ -93,10 +93,10 @@ export class BrokerReader {
   }
 
   /** One request for all active logs; null: it failed. */
-  private async ask(): Promise<readonly FetchedRecords[] | null> {
+  private async ask(): Promise<readonly LogAnswer[] | null> {
     await this.pace.ready()
     const { timeoutMs, retry } = this.options
-    const wanted = this.active.flatMap((log): WantedRecords[] => (log.request === null ? [] : [log.request]))
+    const wanted = this.active.flatMap((log): LogRequest[] => (log.request === null ? [] : [log.request]))
     try {
       return await this.records.fetch(this.broker, wanted, { maxBytes: this.maxBytes, timeoutMs })
     } catch (error) {
@@ -110,9 +110,7 @@ export class BrokerReader {
     }
   }
 
-  private async take(
-    answers: readonly FetchedRecords[] | null,
-  ): Promise<ReadonlyMap<ReadingLog, readonly RecordBatch[]>> {
+  private async take(answers: readonly LogAnswer[] | null): Promise<ReadonlyMap<ReadingLog, readonly RecordBatch[]>> {
     const taken = new Map<ReadingLog, readonly RecordBatch[]>()
     if (answers === null) return taken
     const byName = new Map(answers.map((answer) => [partitionName(answer), answer]))
@@ -136,7 +134,7 @@ export class BrokerReader {
     return taken
   }
 
-  private async pauseAfter(answers: readonly FetchedRecords[], moved: boolean): Promise<void> {
+  private async pauseAfter(answers: readonly LogAnswer[], moved: boolean): Promise<void> {
     const throttled = Math.max(0, ...answers.map((answer) => (answer.kind === 'throttled' ? answer.pauseMs : 0)))
     if (moved) {
       this.failures = 0

@@ -1,4 +1,3 @@
-import type { FetchedRecords, WantedRecords } from '../../cluster/records.js'
 import type { RecordBatch } from '../../records/batch.js'
 import { MalformedBatchError } from '../../records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../records/read-batches.js'
@@ -6,10 +5,13 @@ import type { LostRange } from '../../recovery/planning/plan.js'
 import { count } from '../../text/wording.js'
 import { ContradictionError, LogCursor } from './log-cursor.js'
 import type { LogSaver, PartitionToSave, SavedRecords } from './log-saver.js'
+import type { Gap, LogAnswer, LogRequest } from './log-source.js'
 import type { WantedLog } from './wanted-logs.js'
 
 /** Answers in a row that bring a log no further, before it is given up. */
 const TRIES = 4
+/** Damaged places of one log that are described. The manifest lists the offsets of all of them. */
+const NAMED_DAMAGE = 10
 
 /** Where a log begins and ends now. Offsets; end is exclusive. */
 export interface LogBounds {
@@ -30,6 +32,8 @@ export class ReadingLog {
   private readonly cursor: LogCursor
   private tries = 0
   private failure: string | null = null
+  private readonly damage: string[] = []
+  private unnamedDamage = 0
   private isGivenUp = false
   private contradiction = false
   private finished = false
@@ -45,10 +49,10 @@ export class ReadingLog {
   }
 
   /** What to ask for; null: it has ended. */
-  get request(): WantedRecords | null {
+  get request(): LogRequest | null {
     const { topic, partition } = this.partition
-    const offset = this.cursor.next
-    return offset === null || this.isGivenUp ? null : { topic, partition, offset }
+    const { next: offset, range } = this.cursor
+    return offset === null || range === null || this.isGivenUp ? null : { topic, partition, offset, range }
   }
 
   /** What of the wanted ranges needs no further reading: until all of it is in files, what these hold. */
@@ -62,7 +66,14 @@ export class ReadingLog {
 
   /** Why something is missing, one line; null: nothing is, up to now. */
   get fault(): string | null {
-    return this.failure
+    const more = this.unnamedDamage === 0 ? [] : [`and ${count(this.unnamedDamage)} more, listed in manifest.json`]
+    const faults = [...this.damage, ...more, ...(this.failure === null ? [] : [this.failure])]
+    return faults.length === 0 ? null : faults.join('; ')
+  }
+
+  /** The replica itself has failed. A disk that is only damaged in places can still supply other offsets. */
+  get hasFailed(): boolean {
+    return this.failure !== null
   }
 
   /** The replica holds other records than the plan says: then no replica of this partition can be relied on. */
@@ -80,12 +91,14 @@ export class ReadingLog {
    * Takes what a broker answered; undefined: nothing about this one.
    * @param wasFirst it stood first in the request, so that there was room for at least one batch
    */
-  take(answer: FetchedRecords | undefined, wasFirst: boolean): Taken {
+  take(answer: LogAnswer | undefined, wasFirst: boolean): Taken {
     switch (answer?.kind) {
       case undefined:
         return wasFirst ? this.retry('left it out of its answer') : NOTHING
       case 'throttled':
         return NOTHING
+      case 'gap':
+        return this.takeGap(answer)
       case 'outOfRange':
         return { batches: [], search: true }
       case 'error':
@@ -134,6 +147,19 @@ export class ReadingLog {
 
   private get broker(): string {
     return `broker ${this.wanted.broker}`
+  }
+
+  private takeGap({ end, damage }: Gap): Taken {
+    const { next } = this.cursor
+    if (next === null) return NOTHING
+    if (damage === null) this.cursor.readTo(end)
+    else {
+      const offsets = end - next === 1 ? `offset ${count(next)}` : `offsets ${count(next)} to ${count(end - 1)}`
+      if (this.damage.length < NAMED_DAMAGE) this.damage.push(`${offsets} (${damage})`)
+      else this.unnamedDamage += 1
+      this.cursor.skipTo(end)
+    }
+    return NOTHING
   }
 
   private takeBytes(bytes: Buffer, wasFirst: boolean): Taken {

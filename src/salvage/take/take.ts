@@ -1,6 +1,5 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import { readReadingDanger } from '../../cluster/failed-directories.js'
-import type { ClusterRecords } from '../../cluster/records.js'
 import { reportedLog } from '../../cluster/replica-log.js'
 import { partitionName, sameTopic, type TopicConfig } from '../../cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
@@ -13,13 +12,15 @@ import type { SalvageFolder } from '../folder/salvage-folder.js'
 import type { MissingRecords, SalvagedFile } from '../manifest.js'
 import { estimatedBytes } from './estimated-bytes.js'
 import { LogSaver } from './log-saver.js'
+import type { LogSource } from './log-source.js'
 import { type PartitionLoss, PartitionSalvage } from './partition-salvage.js'
 import { BrokerReader } from './read-broker.js'
 import { type LogBounds, ReadingLog } from './reading-log.js'
+import { notInFiles, notRetaken } from './still-missing.js'
 
 /** What saving asks of a cluster. Nothing of it writes. */
 export type ClusterToSave = Pick<Cluster, 'directories' | 'readPartitions' | 'readReplicaLogs' | 'topicConfigs'> & {
-  readonly records: Pick<ClusterRecords, 'fetch'>
+  readonly records: LogSource
 }
 
 /** What is read of a plan. */
@@ -83,12 +84,9 @@ export class Take {
       (planned) => new PartitionSalvage(planned, kept.get(partitionName(planned)) ?? []),
     )
     const taken = new Set(plan.partitions.map(partitionName))
-    const logs = new Set(
-      plan.partitions.flatMap((one) => one.loss.perReplica.map(({ broker }) => `${partitionName(one)} ${broker}`)),
-    )
     this.others = {
       files: folder.earlier.files.filter((file) => !taken.has(partitionName(file))),
-      missing: folder.earlier.missing.filter((one) => !logs.has(`${partitionName(one)} ${one.broker}`)),
+      missing: notRetaken(folder.earlier.missing, plan.partitions, plan.planId !== null),
     }
     this.clusterId = plan.clusterId
     this.startedMs = clock.monotonicMs()
@@ -246,9 +244,10 @@ export class Take {
   }
 
   private get manifest(): [readonly SalvagedFile[], readonly MissingRecords[]] {
+    const files = this.partitions.flatMap((partition) => partition.files)
     return [
-      [...this.others.files, ...this.partitions.flatMap(({ files }) => files)],
-      [...this.others.missing, ...this.partitions.flatMap(({ missing }) => missing)],
+      [...this.others.files, ...files],
+      [...notInFiles(this.others.missing, files), ...this.partitions.flatMap(({ missing }) => missing)],
     ]
   }
 }

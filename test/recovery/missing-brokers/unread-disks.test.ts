@@ -136,7 +136,7 @@ describe('after an election that left a disk unread', () => {
     await electAll(night)
     const text = await advice(night)
     expect(text).toContain('Before brokers 2 and 3 start again, mount their disks')
-    expect(text).toContain('Save all of them into one folder')
+    expect(text).toContain('Repeat --log-dir to save all of them')
   })
 
   it('names the disk where Kafka elected another replica than the planned one', async () => {

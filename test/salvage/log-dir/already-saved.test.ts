@@ -20,7 +20,7 @@ const LOSS = {
 const file = (change: Partial<SalvagedFile>) =>
   ({ ...LOST, broker: 1, complete: true, ranges: [{ from: 4000, to: 4299, epoch: 0 }], ...change }) as SalvagedFile
 
-it('of a disk only what no salvage has is saved: a record in two folders would be produced twice', () => {
+it('of a disk only what no salvage has is saved', () => {
   const left = new AlreadySaved([file({})]).withoutSaved(LOST, LOSS)
   expect(left).toMatchObject({ atLeast: 200, perReplica: [{ offsets: 200 }] })
   expect(left.perReplica[0]?.ranges).toEqual([

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { ElectionReport } from '../../../src/recovery/files/report-file.js'
 import { lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
-import { openLogDir } from '../../../src/salvage/log-dir/mounted-log-dir.js'
+import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { histories, REPLICAS } from '../../recovery/histories.js'
 import { lostUnder, type SimulatedLog, toldLog } from '../../recovery/record-by-record.js'
 import { runs } from '../../runs.js'
@@ -18,6 +18,7 @@ const DISK = 1
 function writeLog(folder: string, log: SimulatedLog, perSegment: number, isTorn: boolean): void {
   mkdirSync(folder)
   const batches = batchesFrom(log.records, log.logStart)
+  if (batches.length === 0) writeFileSync(join(folder, `${String(log.logStart).padStart(20, '0')}.log`), '')
   for (let from = 0; from < batches.length; from += perSegment) {
     const some = batches.slice(from, from + perSegment)
     const base = String(some[0]!.readBigInt64BE(0)).padStart(20, '0')
@@ -53,8 +54,8 @@ const reportOf = (played: Played): ElectionReport => ({
 })
 
 async function takeFrom(disk: string, report: ElectionReport, folder: string): Promise<void> {
-  const { plan, disk: cluster, unreadable } = await lostOnDisk(await openLogDir(disk), report)
-  expect(unreadable).toEqual([])
+  const { plan, disk: cluster, replicas } = await lostOnDisk(await openLogDirs([disk]), report)
+  expect(replicas.flatMap(({ unreadable }) => unreadable)).toEqual([])
   const taken = await take(cluster, plan, folder)
   expect(taken.report.partitions.filter(({ incomplete }) => incomplete !== null)).toEqual([])
 }

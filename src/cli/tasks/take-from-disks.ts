@@ -1,0 +1,212 @@
+import { resolve } from 'node:path'
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { readInputFile } from '../../recovery/files/input-file.js'
+import { type ElectedPartition, type ElectionReport, parseReportFile } from '../../recovery/files/report-file.js'
+import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
+import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
+import { forgetSaved, type SavedDisk } from '../../recovery/missing-brokers/unread-disks-memory.js'
+import type { SalvageReport } from '../../salvage/events.js'
+import { AlreadySaved, intactFiles } from '../../salvage/log-dir/already-saved.js'
+import { foldersOf } from '../../salvage/log-dir/folder-names.js'
+import { type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
+import { type MountedLogDir, openLogDirs, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
+import { savedReplicas } from '../../salvage/log-dir/saved-replicas.js'
+import type { MissingRecords } from '../../salvage/manifest.js'
+import { readManifest } from '../../salvage/manifest-file.js'
+import { salvageToJson } from '../../salvage/report-json.js'
+import { shellWord } from '../../text/command-text.js'
+import { brokerList, count } from '../../text/wording.js'
+import type { AllOption, ConnectionOptions } from '../options/connection.js'
+import type { CommandContext } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { EXAMPLES, listsEach, namesText, type Remark } from '../text/grouping.js'
+import { noteReported } from '../text/noted.js'
+import { incompleteIn, takenText } from '../text/taken-text.js'
+import { counted } from '../text/words.js'
+import { seenEmptyIn } from './journals.js'
+import { type SalvageLimits, saveWithProgress } from './take-salvage.js'
+
+interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
+  readonly output: string
+}
+
+/** Saves what the election of a report has cut from mounted log directories. @returns the exit code */
+export async function takeFromDisks(
+  context: CommandContext,
+  logDirs: readonly string[],
+  reportPath: string,
+  options: DiskOptions,
+): Promise<number> {
+  const { output, interruption } = context
+  const all = options.all === true
+  const report = parseReportFile(await readInputFile(reportPath), reportPath)
+  const dirs = await openLogDirs(logDirs)
+  for (const { path } of dirs) await refuseOutputInside(path, options.output)
+  const lost = await interruption.whileReading(compareDisks(context, dirs, report, all))
+  // No broker is asked: nothing is to be spared, and nothing times out.
+  const limits = { ...options, maxBytesPerSecond: 0 }
+  const source = { cluster: lost.disk, requestTimeoutMs: 0 }
+  const taken = await saveWithProgress(context, source, lost.plan, options.output, limits)
+  const { missing } = await readManifest(taken.folder)
+
+  const problems = [...incompleteIn(taken), ...notCompared(lost)]
+  const saved = savedReplicas(lost, missing)
+  const empty = lost.replicas.filter(({ isEmpty }) => isEmpty)
+  for (const broker of new Set(dirs.map((dir) => dir.broker))) {
+    const own = (replicas: LostOnDisk['replicas']) =>
+      replicas.filter((replica) => replica.broker === broker).map(({ elected }) => elected)
+    const disk = { clusterId: report.clusterId, broker, path: resolve(reportPath) }
+    for (const remark of await noteSaved(context, disk, own(saved), own(empty))) problems.push(remark)
+  }
+  noteReported(output, problems, all)
+  for (const line of unsavedAdvice(lost, taken, missing)) output.note(line)
+
+  const { notFound } = lost
+  const suggestsNext = !problems.some(({ code }) => code === 'otherElection')
+  if (output.json) output.document({ ...salvageToJson(taken), notFound, missing, problems })
+  else {
+    const isLowerBound = lost.plan.partitions.some(({ unknownEnds = [] }) => unknownEnds.length > 0)
+    output.text([
+      ...notFoundLines(notFound, report, all),
+      ...takenText(taken, withServers(options), output.columns, suggestsNext, isLowerBound),
+    ])
+  }
+  return problems.length === 0 ? EXIT.done : EXIT.failed
+}
+
+/** @throws CliError if the directories hold no partition of the report */
+async function compareDisks(
+  context: CommandContext,
+  dirs: readonly MountedLogDir[],
+  report: ElectionReport,
+  all: boolean,
+): Promise<LostOnDisk> {
+  const { output } = context
+  const elected = report.elected.filter((partition) =>
+    dirs.some(({ folders }) => foldersOf(folders, partition).length > 0),
+  )
+  const lost = await lostOnDisk(dirs, report, await alreadySaved(context, { ...report, elected }))
+  const { replicas, warnings } = lost
+  const paths = dirs.map(({ path }) => path).join(',')
+  // A script starts the broker after a success: another disk may hold what was to be saved.
+  if (replicas.length === 0) {
+    throw new CliError(
+      EXIT.failed,
+      `${paths}: holds none of the ${counted(report.elected.length, 'partition')} that were elected, nothing was saved: name the log directory that holds ${namesText(lost.notFound, all)}`,
+    )
+  }
+  if (replicas.every(({ logs, unreadable }) => logs.length + unreadable.length === 0)) {
+    output.note(`${paths}: its broker was elected leader of all that it holds: that election cut no record of it`)
+  }
+  const shown = listsEach(warnings.length, all) ? warnings : warnings.slice(0, EXAMPLES)
+  for (const warning of shown) output.note(`warning: ${warning}`)
+  if (shown.length < warnings.length)
+    output.note(`--all shows ${counted(warnings.length - shown.length, 'more warning')}`)
+  return lost
+}
+
+/** What the salvage of that election has, and the disks need not supply. */
+async function alreadySaved(
+  { output }: CommandContext,
+  { salvageFolder, clusterId, elected }: ElectionReport,
+): Promise<AlreadySaved> {
+  if (salvageFolder === null) return new AlreadySaved([])
+  const { files, problems } = await intactFiles(salvageFolder, clusterId, elected)
+  const [first, ...others] = problems
+  if (first !== undefined) {
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`
+    output.note(`warning: ${first}${more}. Those records are saved again where this disk has them`)
+  }
+  if (files.length > 0) output.note(`keep ${salvageFolder} and produce it too: it holds what the election saved`)
+  return new AlreadySaved(files)
+}
+
+function notCompared({ replicas }: LostOnDisk): Remark[] {
+  return [
+    ...replicas.flatMap(({ elected: { topic, partition }, unreadable }) =>
+      unreadable.map((text) => ({ topic, partition, code: 'unreadable', text })),
+    ),
+    ...[...new Set(replicas.map(({ elected }) => elected))].flatMap(unknownResult),
+  ]
+}
+
+/** A replica that was not read may have become leader, and may lack more. */
+function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition): Remark[] {
+  if (possibleLeaders === undefined) return []
+  const read = brokerList(possibleLeaders.map(({ broker }) => broker))
+  const text = `the result of its election is unknown, and this salvage only covers a leader that was read (${read}). If one of those leads, use status --acknowledge-unsaved once the rest is saved; otherwise copy this directory before its broker starts`
+  return [{ topic, partition, code: 'unknownResult', text }]
+}
+
+/**
+ * Notes in this machine's memory what was saved, and warns of what the broker still holds unsaved.
+ * @returns those of `saved`, and those of `empty`, that still count as unsaved
+ */
+async function noteSaved(
+  { output }: CommandContext,
+  source: SavedDisk,
+  saved: readonly ElectedPartition[],
+  empty: readonly TopicPartition[],
+): Promise<Remark[]> {
+  const { disks, problem } = await forgetSaved(seenEmptyIn([]), source, saved)
+  if (problem !== null) output.note(`warning: ${problem}`)
+  for (const unread of disks) output.note(`warning: ${stillUnsavedText(unread)}`)
+  const unsaved = new Set(disks.flatMap(({ partitions }) => partitions.map(partitionName)))
+  const remarks = (partitions: readonly TopicPartition[], code: string, text: string) =>
+    partitions
+      .filter((one) => unsaved.has(partitionName(one)))
+      .map(({ topic, partition }) => ({ topic, partition, code, text }))
+  const outdated = remarks(
+    saved,
+    'otherElection',
+    'another election may cut more: save with its report before you produce this folder',
+  )
+  const emptied = remarks(
+    empty,
+    'emptyLog',
+    'its log here is empty: mount the original disk; if this is it, use status --acknowledge-unsaved once the rest is saved',
+  )
+  return [...outdated, ...emptied]
+}
+
+/** How to go on with each broker that is not wholly saved, by this take or an earlier one into the same folder. */
+function unsavedAdvice(
+  { replicas }: LostOnDisk,
+  { folder }: SalvageReport,
+  missing: readonly MissingRecords[],
+): string[] {
+  const giveUp = (broker: number) => `kafka-recovery status --acknowledge-unsaved ${broker}`
+  const lacking = [...groupBy(missing, ({ broker }) => broker)].map(([broker, holes]) => {
+    const names = someNames([...new Map(holes.map((hole) => [partitionName(hole), hole])).values()])
+    return `warning: ${folder} lacks records of ${names} from broker ${broker}. Keep broker ${broker} stopped and save its disk again. If the disk is damaged, add --log-dir with a rescued copy or another replica's disk. To give the records up, run ${giveUp(broker)}`
+  })
+  const copiesOnly = replicas.filter(({ hasCurrent }) => !hasCurrent)
+  const elsewhere = [...groupBy(copiesOnly, ({ broker }) => broker)].map(([broker, found]) => {
+    const names = someNames(found.map(({ elected }) => elected))
+    return `warning: broker ${broker} has only a -stray, -future or -delete folder of ${names} here. Save its other log directories too. If none holds the current log, run ${giveUp(broker)}`
+  })
+  return [...lacking, ...elsewhere]
+}
+
+function notFoundLines(notFound: readonly TopicPartition[], { elected }: ElectionReport, all: boolean): string[] {
+  if (notFound.length === 0) return []
+  return [
+    `${count(notFound.length)} of the report's ${counted(elected.length, 'partition')} not found: ${namesText(notFound, all)}`,
+    'add --log-dir for each other directory that may hold them',
+  ]
+}
+
+/** In another directory of the broker, or after another election. */
+function stillUnsavedText({ broker, report, partitions }: UnreadDisk): string {
+  const how =
+    report === null ? 'copy its log directories' : `save each of its log directories with --report ${shellWord(report)}`
+  return `broker ${broker} may hold unsaved records of ${someNames(partitions)}. Before it starts, ${how}`
+}
+
+/** No cluster was asked, and the next command needs one. */
+function withServers(options: ConnectionOptions): ConnectionOptions {
+  const { bootstrapServer, commandConfig, profile } = options
+  const isConnected = bootstrapServer !== undefined || commandConfig !== undefined || profile !== undefined
+  return isConnected ? options : { ...options, bootstrapServer: 'HOST:PORT' }
+}

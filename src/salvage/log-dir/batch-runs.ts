@@ -1,0 +1,116 @@
+import type { EpochStart } from '../../cluster/replica-log.js'
+import type { BatchHeader, Extent, OffsetBounds } from './intact-batches.js'
+
+/** Adjacent batches of one leader epoch. Every offset of a run is in a batch, or was removed by compaction. */
+export interface Run extends Extent {
+  readonly batches: number
+}
+
+/** What a segment's batches are checked against. */
+export interface RunRules extends OffsetBounds {
+  readonly fileBytes: number
+  readonly isCompacted: boolean
+  /** From leader-epoch-checkpoint; empty if it is unusable. */
+  readonly epochs: readonly EpochStart[]
+}
+
+/** Compacted runs this far back are joined, so that memory does not grow with the number of gaps. */
+const OPEN_RUNS = 16
+
+/**
+ * Groups the intact batches of a segment into ascending runs. Base offset and leader epoch are outside the CRC, so a
+ * batch is left out when its neighbours or the epoch checkpoint contradict them.
+ */
+export class BatchRuns {
+  /** The batches themselves show that a log cleaner has been here. */
+  showsCompaction = false
+  private readonly runs: Run[] = []
+  private current: Run | null = null
+
+  constructor(private readonly rules: RunRules) {}
+
+  add({ at, end, from, to, epoch, records }: BatchHeader): void {
+    if (records <= to - from) this.showsCompaction = true
+    const run = { at, end, from, to, epoch, batches: 1 }
+    const { current } = this
+    if (current !== null && isJoinable(current, run) && current.to + 1 === from) this.current = joined(current, run)
+    else {
+      if (current !== null) this.close(current)
+      this.current = run
+    }
+  }
+
+  finish(): readonly Run[] {
+    if (this.current !== null) this.close(this.current)
+    this.current = null
+    const skips = this.runs.map((_, index) => this.skipsAround(index))
+    // One wrong base offset cannot open a gap on both sides of its batch.
+    if (skips.some((sides) => sides.length === 2 && !sides.includes(0))) this.showsCompaction = true
+    if (this.rules.isCompacted || this.showsCompaction) return this.runs
+    return this.runs.filter((run, index) => {
+      const sides = skips[index] ?? []
+      return run.batches > 1 || sides.length === 0 || sides.includes(0) || this.isAnchored(run)
+    })
+  }
+
+  /** The offsets skipped between a run and each neighbour that it touches in the file. */
+  private skipsAround(index: number): number[] {
+    const before = this.runs[index - 1] ?? { end: 0, to: this.rules.baseOffset - 1 }
+    const [run, after] = [this.runs[index], this.runs[index + 1]]
+    if (run === undefined) return []
+    return [
+      ...(before.end === run.at ? [run.from - before.to - 1] : []),
+      ...(after?.at === run.end ? [after.from - run.to - 1] : []),
+    ]
+  }
+
+  private close(run: Run): void {
+    // Only the first batch can have offset 0. In any other, zeros have overwritten the base offset.
+    if (run.batches === 1 && run.from === 0 && run.at > 0) return
+    // Several batches that agree with each other outweigh the checkpoint.
+    if (run.batches === 1 && (epochAt(this.rules.epochs, run.from) ?? run.epoch) !== run.epoch) return
+    appendAscending(this.runs, run, (rival) => this.isAnchored(rival))
+    const index = this.runs.length - OPEN_RUNS
+    if (!this.rules.isCompacted || index < 0) return
+    const [first, second] = [this.runs[index], this.runs[index + 1]]
+    if (first === undefined || second === undefined || !isJoinable(first, second)) return
+    this.runs.splice(index, 2, joined(first, second))
+  }
+
+  /** Whether an end of the segment confirms the offsets of a run. */
+  private isAnchored({ at, end, from, to, batches }: Run): boolean {
+    const { baseOffset, endOffset, fileBytes } = this.rules
+    return (at === 0 && from === baseOffset) || (end === fileBytes && (to + 1 === endOffset || batches > 1))
+  }
+}
+
+/** Appends a run. Where offsets or epochs would go backwards, only the better confirmed side stays. */
+export function appendAscending(runs: Run[], run: Run, isAnchored: (run: Run) => boolean = () => false): void {
+  const kept = runs.findLastIndex(({ to, epoch }) => to < run.from && epoch <= run.epoch) + 1
+  const rivals = runs.slice(kept)
+  const overlapping = rivals.filter(({ to }) => to >= run.from)
+  if (overlapping.some(isAnchored)) return
+  const lead = run.batches - rivals.reduce((sum, { batches }) => sum + batches, 0)
+  // If the rivals' offsets are the wrong ones, their real offsets must fit before this run.
+  const displaced = overlapping.reduce((sum, { from, to }) => sum + to - from + 1, 0)
+  const leavesRoom = (runs[kept - 1]?.to ?? -1) + displaced < run.from
+  const wins = (overlapping.length > 0 && isAnchored(run)) || lead > 0 || (lead === 0 && leavesRoom)
+  if (wins) runs.splice(kept, rivals.length, run)
+}
+
+/** Null: the history starts after this offset. */
+export function epochAt(epochs: readonly EpochStart[], offset: number): number | null {
+  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
+}
+
+export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
+  return [from, to].every((offset) => (epochAt(epochs, offset) ?? epoch) === epoch)
+}
+
+function isJoinable(first: Run, second: Run): boolean {
+  return first.end === second.at && first.epoch === second.epoch
+}
+
+function joined({ at, from, epoch, batches }: Run, second: Run): Run {
+  return { at, end: second.end, from, to: second.to, epoch, batches: batches + second.batches }
+}

@@ -1,0 +1,42 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { partitionName } from '../../cluster/snapshot.js'
+import type { ElectedPartition } from '../../recovery/files/report-file.js'
+import { foldersOf } from './folder-names.js'
+import type { MountedLogDir } from './mounted-log-dir.js'
+
+/** A folder that holds a log of a partition. */
+export interface LogCopy {
+  readonly dir: MountedLogDir
+  readonly path: string
+  /** False for a -stray, -future or -delete folder: the broker's current log may be in another directory. */
+  readonly isCurrent: boolean
+  /** One line: why its records cannot be taken for those of the elected topic. */
+  readonly mismatch: string | null
+}
+
+/** The logs of a partition in these directories, current ones first. */
+export async function copiesOf(dirs: readonly MountedLogDir[], elected: ElectedPartition): Promise<LogCopy[]> {
+  const copies: LogCopy[] = []
+  for (const dir of dirs) {
+    for (const folder of foldersOf(dir.folders, elected)) {
+      const path = join(dir.path, folder)
+      const copy = { dir, path, isCurrent: folder === partitionName(elected), mismatch: null }
+      const [found, expected] = [await topicIdIn(path), elected.leaderLog.topicId]
+      if (found === null || expected === null) {
+        const mismatch = `${path} has no topic id to compare, and may be of a deleted topic. To save it, name a copy of the directory in which it is called ${partitionName(elected)}`
+        copies.push(copy.isCurrent ? copy : { ...copy, mismatch })
+      } else if (found === expected) copies.push(copy)
+      else if (copy.isCurrent) {
+        copies.push({ ...copy, mismatch: `${path} holds another topic of that name: it was deleted and created again` })
+      }
+    }
+  }
+  return copies.sort((a, b) => Number(b.isCurrent) - Number(a.isCurrent))
+}
+
+/** Null: none is recorded (before Kafka 2.8), or the file is damaged. */
+async function topicIdIn(folder: string): Promise<string | null> {
+  const text = await readFile(join(folder, 'partition.metadata'), 'utf8').catch(() => '')
+  return /^topic_id: *([\w-]+)\s*$/m.exec(text)?.[1] ?? null
+}

@@ -1,0 +1,113 @@
+import { AT } from '../../records/layout.js'
+import { BatchRuns, type Run, type RunRules } from './batch-runs.js'
+import { DiskFile, errorCode, errorWithin, type ReadError } from './disk-file.js'
+import { headerAt, intactBatches, type OffsetBounds, type Tail, tailFrom } from './intact-batches.js'
+import { type EndEvidence, indexedEnds } from './segment-index.js'
+
+export interface SegmentName extends OffsetBounds {
+  readonly path: string
+  /** A `.log.swap` file: finished output of the log cleaner that Kafka had not yet renamed. */
+  readonly isSwap: boolean
+}
+
+/** The result of reading a whole segment once. */
+export interface SegmentScan {
+  readonly runs: readonly Run[]
+  readonly tail: Tail
+  readonly showsCompaction: boolean
+  readonly indexed: readonly EndEvidence[]
+  /** One line that names the file, and what is wrong with the bytes between two runs. */
+  readonly damageText: (at: number, end?: number) => string
+}
+
+/** One segment of a mounted log. It is scanned when first needed: most segments hold no wanted offset. */
+export class StoredSegment {
+  private scanned: Promise<SegmentScan> | null = null
+  /** Where the last read ended, so that the next one need not search. */
+  private resume = { offset: -1, at: 0 }
+
+  constructor(
+    readonly name: SegmentName,
+    private readonly rules: Pick<RunRules, 'isCompacted' | 'epochs'>,
+  ) {}
+
+  /** Never rejects: a file that cannot be opened is damaged as a whole. */
+  scan(): Promise<SegmentScan> {
+    this.scanned ??= DiskFile.use(this.name.path, (file) => this.scanFile(file)).catch(async (error: unknown) => ({
+      runs: [],
+      tail: 'damaged',
+      showsCompaction: false,
+      indexed: await this.indexed(0, Number.POSITIVE_INFINITY),
+      damageText: () => this.failureText(error),
+    }))
+    return this.scanned
+  }
+
+  /**
+   * The batches of a run that hold offsets `from` to `to`, about `maxBytes` of them. Empty: compaction left none.
+   * @returns one line instead if the disk has failed since the scan
+   */
+  read(run: Run, from: number, to: number, maxBytes: number): Promise<Buffer | string> {
+    return DiskFile.use(this.name.path, async (file) => {
+      let start = this.resume.offset <= from ? Math.max(run.at, this.resume.at) : run.at
+      let end = start
+      while (end < run.end && end - start < maxBytes) {
+        const header = await headerAt(file, end)
+        if (header === null || header.end > run.end) {
+          if (end > start) break
+          return describeDamage(this.name.path, file.errors, null)(end)
+        }
+        if (header.from > to) break
+        end = header.end
+        if (header.to < from) start = end
+        this.resume = { offset: header.to + 1, at: end }
+      }
+      return file.bytes(start, end - start)
+    }).catch((error: unknown) => this.failureText(error))
+  }
+
+  private async scanFile(file: DiskFile): Promise<SegmentScan> {
+    const oldFormat = oldFormatOf(await file.bytes(0, AT.records))
+    const found = new BatchRuns({ ...this.name, ...this.rules, fileBytes: file.size })
+    for await (const batch of intactBatches(file, this.name)) found.add(batch)
+    const runs = found.finish()
+    const intactEnd = runs.at(-1)?.end ?? 0
+    return {
+      runs,
+      tail: await tailFrom(file, intactEnd),
+      showsCompaction: found.showsCompaction,
+      indexed: await this.indexed(intactEnd, file.size),
+      damageText: describeDamage(this.name.path, file.errors, oldFormat),
+    }
+  }
+
+  private async indexed(at: number, end: number): Promise<EndEvidence[]> {
+    const { path, baseOffset, endOffset } = this.name
+    return (await indexedEnds(path, baseOffset, { at, end })).filter((evidence) => evidence.endOffset <= endOffset)
+  }
+
+  private failureText(error: unknown): string {
+    const code = errorCode(error)
+    return `${this.name.path} ${code === 'ENOENT' ? 'is missing' : `cannot be read (${code})`}`
+  }
+}
+
+/** Takes no DiskFile: the returned function outlives the scan, and would keep the file's read window in memory. */
+function describeDamage(
+  path: string,
+  errors: readonly ReadError[],
+  oldFormat: number | null,
+): SegmentScan['damageText'] {
+  return (at, end = Number.POSITIVE_INFINITY) => {
+    const error = errorWithin(errors, at, end)
+    if (error !== undefined) return `${path} cannot be read at byte ${error.at} (${error.code})`
+    const damaged = `${path} is damaged at byte ${at}`
+    if (at > 0 || oldFormat === null) return damaged
+    return `${damaged}, or holds unsupported messages of format ${oldFormat} (before Kafka 0.11)`
+  }
+}
+
+function oldFormatOf(head: Buffer): number | null {
+  const magic = head[AT.magic]
+  return (magic === 0 || magic === 1) && head.readInt32BE(AT.length) > 0 ? magic : null
+}

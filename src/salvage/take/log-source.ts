@@ -1,0 +1,23 @@
+import type { FetchedRecords, FetchLimits, WantedRecords } from '../../cluster/records.js'
+import type { TopicPartition } from '../../cluster/snapshot.js'
+import type { LostRange } from '../../recovery/planning/plan.js'
+
+export interface LogRequest extends WantedRecords {
+  /** The wanted range that contains `offset`. A disk can hold several copies of a log, with different epochs. */
+  readonly range: LostRange
+}
+
+/** A mounted log has no batch from the requested offset up to `end` (exclusive). */
+export interface Gap {
+  readonly kind: 'gap'
+  readonly end: number
+  /** One line that names the file; null: compaction removed these offsets. */
+  readonly damage: string | null
+}
+
+export type LogAnswer = FetchedRecords | (TopicPartition & Gap)
+
+/** What a take reads from: brokers, or their mounted disks. */
+export interface LogSource {
+  fetch(broker: number, wanted: readonly LogRequest[], limits: FetchLimits): Promise<readonly LogAnswer[]>
+}
