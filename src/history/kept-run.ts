@@ -75,6 +75,9 @@ function aroundPlan({ endedAt, by, clusterName, report, salvage }: KeptRun) {
 }
 
 const run = reportFromJson.extend({
+  // The first release wrote neither `requests` nor `stands`; `restore` does not find the orders that it left.
+  requests: reportFromJson.shape.requests.nullable().default(null),
+  ordersLeft: z.array(reportFromJson.shape.ordersLeft.element.extend({ stands: z.boolean().default(false) })),
   endedAt: z.iso.datetime(),
   by: z.object({ user: z.string().nullable(), host: z.string(), version: z.string() }).nullable().default(null),
   clusterName: z.string().nullable().default(null),

@@ -80,8 +80,8 @@ export interface RecoveryReport {
   readonly outcome: readonly PartitionOutcome[]
   readonly summary: Readonly<Partial<Record<OutcomeResult, number>>>
   readonly durationMs: number
-  /** Writing requests that were sent. */
-  readonly requests: number
+  /** Writing requests that were sent. Null: unknown, in a report of the first release. */
+  readonly requests: number | null
   readonly ordersLeft: readonly OrderLeft[]
   readonly ordersReplaced: readonly OrderReplaced[]
   /** Path of the journal, where it stays open for `restore`: some order is not known to be back. */

@@ -18,7 +18,7 @@ export function reportOf(
     readonly clusterId?: string
     readonly phases?: readonly PhaseBegun[]
     readonly durationMs: number
-    readonly requests: number
+    readonly requests: number | null
     readonly ordersLeft: readonly OrderLeft[]
     readonly ordersReplaced?: readonly OrderReplaced[]
     readonly openJournal: string | null
