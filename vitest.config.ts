@@ -162,6 +162,14 @@ export default defineConfig({
       },
       {
         test: {
+          // Writes a file of test/contract/releases/: see CONTRIBUTING.md.
+          name: 'record-contract',
+          include: ['test/contract/record.ts'],
+          testTimeout: 300_000,
+        },
+      },
+      {
+        test: {
           name: 'soak',
           expect,
           chaiConfig,

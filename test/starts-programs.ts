@@ -4,6 +4,7 @@
  */
 export const STARTS_PROGRAMS: readonly string[] = [
   'test/cli/**',
+  'test/contract/**',
   'test/terminal/**',
   'test/crash/**',
   'test/hostile/broker.test.ts',

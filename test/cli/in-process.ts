@@ -77,3 +77,15 @@ export async function parseOnly([program = '', ...argv]: readonly string[]): Pro
   await runProgram(build, contextOf(program, false, [], notes), argv)
   return { values, notes }
 }
+
+/** Runs a command line. Rejects with the error that the executable would report. */
+export async function runInProcess([program = '', ...argv]: readonly string[]): Promise<{
+  exit: number
+  stdout: string
+  stderr: string
+}> {
+  const stdout: string[] = []
+  const stderr: string[] = []
+  const exit = await runProgram(PROGRAMS[program]!, contextOf(program, argv.includes('--json'), stdout, stderr), argv)
+  return { exit, stdout: stdout.join('\n'), stderr: stderr.join('\n') }
+}

@@ -1,0 +1,26 @@
+/** A result of a release that was wrong. Correcting it is no break, but each needs its reason here. */
+interface Correction {
+  readonly reason: string
+  /** Matches `RELEASE: STORY: COMMAND LINE: DIFFERENCE`. */
+  readonly matches: RegExp
+}
+
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    reason: 'Without re-ordering, a broker that returns during the election could win it.',
+    matches: /^22750e41: (planning and electing|the tool of KIP-1275): .*\.partitions\.\*\.method=unclean$/,
+  },
+  {
+    reason: '`start` listed a broker whose start wipes a partition.',
+    matches: /^\w+: remembered emptied logs.*: \$\.start\.\*/,
+  },
+]
+
+/**
+ * The two releases disagree here, and the later one holds: `elect --yes` of 22750e41 gave up committed records and
+ * better replicas without an acknowledgement.
+ */
+export function withAcknowledgements(release: string, line: string): string {
+  const elects = release === '22750e41' && line.startsWith('kafka-recovery elect ')
+  return elects ? `${line} --accept committedLoss,betterMissing` : line
+}

@@ -1,0 +1,136 @@
+import { writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import type { Command, Option } from 'commander'
+import { expect, test } from 'vitest'
+import { fullName } from '../../src/cli/programs/ignored-options.js'
+import { commandsOf, requiredWords } from '../cli/in-process.js'
+import { writeConsoleFiles } from './console-files.js'
+import { readFiles, writeFiles } from './files.js'
+import type { Call, ClusterEvent, RecordedCommand, RecordedStory, Recording } from './recording.js'
+import { shapeOf, valueAt } from './shape.js'
+import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
+import { OWN_SCENARIOS, type Run, STORIES, type Story } from './stories.js'
+import { type Write, watchWrites } from './writes.js'
+
+// Records what a built release accepts, prints and stores: see CONTRIBUTING.md.
+
+const { RELEASE, RELEASE_ROOT } = process.env
+if (!RELEASE || !RELEASE_ROOT) throw new Error('set RELEASE to its name, and RELEASE_ROOT to the folder of its build')
+const root = resolve(RELEASE_ROOT)
+const load = (path: string) => import(join(root, 'dist', path))
+const { kafkaRecovery } = await load('cli/programs/kafka-recovery.js')
+const { kafkaUncleanRecovery } = await load('cli/programs/kafka-unclean-recovery.js')
+const { listNamedScenarios, loadNamedScenario } = await load('simulator/scenarios/named.js')
+const { ACKNOWLEDGED_CODES, ACCEPTABLE_CODES } = await load('recovery/planning/plan.js')
+const codes: string = (ACKNOWLEDGED_CODES ?? ACCEPTABLE_CODES).join()
+const commands = [kafkaRecovery, kafkaUncleanRecovery]
+  .flatMap(commandsOf)
+  .filter((command) => command.commands.length === 0 || command.options.length > 0)
+const scenarios: Record<string, object> = { ...OWN_SCENARIOS }
+for (const { name } of listNamedScenarios()) scenarios[name] = loadNamedScenario(name)
+
+const SAMPLES: Readonly<Record<string, readonly string[]>> = {
+  '--accept': [codes],
+  '--refresh-ms': ['200'],
+  '--then': ["'start 1'", "'start 1 empty'", "'start 1 killed'", "'stop 1'"],
+  '--wait-for-better': ['90s', '10m', '1h'],
+}
+
+function usesOf({ long = '', short, required, argChoices }: Option): string[] {
+  if (!required) return short === undefined ? [long] : [long, short]
+  return (argChoices ?? SAMPLES[long] ?? ['1']).map((value) => `${long} ${value}`)
+}
+
+/** One for each choice of the command's first argument. */
+function recordCommand(command: Command): RecordedCommand[] {
+  const { options, registeredArguments } = command
+  const [first = '', ...rest] = requiredWords(command)
+  return (registeredArguments[0]?.argChoices ?? [first]).map((choice) => ({
+    line: [fullName(command), choice, ...rest].join(' ').trim(),
+    accepts: [...options.flatMap(usesOf), ...(registeredArguments.at(-1)?.variadic ? ['t-0 t-1'] : [])],
+    defaults: Object.fromEntries(options.map(({ long, defaultValue }) => [long, defaultValue])),
+  }))
+}
+
+function isOffered(step: Run | ClusterEvent): boolean {
+  if (!('line' in step)) return true
+  const command = commands.findLast((candidate) => step.line.startsWith(`${fullName(candidate)} `))!
+  return wordsOf(step.line).every((word) => !word.startsWith('--') || command.options.some(({ long }) => long === word))
+}
+
+async function recordStory({
+  name,
+  scenario,
+  env = {},
+  inputs = {},
+  before = [],
+  ...story
+}: Story): Promise<RecordedStory> {
+  let onRequest = (_api: string) => {}
+  const stage = await setStage(scenarios[scenario]!, env, { onRequest: ({ api }) => onRequest(api) })
+  const execute = async ({ line, killAt, stdout }: Run) => {
+    const child = startExecutable(root, stage.words(line.replace('$CODES', codes)))
+    let seen = 0
+    onRequest = (api) => {
+      if (api === killAt?.[0] && ++seen === killAt[1]) child.kill('SIGKILL')
+    }
+    const ended = await child
+    if (stdout !== undefined) writeFileSync(join(stage.work, stdout), ended.stdout)
+    return ended
+  }
+
+  writeFiles(stage.work, inputs, stage.fill)
+  const history: (Write | ClusterEvent)[] = []
+  const stopWatching = watchWrites(stage.simulator, (write) => history.push(write))
+  for (const step of before) {
+    if ('line' in step) {
+      const { signal, exitCode, stdout, stderr } = await execute(step)
+      expect(signal ?? exitCode, `${step.line}\n${stdout}\n${stderr}`).toBe(step.killAt ? 'SIGKILL' : 0)
+    } else {
+      history.push(step)
+      await stage.simulator.apply(step)
+    }
+  }
+  stopWatching()
+  if (story.consoleFiles) await writeConsoleFiles(root, stage.work)
+  const files = readFiles(stage.work, stage.anonymize)
+
+  const steps: (Call | ClusterEvent)[] = []
+  for (const step of story.steps.filter(isOffered)) {
+    if ('line' in step) {
+      const { exitCode, stdout } = await execute(step)
+      const document = lastDocument(stage.anonymize(stdout))
+      const values = Object.fromEntries((step.values ?? []).map((path) => [path, valueAt(document, path)]))
+      expect(Object.values(values), `${step.line}\n${stdout}`).not.toContain(undefined)
+      steps.push({ line: step.line.replace('$CODES', codes), exit: exitCode!, shape: shapeOf(document), values })
+    } else {
+      steps.push(step)
+      await stage.simulator.apply(step)
+    }
+  }
+  return { name, scenario, env, history, files, steps, cluster: stage.cluster() }
+}
+
+/** JSON with a line for each member down to this depth: small, and still fit for a diff. */
+function jsonLines(value: unknown, depth: number): string {
+  const flat = JSON.stringify(value)
+  if (depth === 0 || typeof value !== 'object' || value === null || flat.length < 1000) return flat
+  const members = Object.entries(value).map(
+    ([key, member]) => (Array.isArray(value) ? '' : `${JSON.stringify(key)}:`) + jsonLines(member, depth - 1),
+  )
+  return `${flat.at(0)}\n${members.join(',\n')}\n${flat.at(-1)}`
+}
+
+const offered = STORIES.filter(({ before = [] }) => before.every(isOffered))
+const stories: RecordedStory[] = []
+
+test.each(offered)('records $name', async (story) => {
+  stories.push(await recordStory(story))
+})
+
+test('writes the recording', () => {
+  expect(stories.length).toBe(offered.length)
+  const recording: Recording = { commands: commands.flatMap(recordCommand), scenarios, stories }
+  const text = jsonLines(JSON.parse(JSON.stringify(recording)), 6)
+  writeFileSync(new URL(`releases/${RELEASE}.json`, import.meta.url), `${text}\n`)
+})

@@ -1,0 +1,125 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, inject, test } from 'vitest'
+import { fullName } from '../../src/cli/programs/ignored-options.js'
+import { nodeDraftStorage } from '../../src/recovery/drafts/node-draft-storage.js'
+import { checkScenario } from '../../src/simulator/scenario.js'
+import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
+import { CORRECTIONS, withAcknowledgements } from './corrections.js'
+import { readFiles, writeFiles } from './files.js'
+import type { Call, RecordedStory, Recording } from './recording.js'
+import { missingFrom, shapeOf, valueAt } from './shape.js'
+import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
+import { replayWrite } from './writes.js'
+
+const RELEASES = ['22750e41', 'a1a74a9f']
+const FOLDER = new URL('releases/', import.meta.url)
+
+/** The executable reports errors and receives signals; everything else is quicker in this process. */
+async function execute({ exit }: Call, words: readonly string[]) {
+  if (exit < 2) return runInProcess(words)
+  const { exitCode, stdout, stderr } = await startExecutable(inject('packageRoot'), words)
+  return { exit: exitCode, stdout, stderr }
+}
+
+/** Parses a stored file without the sentences in it, which may change. */
+function withoutProse(json: string): object {
+  return JSON.parse(json, (key, value) => (/^(text|reason|error)$/.test(key) ? undefined : value))
+}
+
+describe.each(RELEASES)('release %s', (release) => {
+  const { commands, scenarios, stories }: Recording = JSON.parse(
+    readFileSync(new URL(`${release}.json`, FOLDER), 'utf8'),
+  )
+
+  async function restored({ scenario, env, files, history }: RecordedStory) {
+    const stage = await setStage(scenarios[scenario]!, env)
+    writeFiles(stage.work, files, stage.fill)
+    for (const past of history)
+      await ('frame' in past ? replayWrite(stage.simulator, past) : stage.simulator.apply(past))
+    return stage
+  }
+
+  test('every released command, option, choice and default still works', async () => {
+    const current = Object.values(PROGRAMS).flatMap(commandsOf)
+    for (const { line, accepts, defaults } of commands) {
+      const command = current.findLast((candidate) => `${line} `.startsWith(`${fullName(candidate)} `))!
+      // The program itself takes any word, to suggest a command.
+      if (line.includes(' ')) expect(command.parent, line).not.toBeNull()
+      for (const words of ['', ...accepts]) {
+        await expect(parseOnly(wordsOf(`${line} ${words}`)), `${line} ${words}`).resolves.toBeDefined()
+      }
+      const now = Object.fromEntries(command.options.map(({ long, defaultValue }) => [long, defaultValue]))
+      expect(now, line).toMatchObject(defaults)
+    }
+  })
+
+  for (const story of stories.filter(({ steps }) => steps.length > 0)) {
+    // macOS has no XDG folders.
+    const skipped = process.platform === 'darwin' && 'XDG_STATE_HOME' in story.env
+    test.skipIf(skipped)(`exit codes, JSON and effects stay: ${story.name}`, async () => {
+      const stage = await restored(story)
+      for (const step of story.steps) {
+        if (!('line' in step)) {
+          await stage.simulator.apply(step)
+          continue
+        }
+        const { exit, stdout, stderr } = await execute(step, stage.words(withAcknowledgements(release, step.line)))
+        const document = lastDocument(stage.anonymize(stdout))
+        const differences = [
+          ...(exit === step.exit ? [] : [`exit ${exit}, was ${step.exit}`]),
+          ...missingFrom(document, step.shape),
+        ]
+        const breaks = differences.filter(
+          (found) =>
+            !CORRECTIONS.some(({ matches }) => matches.test(`${release}: ${story.name}: ${step.line}: ${found}`)),
+        )
+        expect.soft(breaks, `${step.line}\n${stderr}`).toEqual([])
+        const values = Object.fromEntries(Object.keys(step.values).map((path) => [path, valueAt(document, path)]))
+        expect.soft(values, step.line).toMatchObject(step.values)
+      }
+      expect(stage.cluster()).toEqual(story.cluster)
+    })
+  }
+
+  test('released scenarios and captures open whole', async () => {
+    const captures = stories.flatMap(({ files }) => files['capture.json'] ?? []).map((text) => JSON.parse(String(text)))
+    for (const scenario of [...Object.values(scenarios), ...captures]) {
+      expect(checkScenario(scenario, release)).toMatchObject(scenario)
+    }
+    const { stdout } = await runInProcess(['kafka-recovery', 'demo', '--list', '--json'])
+    for (const [name, scenario] of Object.entries(scenarios))
+      if ('teaches' in scenario) expect(stdout).toContain(`"${name}"`)
+  })
+
+  test('released drafts and reports open whole', async () => {
+    const story = stories.find(({ name }) => name === 'files of the console')!
+    const { work, simulator, fill } = await restored(story)
+    const stored = (folder: string) =>
+      withoutProse(fill(String(Object.entries(story.files).find(([path]) => path.startsWith(folder))![1])))
+    const { stdout } = await runInProcess(['kafka-recovery', 'history', 'show', 'last', '--json'])
+    expect(JSON.parse(stdout)).toMatchObject(stored('home/reports/'))
+
+    // The recorded run left no assignment re-ordered. Every release wrote at least these keys for one.
+    const [path, text] = Object.entries(story.files).find(([name]) => name.startsWith('home/reports/'))!
+    const ordersLeft = [{ topic: 't', partition: 0, reason: 'timed out', reassignmentJson: null }]
+    writeFiles(work, { [path]: JSON.stringify({ ...JSON.parse(String(text)), ordersLeft }) }, fill)
+    expect((await runInProcess(['kafka-recovery', 'history', 'show', 'last'])).stdout).toMatch(/t-0 +timed out/)
+
+    // No command reads a draft. Saving it again shows that nothing was dropped.
+    const loaded = await nodeDraftStorage(join(work, 'home/drafts')).load(simulator.clusterId)
+    if (loaded.kind !== 'draft') return expect.fail(JSON.stringify(loaded))
+    await nodeDraftStorage(join(work, 'again')).save(loaded.draft, loaded.savedAt)
+    const [again] = Object.values(readFiles(join(work, 'again'), String))
+    expect(JSON.parse(String(again))).toMatchObject(stored('home/drafts/'))
+  })
+})
+
+test('additions keep the contract; a removed key, another type or a renamed code breaks it', () => {
+  const row = { leader: 1, code: 'blocked', error: null }
+  const missing = (...rows: object[]) => missingFrom({ rows, more: true }, shapeOf({ rows: [row] }))
+  expect(missing({ code: 'new' }, { ...row, error: 'now known', more: 1 })).toEqual([])
+  expect(missing({ leader: 1, code: 'blocked' })).toEqual(['$.rows.*.error'])
+  expect(missing({ ...row, leader: '1' })).toEqual(['$.rows.*.leader:number'])
+  expect(missing({ ...row, code: 'stopped' })).toEqual(['$.rows.*.code=blocked'])
+})

@@ -1,0 +1,63 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { hostname, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { onTestFinished, vi } from 'vitest'
+import { checkScenario } from '../../src/simulator/scenario.js'
+import type { SimulatorOptions } from '../../src/simulator/simulator.js'
+import { start } from '../simulator/client.js'
+
+/** A simulated cluster, a scratch folder and an environment that last for one test. */
+export async function setStage(scenario: object, env: Readonly<Record<string, string>>, options?: SimulatorOptions) {
+  const simulator = await start(checkScenario(scenario, 'recorded scenario'), options)
+  const work = mkdtempSync(join(tmpdir(), 'contract-'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    rmSync(work, { recursive: true, force: true })
+  })
+  const placeholders: [string, string][] = [
+    ['$WORK', work],
+    ['$SERVERS', simulator.bootstrapServers],
+    ...[...simulator.ports].map(([id, port]): [string, string] => [`$BROKER(${id})`, `127.0.0.1:${port}`]),
+    ['"host":"$HOST"', `"host":"${hostname()}"`],
+  ]
+  const fill = (text: string) => placeholders.reduce((result, [name, value]) => result.replaceAll(name, value), text)
+  const variables = { KAFKA_RECOVERY_HOME: '$WORK/home', SUDO_USER: 'operator', ...env }
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, fill(value))
+  return {
+    simulator,
+    work,
+    fill,
+    /** The reverse of `fill`. The other boot id marks a journal's process as dead on every machine. */
+    anonymize: (text: string) =>
+      placeholders
+        .reduce((result, [name, value]) => result.replaceAll(value, name), text)
+        .replace(/"bootId":"[^"]*"/g, '"bootId":"an earlier boot"'),
+    words: (line: string) => wordsOf(line).map(fill),
+    cluster: () =>
+      [...simulator.inspect().partitions()].map(
+        ({ topic, partition, leader, replicas, logs }) =>
+          `${topic}-${partition} leader ${leader} of ${replicas} ends at ${logs.get(leader)?.logEndOffset ?? '?'}`,
+      ),
+  }
+}
+
+/** Splits a command line at spaces outside of single quotes. */
+export function wordsOf(line: string): string[] {
+  return [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word)
+}
+
+/** Starts an executable of the package in `root`. `simulate` runs until a signal, so it gets one after its document. */
+export function startExecutable(root: string, [program, ...args]: readonly string[]) {
+  const child = execa(process.execPath, [join(root, 'bin', `${program}.js`), ...args], {
+    reject: false,
+    stdin: 'ignore',
+  })
+  if (args[0] === 'simulate') child.stdout.once('data', () => child.kill('SIGTERM'))
+  return child
+}
+
+/** The last document: a watch prints one for each line. */
+export function lastDocument(stdout: string): unknown {
+  return JSON.parse(stdout.split('\n').at(-1) ?? '')
+}
