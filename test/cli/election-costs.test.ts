@@ -62,6 +62,7 @@ it('shows a lost only copy as ALL in the plan, the confirmation, the report and 
     ...server,
   )
   expect(elected.exit, elected.stderr).toBe(0)
+  expect(elected.stdout).toContain('the plan cuts ALL records of 2 partitions')
   expect(elected.stdout).toContain(
     'Loss unknown: broker 1 could not be read and may have had newer records of lagging-0.',
   )

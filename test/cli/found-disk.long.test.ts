@@ -93,6 +93,14 @@ test('a damaged disk stays unsaved until every wanted offset is accounted for', 
   expect(await offsetsIn(found)).toEqual([5, 8, 9])
   expect(await unread()).toMatchObject([{ broker: 1 }])
 
+  writeFileSync(file, Buffer.concat(batches).fill(0, size, 3 * size))
+  expect(await take(report)).toMatchObject({
+    exit: 1,
+    stderr: expect.stringContaining(`t-0: damaged: ${file} is damaged at byte ${size} (offsets 1 to 2)`),
+  })
+  expect((await readManifest(found)).missing).toEqual([])
+  expect(await unread()).toMatchObject([{ broker: 1 }])
+
   writeFileSync(file, Buffer.concat(batches))
   expect((await take(report)).exit).toBe(0)
   expect((await offsetsIn(found)).sort()).toEqual([5, 6, 7, 8, 9])

@@ -11,7 +11,7 @@ import { AlreadySaved, intactFiles } from '../../salvage/log-dir/already-saved.j
 import { foldersOf } from '../../salvage/log-dir/folder-names.js'
 import { type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
-import { savedReplicas } from '../../salvage/log-dir/saved-replicas.js'
+import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-replicas.js'
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
@@ -50,8 +50,9 @@ export async function takeFromDisks(
   const taken = await saveWithProgress(context, source, lost.plan, options.output, limits)
   const { missing } = await readManifest(taken.folder)
 
-  const problems = [...incompleteIn(taken), ...notCompared(lost)]
-  const saved = savedReplicas(lost, missing)
+  const checked = await checkReplicas(lost, missing)
+  const problems = [...incompleteIn(taken), ...notCompared(lost), ...checked.flatMap(damageRemark)]
+  const saved = checked.filter(({ isSaved }) => isSaved)
   const empty = lost.replicas.filter(({ isEmpty }) => isEmpty)
   for (const broker of new Set(dirs.map((dir) => dir.broker))) {
     const own = (replicas: LostOnDisk['replicas']) =>
@@ -131,6 +132,18 @@ function notCompared({ replicas }: LostOnDisk): Remark[] {
   ]
 }
 
+function damageRemark({ elected: { topic, partition }, broker, otherDamage }: CheckedReplica): Remark[] {
+  const [first, ...others] = otherDamage
+  if (first === undefined) return []
+  const more = others.length === 0 ? '' : `, and in ${counted(others.length, 'more place')}`
+  const text = `${first.text} (offsets ${count(first.from)} to ${count(first.to)})${more}. The salvage needs none of these offsets. Check the disk before broker ${broker} starts; once the rest is saved, run ${acknowledgeCommand(broker)}`
+  return [{ topic, partition, code: 'damaged', text }]
+}
+
+function acknowledgeCommand(broker: number): string {
+  return `kafka-recovery status --acknowledge-unsaved ${broker}`
+}
+
 /** A replica that was not read may have become leader, and may lack more. */
 function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition): Remark[] {
   if (possibleLeaders === undefined) return []
@@ -176,15 +189,14 @@ function unsavedAdvice(
   { folder }: SalvageReport,
   missing: readonly MissingRecords[],
 ): string[] {
-  const giveUp = (broker: number) => `kafka-recovery status --acknowledge-unsaved ${broker}`
   const lacking = [...groupBy(missing, ({ broker }) => broker)].map(([broker, holes]) => {
     const names = someNames([...new Map(holes.map((hole) => [partitionName(hole), hole])).values()])
-    return `warning: ${folder} lacks records of ${names} from broker ${broker}. Keep broker ${broker} stopped and save its disk again. If the disk is damaged, add --log-dir with a rescued copy or another replica's disk. To give the records up, run ${giveUp(broker)}`
+    return `warning: ${folder} lacks records of ${names} from broker ${broker}. Keep broker ${broker} stopped and save its disk again. If the disk is damaged, add --log-dir with a rescued copy or another replica's disk. To give the records up, run ${acknowledgeCommand(broker)}`
   })
   const copiesOnly = replicas.filter(({ hasCurrent }) => !hasCurrent)
   const elsewhere = [...groupBy(copiesOnly, ({ broker }) => broker)].map(([broker, found]) => {
     const names = someNames(found.map(({ elected }) => elected))
-    return `warning: broker ${broker} has only a -stray, -future or -delete folder of ${names} here. Save its other log directories too. If none holds the current log, run ${giveUp(broker)}`
+    return `warning: broker ${broker} has only a -stray, -future or -delete folder of ${names} here. Save its other log directories too. If none holds the current log, run ${acknowledgeCommand(broker)}`
   })
   return [...lacking, ...elsewhere]
 }

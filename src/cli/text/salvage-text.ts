@@ -21,7 +21,7 @@ export function salvageHeading({ manifest }: Pick<OpenedSalvage, 'manifest'>): s
     ...reasonLines(
       missing.map(({ topic, partition, broker, ranges, reason }) => ({
         ...{ topic, partition, code: 'missing' },
-        text: `broker ${broker}, ${offsetsOf(ranges)}: ${reason}`,
+        text: `broker ${broker}${ranges.length === 0 ? '' : `, ${offsetsOf(ranges)}`}: ${reason}`,
       })),
       false,
     ),

@@ -1,21 +1,42 @@
 import { partitionName } from '../../cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { isResultKnown } from '../../recovery/files/report-file.js'
+import type { ReplicaLoss } from '../../recovery/planning/plan.js'
 import type { MissingRecords } from '../manifest.js'
-import { offsetsIn, withoutRanges } from '../take/ranges.js'
+import { offsetsIn, within, withoutRanges } from '../take/ranges.js'
 import type { FoundReplica, LostOnDisk } from './lost-on-disk.js'
+import type { Damage } from './stored-segment.js'
 
-/** The replicas whose wanted offsets are all accounted for. @param missing of the manifest, after the take */
-export function savedReplicas({ plan, replicas }: LostOnDisk, missing: readonly MissingRecords[]): FoundReplica[] {
+export interface CheckedReplica extends FoundReplica {
+  /** Damage that held no wanted offset. The manifest lists the rest, unless another copy has made up for it. */
+  readonly otherDamage: readonly Damage[]
+  readonly isSaved: boolean
+}
+
+/** Decides which replicas count as saved. @param missing of the manifest, after the take */
+export function checkReplicas(
+  { plan, replicas }: LostOnDisk,
+  missing: readonly MissingRecords[],
+): Promise<CheckedReplica[]> {
   const losses = new Map(plan.partitions.map((planned) => [partitionName(planned), planned.loss.perReplica]))
   const holes = groupBy(missing, partitionName)
-  return replicas.filter(({ elected, broker, unreadable, hasCurrent, isEmpty }) => {
-    if (!isResultKnown(elected) || unreadable.length > 0 || !hasCurrent || isEmpty) return false
-    const loss = losses.get(partitionName(elected))?.find((replica) => replica.broker === broker)
-    if (loss === undefined) return true
-    // Offsets that several brokers lack are listed under only one of them.
-    const affects = (hole: MissingRecords) =>
-      hole.broker === broker || offsetsIn(withoutRanges(loss.ranges, hole.ranges)) < offsetsIn(loss.ranges)
-    return loss.offsets !== null && holes.get(partitionName(elected))?.some(affects) !== true
-  })
+  return Promise.all(
+    replicas.map(async (replica) => {
+      const { elected, broker, logs, unreadable, hasCurrent, isEmpty } = replica
+      const name = partitionName(elected)
+      const loss = losses.get(name)?.find((lost) => lost.broker === broker)
+      const damage = (await Promise.all(logs.map((log) => log.skippedDamage()))).flat()
+      const otherDamage = damage.filter(({ from, to }) => within(loss?.ranges ?? [], from, to + 1).length === 0)
+      const isCompared = isResultKnown(elected) && unreadable.length === 0 && hasCurrent && !isEmpty
+      const isWhole = loss === undefined || isAccountedFor(loss, holes.get(name) ?? [])
+      return { ...replica, otherDamage, isSaved: isCompared && isWhole && otherDamage.length === 0 }
+    }),
+  )
+}
+
+function isAccountedFor({ broker, offsets, ranges }: ReplicaLoss, holes: readonly MissingRecords[]): boolean {
+  // Offsets that several brokers lack are listed under only one of them.
+  const affects = (hole: MissingRecords) =>
+    hole.broker === broker || offsetsIn(withoutRanges(ranges, hole.ranges)) < offsetsIn(ranges)
+  return offsets !== null && !holes.some(affects)
 }

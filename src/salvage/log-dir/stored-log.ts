@@ -6,7 +6,7 @@ import type { Warn } from './checkpoints.js'
 import { logEndOf } from './log-end.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
-import { StoredSegment } from './stored-segment.js'
+import { type Damage, StoredSegment } from './stored-segment.js'
 
 /** What is known about a log from outside its folder. */
 export interface LogContext {
@@ -81,6 +81,11 @@ export class StoredLog {
     if (found.kind === 'run' || swap === undefined) return [found]
     const { runs } = await swap.scan()
     return offset > (runs.at(-1)?.to ?? -1) ? [found] : [found, await this.findIn(swap, offset, undefined)]
+  }
+
+  /** Of the segments that have been read so far. */
+  async skippedDamage(): Promise<Damage[]> {
+    return (await Promise.all(this.segments.map((segment) => segment.skippedDamage()))).flat()
   }
 
   private async findInSegments(offset: number): Promise<Finding> {

@@ -20,6 +20,14 @@ export interface SegmentScan {
   readonly damageText: (at: number, end?: number) => string
 }
 
+/** Damaged bytes that held at most offsets `from` to `to` (inclusive). */
+export interface Damage {
+  readonly from: number
+  readonly to: number
+  /** One line that names file and byte. */
+  readonly text: string
+}
+
 /** One segment of a mounted log. It is scanned when first needed: most segments hold no wanted offset. */
 export class StoredSegment {
   private scanned: Promise<SegmentScan> | null = null
@@ -64,6 +72,16 @@ export class StoredSegment {
       }
       return file.bytes(start, end - start)
     }).catch((error: unknown) => this.failureText(error))
+  }
+
+  /** The damage that reading has resumed after. Does not start a scan. */
+  async skippedDamage(): Promise<Damage[]> {
+    if (this.scanned === null) return []
+    const { runs, damageText } = await this.scanned
+    return runs.flatMap((run, index) => {
+      const { end, to } = runs[index - 1] ?? { end: 0, to: this.name.baseOffset - 1 }
+      return run.at === end ? [] : { from: to + 1, to: run.from - 1, text: damageText(end, run.at) }
+    })
   }
 
   private async scanFile(file: DiskFile): Promise<SegmentScan> {

@@ -1,6 +1,7 @@
 import { reportedLog } from '../../cluster/replica-log.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import { distinctOffsets } from '../../recovery/planning/loss.js'
+import { allMark } from '../../recovery/planning/loss-summary.js'
 import type { PlannedPartition } from '../../recovery/planning/plan.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
 import type { SalvagedPartition } from '../events.js'
@@ -100,6 +101,7 @@ export class PartitionSalvage {
       topic,
       partition,
       lost,
+      ...allMark(loss),
       saved: lost - notSaved,
       ...saved.reduce(sumOf, NO_RECORDS),
       bytes: saved.reduce((sum, { bytes }) => sum + bytes, 0),

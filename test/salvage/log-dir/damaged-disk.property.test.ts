@@ -103,13 +103,13 @@ it('under random damage every intact wanted batch is saved, and complete means t
     const label = `t-${log.partition} (${log.damages.map(({ kind }) => kind)}, compacted: ${log.isCompacted}, epochs: ${log.hasEpochCheckpoint}): ${incomplete}`
     const absent = (expected: number[]) => expected.filter((offset) => !saved.includes(offset))
     // Without a checkpoint, nothing shows which of two neighbours has the wrong epoch.
-    if (log.hasEpochCheckpoint || !log.hasForgedEpoch) expect.soft(absent(log.intact), label).toEqual([])
-    expect.soft(saved, label).toEqual([...new Set(saved)])
-    expect.soft(savedBrokers, label).toEqual(incomplete === null ? [1] : [])
-    if (incomplete === null) expect.soft(absent(log.wanted), label).toEqual([])
-    if (log.isUnharmed) expect.soft({ saved, incomplete }, label).toEqual({ saved: log.wanted, incomplete: null })
+    if (log.hasEpochCheckpoint || !log.hasForgedEpoch) expect(absent(log.intact), label).toEqual([])
+    expect(saved, label).toEqual([...new Set(saved)])
+    if (incomplete !== null || log.isUnharmed) expect(savedBrokers, label).toEqual(incomplete === null ? [1] : [])
+    if (incomplete === null) expect(absent(log.wanted), label).toEqual([])
+    if (log.isUnharmed) expect({ saved, incomplete }, label).toEqual({ saved: log.wanted, incomplete: null })
     if (!log.isCompacted && log.hasEpochCheckpoint) {
-      expect.soft({ saved, missing }, label).toEqual({ saved: log.intact, missing: absent(log.wanted) })
+      expect({ saved, missing }, label).toEqual({ saved: log.intact, missing: absent(log.wanted) })
     }
   }
   const partly = logs.filter(({ intact, wanted }) => intact.length > 0 && intact.length < wanted.length)

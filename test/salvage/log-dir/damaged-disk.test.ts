@@ -77,8 +77,8 @@ describe('damage inside a log', () => {
     },
   )
 
-  it('ignores damage to offsets that the leader has', async () => {
-    expect(await taken({ [fileAt(10)]: zeroed(10, 20, 10, 15) })).toMatchObject(COMPLETE)
+  it('saves all behind damage to offsets that the leader has, and leaves the disk to the operator', async () => {
+    expect(await taken({ [fileAt(10)]: zeroed(10, 20, 10, 15) })).toMatchObject({ ...COMPLETE, savedBrokers: [] })
   })
 
   it("saves the records below the leader's log start", async () => {

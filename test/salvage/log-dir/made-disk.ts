@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import type { ElectedPartition } from '../../../src/recovery/files/report-file.js'
 import { lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
-import { savedReplicas } from '../../../src/salvage/log-dir/saved-replicas.js'
+import { checkReplicas } from '../../../src/salvage/log-dir/saved-replicas.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import { salvageFolder, savedValues, take } from '../take/salvage-bench.js'
 
@@ -43,7 +43,7 @@ export async function takeDisks(
   const lost = await lostOnDisk(await openLogDirs(disks), { clusterId: 'played', elected })
   const { report } = await take(lost.disk, lost.plan, folder)
   const [manifest, values] = [await readManifest(folder), await savedValues(folder)]
-  const saved = savedReplicas(lost, manifest.missing)
+  const saved = (await checkReplicas(lost, manifest.missing)).filter(({ isSaved }) => isSaved)
   return (partition = 0) => ({
     saved: (values.get(partition) ?? []).map((value) => Number(value.split('-')[1])).sort((a, b) => a - b),
     missing: manifest.missing
