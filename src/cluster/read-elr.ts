@@ -4,7 +4,11 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { PartitionMap } from './partition-map.js'
 import type { MetadataRead } from './read-metadata.js'
-import { type DescribedTopic, describeManyTopics } from './read-topic-partitions.js'
+import {
+  /** The partitions that Metadata calls offline, each with the whole state from the last response that had it. */
+  type DescribedTopic,
+  describeManyTopics,
+} from './read-topic-partitions.js'
 import type { PartitionState, ReadProblem } from './snapshot.js'
 
 export interface ElrRead {
@@ -20,6 +24,9 @@ export async function readElr(link: BrokerLink, metadata: MetadataRead, timeoutM
   const problems: ReadProblem[] = []
   const described: Described = new PartitionMap()
   const leaderless = metadata.topics.filter((topic) => topic.partitions.some((partition) => partition.leader === null))
+  for (const { partitions } of leaderless) {
+    for (const state of partitions) if (state.leader === null) described.set(state, state)
+  }
   try {
     if (leaderless.length > 0 && (await link.versionFor(DescribeTopicPartitions, timeoutMs)) !== null) {
       const topics = leaderless.map(({ name, partitions }) => ({ name, partitions: partitions.length }))
@@ -29,18 +36,14 @@ export async function readElr(link: BrokerLink, metadata: MetadataRead, timeoutM
     if (!(error instanceof TransportError)) throw error
     problems.push({ code: 'unreadable', broker: null, text: `ELR could not be read: ${error.message}` })
   }
-  return {
-    problems,
-    withElr(state) {
-      // The whole state comes from one response. Only Metadata shows a leader that is not on this listener.
-      return state.leader === null ? (described.get(state) ?? state) : state
-    },
-  }
+  return { problems, withElr: (state) => described.get(state) ?? state }
 }
 
 function collect(topics: readonly DescribedTopic[], described: Described, problems: ReadProblem[]): void {
   for (const topic of topics) {
-    for (const partition of topic.partitions) described.set(partition, partition)
+    for (const partition of topic.partitions) {
+      if (described.get(partition) !== undefined) described.set(partition, partition)
+    }
     if (topic.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
       problems.push({ code: 'permission', broker: null, text: `topic ${topic.name}: not allowed to read its ELR` })
     }
