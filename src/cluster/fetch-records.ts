@@ -1,14 +1,54 @@
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../protocol/rpc/fetch.js'
+import { EARLIEST_LOCAL_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import type { BrokerLink } from './broker-link.js'
+import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from './records.js'
-import { groupByTopic } from './snapshot.js'
+import { groupByTopic, partitionName } from './snapshot.js'
 
 const NO_RECORDS = Buffer.alloc(0)
 
+const CONSUMER_REPLICA_ID = -1
+/** Before Kafka 3.8 a read from tiered storage may take as long as the request's own wait, ms. */
+const REMOTE_WAIT_MS = 5_000
+
 /** ClusterRecords.fetch over one connection. @throws TransportError */
 export async function fetchRecords(
+  link: BrokerLink,
+  wanted: readonly WantedRecords[],
+  limits: FetchLimits,
+): Promise<FetchedRecords[]> {
+  const fetched = await fetchAs(LOCAL_LOG_REPLICA_ID, link, wanted, limits)
+  const isMoved = (answer: FetchedRecords): boolean =>
+    answer.kind === 'error' && answer.code === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE
+  const moved = new Set(fetched.filter(isMoved).map(partitionName))
+  const first = wanted.find((log) => moved.has(partitionName(log)))
+  if (first === undefined) return fetched
+  // A broker reads tiered storage for one partition per request. The others count as having found no room.
+  return [await fetchRemote(link, first, limits), ...fetched.filter((answer) => !isMoved(answer))]
+}
+
+/** A broker reads tiered storage only for consumers. If that fails, the answer says where its local log starts. */
+async function fetchRemote(link: BrokerLink, wanted: WantedRecords, limits: FetchLimits): Promise<FetchedRecords> {
+  const [answer] = await fetchAs(CONSUMER_REPLICA_ID, link, [wanted], limits)
+  if (answer?.kind === 'throttled' || (answer?.kind === 'records' && answer.bytes.length > 0)) return answer
+  let failure: FetchedRecords = { ...placeOf(wanted), ...errorOf(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) }
+  await listOffsets(
+    link,
+    [wanted],
+    EARLIEST_LOCAL_TIMESTAMP,
+    () => limits.timeoutMs,
+    ({ errorCode, offset }) => {
+      if (errorCode !== ErrorCode.NONE || offset <= wanted.offset) return
+      failure = { ...placeOf(wanted), kind: 'remote', localStartOffset: Number(offset) }
+    },
+  )
+  return failure
+}
+
+async function fetchAs(
+  replicaId: number,
   link: BrokerLink,
   wanted: readonly WantedRecords[],
   { maxBytes, maxBytesPerPartition = maxBytes, timeoutMs }: FetchLimits,
@@ -22,9 +62,10 @@ export async function fetchRecords(
       partitionMaxBytes: maxBytesPerPartition,
     })),
   }))
+  const maxWaitMs = replicaId === CONSUMER_REPLICA_ID ? Math.min(REMOTE_WAIT_MS, Math.floor(timeoutMs / 2)) : 0
   const { body, throttleTimeMs } = await link.request(
     FetchRecords,
-    { replicaId: LOCAL_LOG_REPLICA_ID, maxWaitMs: 0, minBytes: 0, maxBytes, topics },
+    { replicaId, maxWaitMs, minBytes: 0, maxBytes, topics },
     { timeoutMs },
   )
   if (body.errorCode !== ErrorCode.NONE) return wanted.map((one) => ({ ...placeOf(one), ...errorOf(body.errorCode) }))

@@ -1,5 +1,5 @@
 import { chunks } from '../lib/groups.js'
-import { DEBUGGING_REPLICA_ID, ListOffsets } from '../protocol/rpc/list-offsets.js'
+import { DEBUGGING_REPLICA_ID, EARLIEST_LOCAL_TIMESTAMP, ListOffsets } from '../protocol/rpc/list-offsets.js'
 import type { BrokerLink } from './broker-link.js'
 import { PARTITIONS_PER_REQUEST } from './log-reading.js'
 import type { TopicPartition } from './snapshot.js'
@@ -7,6 +7,7 @@ import { groupByTopic } from './snapshot.js'
 
 /** ListOffsets 7 is what was measured to answer from the local log. */
 const VERSION = 7
+const VERSION_WITH_LOCAL_START = 8
 
 /** One partition of an answer to ListOffsets, as it came. */
 export interface ListedOffset {
@@ -37,7 +38,10 @@ export async function listOffsets(
     const { body } = await link.request(
       ListOffsets,
       { replicaId: DEBUGGING_REPLICA_ID, topics },
-      { timeoutMs: timeoutMs(), maxVersion: VERSION },
+      {
+        timeoutMs: timeoutMs(),
+        maxVersion: timestamp === EARLIEST_LOCAL_TIMESTAMP ? VERSION_WITH_LOCAL_START : VERSION,
+      },
     )
     for (const topic of body.topics) {
       for (const { partitionIndex, errorCode, offset, leaderEpoch } of topic.partitions) {

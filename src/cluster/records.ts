@@ -57,6 +57,8 @@ export type FetchedRecords = TopicPartition &
       }
     /** Below the log start or above the log end. */
     | { readonly kind: 'outOfRange' }
+    /** The offset is only in tiered storage, and the broker did not deliver it from there. */
+    | { readonly kind: 'remote'; readonly localStartOffset: number }
     /** Over its quota the client gets no partitions; ask again after so long, ms. */
     | { readonly kind: 'throttled'; readonly pauseMs: number }
     | { readonly kind: 'error'; readonly code: number; readonly text: string; readonly retriable: boolean }

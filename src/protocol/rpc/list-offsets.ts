@@ -6,6 +6,8 @@ export const LATEST_TIMESTAMP = -1n
 export const EARLIEST_TIMESTAMP = -2n
 /** Reads segments; an I/O error there takes the whole directory offline: only when the operator asks for times. */
 export const MAX_TIMESTAMP = -3n
+/** The first offset on the broker's own disk, with tiered storage (KIP-405); from version 8. */
+export const EARLIEST_LOCAL_TIMESTAMP = -4n
 /** Asks a broker for its own log, as a debugging consumer (Kafka: FetchRequest.DEBUGGING_CONSUMER_ID). */
 export const DEBUGGING_REPLICA_ID = -2
 

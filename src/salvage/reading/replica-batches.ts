@@ -57,6 +57,8 @@ export async function* replicaBatches(
       continue
     } else if (answer.kind === 'outOfRange') {
       throw new ReplicaReadError(`${name}: the log of broker ${broker} has no offset ${next} any more`)
+    } else if (answer.kind === 'remote') {
+      fault = `it cannot read offset ${next} from tiered storage: check that storage and remote.fetch.max.wait.ms`
     } else if (answer.kind === 'error') {
       fault = `it answered ${answer.text}`
       if (!answer.retriable) throw new ReplicaReadError(`${name}: broker ${broker}: ${fault}`)

@@ -101,6 +101,8 @@ export class ReadingLog {
         return this.takeGap(answer)
       case 'outOfRange':
         return { batches: [], search: true }
+      case 'remote':
+        return this.skipRemote(answer.localStartOffset)
       case 'error':
         if (answer.retriable) return this.retry(`answered ${answer.text}`)
         this.giveUp(`${this.broker} answered ${answer.text}`)
@@ -205,6 +207,18 @@ export class ReadingLog {
   private skipTo(offset: number, reason: string): void {
     this.failure ??= reason
     this.cursor.skipTo(offset)
+  }
+
+  /** Tiered storage is tried several times. After that, the local records can still be saved. */
+  private skipRemote(localStartOffset: number): Taken {
+    this.tries += 1
+    if (this.tries < TRIES) return NOTHING
+    this.tries = 0
+    this.skipTo(
+      localStartOffset,
+      `${this.broker} cannot read the offsets below ${count(localStartOffset)} from tiered storage`,
+    )
+    return NOTHING
   }
 
   private retry(what: string): Taken {
