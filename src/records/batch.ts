@@ -15,7 +15,7 @@ export interface RecordBatch {
   readonly compression: Compression
   /** CreateTime: each record's own. LogAppendTime: `maxTimestamp` is that of all. */
   readonly timestampType: 'create' | 'append'
-  /** Of the first record at CreateTime, ms since 1970; null: it has none. */
+  /** Of the first record at CreateTime, ms since 1970; null: it has none, or compaction has replaced it (KIP-534). */
   readonly baseTimestamp: number | null
   readonly maxTimestamp: number | null
   /** Null: not idempotent. */

@@ -20,7 +20,13 @@ export const AT = {
 /** Base offset and length: what a batch has before the bytes that its length counts. */
 export const LENGTH_END = 12
 
-export const ATTRIBUTE = { compression: 0x07, appendTime: 0x08, transactional: 0x10, control: 0x20 } as const
+export const ATTRIBUTE = {
+  compression: 0x07,
+  appendTime: 0x08,
+  transactional: 0x10,
+  control: 0x20,
+  deleteHorizon: 0x40,
+} as const
 
 /** By their number in the attributes. */
 export const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const

@@ -23,7 +23,7 @@ export function* batchesIn(bytes: Buffer): Generator<RecordBatch, void, undefine
  * How long the batch at this place says that it is, bytes; null: too little of it is there to tell.
  * @throws MalformedBatchError for a length or a format that cannot be
  */
-export function batchSize(bytes: Buffer, at = 0): number | null {
+function batchSize(bytes: Buffer, at = 0): number | null {
   // A message of magic 0 or 1 has its magic at the same place.
   if (at + AT.magic >= bytes.length) return null
   const magic = bytes.readInt8(at + AT.magic)
@@ -63,7 +63,7 @@ function parsed(bytes: Buffer, at: number): RecordBatch {
     leaderEpoch: bytes.readInt32BE(AT.leaderEpoch),
     compression,
     timestampType: (attributes & ATTRIBUTE.appendTime) === 0 ? 'create' : 'append',
-    baseTimestamp: timestampAt(bytes, AT.baseTimestamp),
+    baseTimestamp: (attributes & ATTRIBUTE.deleteHorizon) === 0 ? timestampAt(bytes, AT.baseTimestamp) : null,
     maxTimestamp: timestampAt(bytes, AT.maxTimestamp),
     producer:
       producerId < 0n

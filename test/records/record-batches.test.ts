@@ -168,3 +168,10 @@ describe('hostile batches', () => {
     expect(() => [...batchesIn(old)]).toThrow(expect.objectContaining({ kind: 'oldFormat' }))
   })
 })
+
+it('does not take the delete horizon of a compacted batch for the time of a record', () => {
+  const bytes = encodeBatch({ records: [{ offset: 0, timestamp: 5_000, key: null, value: null, headers: [] }] })
+  expect([...batchesIn(bytes)][0]!.baseTimestamp).toBe(5_000)
+  bytes.writeInt16BE(0x40, 21)
+  expect([...batchesIn(bytes)][0]).toMatchObject({ baseTimestamp: null, maxTimestamp: 5_000 })
+})

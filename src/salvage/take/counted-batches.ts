@@ -22,7 +22,7 @@ export function sumOf(a: CountedRecords, b: CountedRecords): CountedRecords {
   }
 }
 
-/** The data records of a batch that lie in these ranges. Only a batch that reaches beyond them is decompressed. */
+/** The data records of a batch that lie in these ranges. It is decompressed only where its header is not enough. */
 export function countedIn(batch: RecordBatch, ranges: readonly LostRange[]): CountedRecords {
   if (batch.isControl || batch.records === 0) return NO_RECORDS
   const whole = {
@@ -30,7 +30,8 @@ export function countedIn(batch: RecordBatch, ranges: readonly LostRange[]): Cou
     firstTimestamp: batch.timestampType === 'append' ? batch.maxTimestamp : batch.baseTimestamp,
     lastTimestamp: batch.maxTimestamp,
   }
-  if (ranges.some(({ from, to }) => from <= batch.baseOffset && batch.lastOffset <= to)) return whole
+  const isInside = ranges.some(({ from, to }) => from <= batch.baseOffset && batch.lastOffset <= to)
+  if (isInside && whole.firstTimestamp !== null) return whole
   let counted = NO_RECORDS
   try {
     for (const { offset, timestamp } of recordsOf(batch)) {
