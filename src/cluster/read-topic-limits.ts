@@ -1,8 +1,18 @@
 import { DescribeConfigs, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import type { BrokerLink } from './broker-link.js'
-import type { TopicLimits } from './records.js'
+import type { TimestampLimit, TopicLimits } from './records.js'
 
-const KEYS = ['max.message.bytes', 'message.timestamp.type', 'cleanup.policy', 'retention.ms'] as const
+const KEYS = [
+  'max.message.bytes',
+  'message.timestamp.type',
+  'cleanup.policy',
+  'retention.ms',
+  'delete.retention.ms',
+  'min.insync.replicas',
+  'message.timestamp.before.max.ms',
+  'message.timestamp.after.max.ms',
+  'message.timestamp.difference.max.ms',
+] as const
 
 /** Topics whose configuration may not be read are missing. @throws TransportError */
 export async function readTopicLimits(
@@ -24,13 +34,28 @@ export async function readTopicLimits(
       const text = value(key)
       return text === null ? null : Number(text)
     }
+    // Kafka 3.6 split difference.max.ms in two. Until 4.0 it applies where the new setting has its default, 2^63-1.
+    const timestampLimit = (key: (typeof KEYS)[number]): TimestampLimit | null => {
+      for (const name of [key, 'message.timestamp.difference.max.ms'] as const) {
+        const ms = number(name)
+        if (ms !== null && Number.isSafeInteger(ms)) return { name, ms }
+      }
+      return null
+    }
+    const policies = value('cleanup.policy')
+      ?.split(',')
+      .map((policy) => policy.trim())
     const retentionMs = number('retention.ms')
     limits.set(resourceName, {
       maxMessageBytes: number('max.message.bytes'),
       setsAppendTime: value('message.timestamp.type') === 'LogAppendTime',
-      isCompacted: value('cleanup.policy')?.split(',').includes('compact') ?? false,
-      deletesByTime: value('cleanup.policy')?.split(',').includes('delete') ?? true,
+      isCompacted: policies?.includes('compact') ?? false,
+      deletesByTime: policies?.includes('delete') ?? true,
       retentionMs: retentionMs === -1 ? null : retentionMs,
+      deleteRetentionMs: number('delete.retention.ms'),
+      minInsyncReplicas: number('min.insync.replicas'),
+      maxAge: timestampLimit('message.timestamp.before.max.ms'),
+      maxLead: timestampLimit('message.timestamp.after.max.ms'),
     })
   }
   return limits

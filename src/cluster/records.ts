@@ -32,6 +32,20 @@ export interface TopicLimits {
   readonly deletesByTime: boolean
   /** Null: for ever, or not reported. */
   readonly retentionMs: number | null
+  /** How long a tombstone stays at least; null: not reported. */
+  readonly deleteRetentionMs: number | null
+  /** Null: not reported. */
+  readonly minInsyncReplicas: number | null
+  /** How far a record's timestamp may lie before the broker's clock; null: no limit. */
+  readonly maxAge: TimestampLimit | null
+  /** How far it may lie after the broker's clock; null: no limit. */
+  readonly maxLead: TimestampLimit | null
+}
+
+export interface TimestampLimit {
+  /** The topic setting that imposes the limit. */
+  readonly name: string
+  readonly ms: number
 }
 
 export interface WantedRecords extends TopicPartition {

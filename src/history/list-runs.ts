@@ -55,6 +55,16 @@ export async function earlierRuns(folder: string): Promise<EarlierRuns> {
   return { runs: runs.sort((a, b) => b.endedAt.getTime() - a.endedAt.getTime()), damaged }
 }
 
+/** The salvage folders that the reports of a cluster name. Reports that cannot be read are skipped. */
+export async function salvageFoldersOf(folder: string, clusterId: string): Promise<string[]> {
+  const found: string[] = []
+  for (const id of await reportIds(folder).catch(() => [])) {
+    const run = await readRun(pathOf(folder, id)).catch(() => null)
+    if (run?.plan.clusterId === clusterId && run.salvage !== null) found.push(run.salvage.folder)
+  }
+  return found
+}
+
 /** @throws InputFileError for what is missing, damaged or no report */
 export async function readRun(path: string): Promise<KeptRun> {
   const bytes = await readRegularFile(path)

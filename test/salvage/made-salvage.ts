@@ -26,8 +26,11 @@ export async function madeSalvage(
   logs: readonly MadeLog[],
   head: Partial<SalvageManifest> = {},
 ): Promise<{ readonly folder: string; readonly manifest: SalvageManifest }> {
-  const folder = await mkdtemp(join(tmpdir(), 'salvage-test-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  // Folders that lie side by side are one history.
+  const parent = await mkdtemp(join(tmpdir(), 'salvage-test-'))
+  onTestFinished(() => rm(parent, { recursive: true, force: true }))
+  const folder = join(parent, 'salvage')
+  makeFolder(folder)
   const files: SalvagedFile[] = []
   for (const log of logs) files.push(await writeLog(folder, log))
   const manifest: SalvageManifest = {

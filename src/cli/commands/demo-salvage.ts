@@ -46,8 +46,8 @@ export async function producibleInDemo(
   { folder }: SalvageReport,
 ): Promise<string[]> {
   const { clusterId } = (await openSalvage(folder)).manifest
-  const choice = { to: null, includeUncommitted: false }
-  const plan = await interruption.whileReading(planProduce(cluster, clusterId, folder, choice))
+  const choice = { to: null, includeUncommitted: false, includeDeleted: false }
+  const plan = await interruption.whileReading(planProduce(cluster, clusterId, [folder], choice))
   return plannedText(plan, { all: false })
 }
 

@@ -3,7 +3,7 @@ import { confirmedName } from '../../recovery/confirm/election-policy.js'
 import { hangingTransactions } from '../../recovery/consumers/hanging-transactions.js'
 import { openTransactionLines } from '../../recovery/consumers/impact-lines.js'
 import { systemProcesses } from '../../recovery/journal/process-table.js'
-import { type ProduceReport, produceSaved } from '../../salvage/produce/produce.js'
+import { findingsIn, type ProduceReport, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
 import { readOnlyText } from '../../text/wording.js'
 import { producePlanToJson, produceReportToJson } from '../json/produce-json.js'
@@ -13,9 +13,10 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
+import { knownSalvages, noteSalvage } from '../tasks/known-salvages.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { noteReported } from '../text/noted.js'
-import { failuresIn, plannedText, producedText } from '../text/produce-text.js'
+import { failuresIn, findingsText, pendingText, plannedText, producedText } from '../text/produce-text.js'
 import { counted, numberText } from '../text/words.js'
 
 export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -23,12 +24,13 @@ export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, Al
   readonly partition?: readonly number[]
   readonly to?: string
   readonly includeUncommitted?: boolean
+  readonly includeDeleted?: boolean
   readonly dryRun?: boolean
   readonly yes?: boolean
 }
 
 /** Produces the saved records again, after a confirmation. */
-export const salvageProduce: CommandHandler<SalvageProduceOptions> = (context, options, [folder = '']) =>
+export const salvageProduce: CommandHandler<SalvageProduceOptions> = (context, options, folders) =>
   withCluster(context, options, async (connected) => {
     const { output, interruption } = context
     const { cluster, name, readOnly } = connected
@@ -44,40 +46,60 @@ export const salvageProduce: CommandHandler<SalvageProduceOptions> = (context, o
       output,
       () => `Still checking what was saved: ${Math.round((performance.now() - startedAt) / 1000)} s so far.`,
       interruption.whileReading(
-        planProduce(cluster, snapshot.clusterId, folder, {
-          ...options,
-          to: options.to ?? null,
-          includeUncommitted: options.includeUncommitted === true,
-        }),
+        planProduce(
+          cluster,
+          snapshot.clusterId,
+          folders,
+          {
+            ...options,
+            to: options.to ?? null,
+            includeUncommitted: options.includeUncommitted === true,
+            includeDeleted: options.includeDeleted === true,
+          },
+          { knownSalvages },
+        ),
       ),
     )
     const lines = [clusterHeading(snapshot, name, readOnly), ...plannedText(plan, { all: options.all === true })]
+    const noteHanging = async (): Promise<void> => {
+      for (const line of await unreadableText(connected, plan, options.all === true)) output.note(line)
+    }
+    for (const problem of plan.problems)
+      output.note(`warning: another salvage of these partitions is ignored: ${problem}`)
     if (isDryRun) {
       if (output.json) output.document(producePlanToJson(plan))
       else output.text(lines)
+      await noteHanging()
       return EXIT.done
     }
-    if (plan.routes.length > 0) {
+    const maySend = plan.routes.some(({ history }) => history !== null)
+    if (maySend) {
       await interruption.whileReading(cluster.refuseMixedClusters())
       for (const line of lines) output.note(line)
       await confirm(context, `produce ${plan.records} ${confirmedName(name, snapshot.clusterId)}`, options.yes === true)
     }
     const report = await produceWithProgress(context, connected, plan)
-    for (const line of await unreadableText(connected, report, options.all === true)) output.note(line)
+    for (const { salvage, isNamed } of plan.folders) {
+      if (isNamed) await noteSalvage(output, salvage.manifest.clusterId, salvage.folder)
+    }
+    const previewed = new Set(maySend ? lines : [])
+    for (const line of findingsText(findingsIn(plan, report), options.all === true)) {
+      if (!previewed.has(line)) output.note(line)
+    }
+    await noteHanging()
     return showProduced(context, plan, report, options)
   })
 
 /** Where an election has cut the end of a transaction, some consumers get nothing of what was produced behind it. */
 async function unreadableText(
   { cluster, tools }: Connected,
-  { partitions }: ProduceReport,
+  { routes, finished }: ProducePlan,
   all: boolean,
 ): Promise<string[]> {
-  if (partitions.length === 0) return []
   // What was produced is there, whatever comes of this question.
   const hanging = await hangingTransactions(
     cluster,
-    partitions.map(({ to }) => to),
+    [...routes, ...finished].map(({ to }) => to),
   ).catch(() => [])
   if (hanging.length === 0) return []
   return [
@@ -116,11 +138,11 @@ function showProduced(
   { output }: CommandContext,
   plan: ProducePlan,
   report: ProduceReport,
-  { all = false }: AllOption,
+  options: SalvageProduceOptions,
 ): number {
   const failures = failuresIn(report)
-  noteReported(output, failures, all)
+  noteReported(output, failures, options.all === true)
   if (output.json) output.document(produceReportToJson(plan, report))
-  else output.text(producedText(plan, report))
+  else output.text([...producedText(plan, report), ...pendingText(plan, options, output.columns)])
   return failures.length === 0 ? EXIT.done : EXIT.failed
 }

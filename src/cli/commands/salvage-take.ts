@@ -8,6 +8,7 @@ import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
+import { noteSalvage } from '../tasks/known-salvages.js'
 import { takeFromDisks } from '../tasks/take-from-disks.js'
 import { type SalvageLimits, saveWithProgress } from '../tasks/take-salvage.js'
 import { noteReported } from '../text/noted.js'
@@ -42,6 +43,7 @@ async function fromBrokers(context: CommandContext, path: string, options: Salva
     const plan = await currentPlan(context, connected, file.plan)
     const taken = await saveWithProgress(context, connected, plan, options.output, options)
     const { output } = context
+    await noteSalvage(output, plan.clusterId, taken.folder)
     const incomplete = incompleteIn(taken)
     noteReported(output, incomplete, options.all === true)
     if (output.json) output.document(salvageToJson(taken))

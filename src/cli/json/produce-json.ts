@@ -1,11 +1,12 @@
 import { partitionName } from '../../cluster/snapshot.js'
-import type { ProduceReport } from '../../salvage/produce/produce.js'
+import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 
 /** docs/commands.md: what `salvage produce --dry-run` prints. */
 export function producePlanToJson(plan: ProducePlan) {
   return {
     ...headOf(plan),
+    findings: findingsIn(plan),
     records: plan.records,
     leftOut: plan.leftOut,
     partitions: plan.routes.map(({ saved, to, records, leftOut, obstacle }) => ({
@@ -20,19 +21,29 @@ export function producePlanToJson(plan: ProducePlan) {
 }
 
 /** docs/commands.md: what `salvage produce` prints. `failure`: null where all was produced. */
-export function produceReportToJson(plan: ProducePlan, { partitions, ...totals }: ProduceReport) {
+export function produceReportToJson(plan: ProducePlan, report: ProduceReport) {
+  const { partitions, ...totals } = report
   return {
     ...headOf(plan),
+    findings: findingsIn(plan, report),
     ...totals,
-    partitions: partitions.map(({ from, to, ...produced }) => ({ ...from, to: partitionName(to), ...produced })),
+    partitions: partitions.map(({ from, to, findings: _, ...produced }) => ({
+      ...from,
+      to: partitionName(to),
+      ...produced,
+    })),
   }
 }
 
-function headOf({ salvage, clusterId, finished, internal }: ProducePlan) {
+function headOf({ folders, pendingFolders, warnings, clusterId, finished, internal }: ProducePlan) {
+  const named = folders.filter(({ isNamed }) => isNamed).map(({ salvage }) => salvage.folder)
   return {
-    folder: salvage.folder,
+    folder: named[0],
+    folders: named,
+    pendingFolders,
+    warnings,
     clusterId,
-    producedBefore: finished.map(partitionName),
+    producedBefore: finished.map(({ saved }) => partitionName(saved)),
     neverProduced: internal.map(partitionName),
   }
 }

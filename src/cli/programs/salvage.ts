@@ -1,4 +1,4 @@
-import { Argument, type Command } from 'commander'
+import type { Command } from 'commander'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { withSalvageLimits } from '../options/salvage.js'
 import { integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
@@ -30,7 +30,7 @@ export function salvageCommands(group: Command, run: Run): void {
     async () => (await import('../commands/salvage-take.js')).salvageTake,
   )
   run(
-    withJson(withSaved(group.command('show')))
+    withJson(withSaved(group.command('show').argument('<dir>', 'the folder of a salvage')))
       .description('the saved records: offset, epoch, time, key, value, headers; asks no broker')
       .addOption(option('--broker <id>', 'only what was saved from this replica').argParser(ID))
       .addOption(option('--from <offset>', 'from this offset on').argParser(OFFSET))
@@ -39,20 +39,27 @@ export function salvageCommands(group: Command, run: Run): void {
     async () => (await import('../commands/salvage-show.js')).salvageShow,
   )
   run(
-    withAll(withJson(withConnection(withSaved(group.command('produce')))))
+    withAll(
+      withJson(withConnection(withSaved(group.command('produce')))).argument(
+        '<dir...>',
+        'salvage folders; each record is produced once, in the order of writing',
+      ),
+    )
       .description('produce the saved records again: they come after all that is in their topics now')
       .addOption(option('--to <topic>', 'to the same partitions of another topic').argParser(topicName))
       .addOption(option('--include-uncommitted', 'also of transactions that were aborted, or whose end was not saved'))
+      .addOption(
+        option('--include-deleted', 'also records that retention, DeleteRecords or a tombstone may have deleted'),
+      )
       .addOption(option('--dry-run', 'show what would be done; send nothing that writes'))
       .addOption(option('--yes', 'do not ask')),
     async () => (await import('../commands/salvage-produce.js')).salvageProduce,
   )
 }
 
-/** The folder, and which partitions of it. */
+/** Options that choose among the saved partitions. */
 function withSaved(command: Command): Command {
   return command
-    .addArgument(new Argument('<dir>', 'the folder of a salvage'))
     .addOption(option('--topic <topic>', 'only of this topic; repeatable').argParser(repeatable))
     .addOption(option('--partition <n>', 'only of this partition; repeatable').argParser(repeatableId))
 }

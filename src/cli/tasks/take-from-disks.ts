@@ -25,6 +25,7 @@ import { noteReported } from '../text/noted.js'
 import { incompleteIn, takenText } from '../text/taken-text.js'
 import { counted } from '../text/words.js'
 import { seenEmptyIn } from './journals.js'
+import { noteSalvage } from './known-salvages.js'
 import { type SalvageLimits, saveWithProgress } from './take-salvage.js'
 
 interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
@@ -48,6 +49,7 @@ export async function takeFromDisks(
   const limits = { ...options, maxBytesPerSecond: 0 }
   const source = { cluster: lost.disk, requestTimeoutMs: 0 }
   const taken = await saveWithProgress(context, source, lost.plan, options.output, limits)
+  await noteSalvage(output, report.clusterId, taken.folder)
   const { missing } = await readManifest(taken.folder)
 
   const checked = await checkReplicas(lost, missing)
@@ -119,7 +121,10 @@ async function alreadySaved(
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`
     output.note(`warning: ${first}${more}. Those records are saved again where this disk has them`)
   }
-  if (files.length > 0) output.note(`keep ${salvageFolder} and produce it too: it holds what the election saved`)
+  if (files.length > 0) {
+    await noteSalvage(output, clusterId, salvageFolder)
+    output.note(`keep ${salvageFolder} and produce it too: it holds what the election saved`)
+  }
   return new AlreadySaved(files)
 }
 

@@ -1,33 +1,47 @@
 import { partitionName } from '../../cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
 import type { LeftOut } from '../../salvage/produce/left-out.js'
-import type { ProduceReport } from '../../salvage/produce/produce.js'
-import type { PlannedRoute, ProducePlan } from '../../salvage/produce/produce-plan.js'
-import { count, recordTimeText } from '../../text/wording.js'
+import type { PlannedRoute } from '../../salvage/produce/plan-route.js'
+import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import { count } from '../../text/wording.js'
+import type { ConnectionOptions } from '../options/connection.js'
+import { nextLines } from './command-line.js'
 import { namesText, type Remark } from './grouping.js'
 import { counted } from './words.js'
 
+/** What follows "3 records". */
 const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
-  markers: 'markers of transactions',
-  uncommitted: 'records of transactions that were aborted, or whose end was not saved (--include-uncommitted)',
-  notCut: 'records that were not cut: the leader has them',
-  sentAgain: 'records that their producer sent again, to another leader',
-  savedTwice: 'records that were saved of several replicas',
-  keyPresent: 'records whose key has a newer value in the compacted topic',
-  withoutKey: 'records without a key, which a compacted topic does not take',
-  unreadable: 'records that cannot be decoded',
+  markers: 'of transactions',
+  uncommitted: 'whose transaction was aborted, or has no known end (--include-uncommitted)',
+  notCut: 'that the leader still has',
+  sentAgain: 'that the producer sent again, to another leader',
+  savedTwice: 'saved more than once',
+  keyPresent: 'whose key has a newer value in the compacted topic',
+  keyInTransaction: 'whose key is part of an open transaction',
+  keyMaybeDeleted: 'whose key may have been deleted since (--include-deleted)',
+  belowLogStart: 'below the log start offset (--include-deleted)',
+  withoutKey: 'without a key, which a compacted topic does not take',
+  unreadable: 'that cannot be decoded',
 }
+
+/** Partitions that are listed for each kind of finding, unless --all is given. */
+const LISTED = 3
 
 /** What would be produced, and what the operator should know before. */
 export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
-  const { routes, finished, internal, records, salvage, choice } = plan
-  const incomplete = salvage.manifest.missing.length
+  const { routes, finished, internal, records, folders, choice } = plan
+  const incomplete = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
   return [
     `To produce to ${choice.to ?? 'their own topics'}: ${counted(records, 'record')} of ${counted(routes.length, 'partition')}: ${namesText(
       routes.map(({ saved }) => saved),
       all,
     )}`,
     'They keep their keys, values, headers and order, and come after all that is there now.',
-    'Never produce two folders that hold the same records: the topic would have them twice.',
+    ...plan.pendingFolders.map(
+      (folder) =>
+        `${folder} holds more records of these partitions. Name that folder too, to produce all in their original order.`,
+    ),
     ...resumedText(routes.filter(({ saved }) => !plan.cut.includes(saved))),
     ...(plan.cut.length === 0 ? [] : [`Produced before, and cut by an election since: ${namesText(plan.cut, all)}`]),
     ...(incomplete === 0
@@ -36,8 +50,17 @@ export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean 
           `The salvage is not complete: ${counted(incomplete, 'range')} of offsets ${incomplete === 1 ? 'is' : 'are'} missing.`,
         ]),
     ...leftOutText(plan.leftOut),
+    ...findingsText(findingsIn(plan), all),
+    ...plan.warnings.map((warning) => `warning: ${warning}`),
     ...topicNotes(routes),
-    ...(finished.length === 0 ? [] : [`Produced before, and not again: ${namesText(finished, all)}`]),
+    ...(finished.length === 0
+      ? []
+      : [
+          `Produced before, and not again: ${namesText(
+            finished.map(({ saved }) => saved),
+            all,
+          )}`,
+        ]),
     ...(internal.length === 0 ? [] : [`Internal topics, never produced: ${namesText(internal, all)}`]),
   ]
 }
@@ -56,6 +79,33 @@ export function producedText({ routes, finished }: ProducePlan, report: ProduceR
   ]
 }
 
+export function findingsText(findings: readonly Remark[], all: boolean): string[] {
+  return [...groupBy(findings, ({ code }) => code).values()].flatMap((same) => {
+    const listed = all ? same : same.slice(0, LISTED)
+    const rest = same.slice(listed.length)
+    return [
+      ...listed.map((found) => `${partitionName(found)}: ${found.text}.`),
+      ...(rest.length === 0 ? [] : [`The same holds for ${namesText(rest)}; --all lists the offsets.`]),
+    ]
+  })
+}
+
+/** The command for the records that only other folders hold. */
+export function pendingText(
+  { pendingFolders, choice }: ProducePlan,
+  connection: ConnectionOptions,
+  width: number | null,
+): string[] {
+  if (pendingFolders.length === 0) return []
+  const words = [
+    ...['salvage', 'produce', ...pendingFolders],
+    ...(choice.topic ?? []).flatMap((topic) => ['--topic', topic]),
+    ...(choice.partition ?? []).flatMap((partition) => ['--partition', String(partition)]),
+    ...(choice.to === null ? [] : ['--to', choice.to]),
+  ]
+  return nextLines(connection, { why: 'produce the other saved records of these partitions', words }, width)
+}
+
 export function failuresIn({ partitions }: ProduceReport): Remark[] {
   return partitions.flatMap(({ from, failure, canGoOn }) =>
     failure === null
@@ -65,18 +115,18 @@ export function failuresIn({ partitions }: ProduceReport): Remark[] {
 }
 
 function resumedText(routes: readonly PlannedRoute[]): string[] {
-  const begun = routes.filter(({ before, obstacle }) => before !== null && obstacle === null)
+  const begun = routes.filter(({ stored }) => stored > 0)
   if (begun.length === 0) return []
   const records = begun.reduce((sum, { stored }) => sum + stored, 0)
   return [
-    `Goes on where an earlier run stopped: ${counted(records, 'record')} of ${counted(begun.length, 'partition')} are there.`,
+    `Produced by earlier runs, and not again: ${counted(records, 'record')} of ${counted(begun.length, 'partition')}.`,
   ]
 }
 
 function leftOutText(leftOut: Readonly<LeftOut>): string[] {
   return (Object.keys(LEFT_OUT) as (keyof LeftOut)[]).flatMap((reason) => {
     if (leftOut[reason] === 0) return []
-    return `Left out: ${count(leftOut[reason])} ${LEFT_OUT[reason]}`
+    return `Left out: ${counted(leftOut[reason], reason === 'markers' ? 'marker' : 'record')} ${LEFT_OUT[reason]}`
   })
 }
 
@@ -94,16 +144,8 @@ function topicNotes(routes: readonly PlannedRoute[]): string[] {
     if (limits.setsAppendTime) notes.push(`${topic} has LogAppendTime: the records get new times`)
     if (limits.isCompacted && isOwnTopic) {
       notes.push(
-        `${topic} is compacted: records whose key was written later are left out; pause its producers, and produce the newest of several salvages first, or a newer value may get lost`,
+        `${topic} is compacted: records whose key was written later are left out. Pause its producers, or a value that they write during this run may be replaced`,
       )
-    }
-    const own = routes.filter(({ to }) => to.topic === topic)
-    const last = own.flatMap(({ saved }) => saved.files.flatMap(({ lastTimestamp }) => lastTimestamp ?? []))
-    const { retentionMs } = limits
-    if (limits.deletesByTime && !limits.setsAppendTime && retentionMs !== null && last.length > 0) {
-      const expires = last.reduce((a, b) => Math.max(a, b)) + retentionMs
-      if (expires < Date.now())
-        notes.push(`${topic} deletes them soon: its retention ended on ${recordTimeText(expires)}`)
     }
   }
   for (const { saved, obstacle } of routes) {

@@ -27,7 +27,8 @@ export function takenText(
       : [
           `to read ${brokerList(failingBrokers)} anyway, which may take further log directories offline, add ${readAnywayWords(failingBrokers).join(' ')}`,
         ]),
-    ...(totals.records === 0 || !suggestsNext
+    // A salvage of nothing but a COMMIT marker still brings its transaction back.
+    ...(totals.bytes === 0 || !suggestsNext
       ? []
       : [
           ...nextLines({}, { why: 'look at what was saved', words: ['salvage', 'show', folder] }, width),

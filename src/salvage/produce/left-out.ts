@@ -12,6 +12,12 @@ export interface LeftOut {
   savedTwice: number
   /** Compacted topics: the topic has this key now, and its value is newer. */
   keyPresent: number
+  /** Compacted topics: an open transaction has written the key since. */
+  keyInTransaction: number
+  /** Compacted topics: the key is absent, and the log cleaner may have removed its tombstone. */
+  keyMaybeDeleted: number
+  /** Below the leader's log start offset: retention or DeleteRecords has removed these offsets. */
+  belowLogStart: number
   /** Compacted topics take no record without a key. */
   withoutKey: number
   /** Their producer wrote what does not decode. */
@@ -26,6 +32,9 @@ export function nothingLeftOut(): LeftOut {
     sentAgain: 0,
     savedTwice: 0,
     keyPresent: 0,
+    keyInTransaction: 0,
+    keyMaybeDeleted: 0,
+    belowLogStart: 0,
     withoutKey: 0,
     unreadable: 0,
   }

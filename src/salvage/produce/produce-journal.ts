@@ -1,114 +1,86 @@
-import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { sameTopic } from '../../cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readIfThere } from '../../recovery/files/cluster-file.js'
-import { checkedLine, intactText } from '../../recovery/journal/line.js'
-import { nodeJournalStorage } from '../../recovery/journal/node-storage.js'
-import type { JournalFile } from '../../recovery/journal/storage.js'
-import { errorText } from '../../text/error-text.js'
-import { folderFault } from '../folder/folder-error.js'
-import type { SavedPartition } from '../reading/saved-partition.js'
-import type { Place } from '../reading/transactions.js'
+import { intactText } from '../../recovery/journal/line.js'
+import type { Place, Span } from '../reading/places.js'
+import { Format1Journal, format1Entry } from './journal-format-1.js'
+import {
+  COPY_EPOCH,
+  placeSchema,
+  producerIdSchema,
+  type Route,
+  routeKey,
+  routeSchema,
+  type SentBatch,
+  sentKey,
+} from './sent-batch.js'
 
 /**
- * produced.jsonl of a salvage folder: which records were sent. A batch's line is on the disk before the batch is sent, so after a kill at most one
- * batch of each partition may be stored without that being known; it is looked for in the topic.
+ * produced.jsonl of a salvage folder: which saved record each copy in a topic stands for. A batch's line is synced
+ * before the batch is sent, so the journal explains every copy, also after a kill.
  */
 export const JOURNAL_NAME = 'produced.jsonl'
 
-const place = z.object({ epoch: z.int(), offset: z.int() })
-/** Which of a partition's records: those of committed transactions and of none; the others, after these; or all at once. */
-const choice = z.enum(['committed', 'uncommitted', 'all'])
-/** Which partition's records go where. */
-const route = z.object({ clusterId: z.string(), from: z.string(), to: z.string(), choice })
-
 const entry = z.discriminatedUnion('type', [
   z.object({
-    type: z.literal('begun'),
-    route,
-    /** Of the saved files: another run has to go on with the same. */
-    contents: z.string(),
-    producer: z.object({ id: z.string().regex(/^\d+$/), epoch: z.int() }),
-    /** Where the topic's log ended: all that is sent comes after it, whatever elections cut meanwhile. */
-    since: place,
-  }),
-  z.object({
     type: z.literal('sending'),
-    route,
-    /** Of the first record (KIP-98). */
+    route: routeSchema,
+    /** Id of the saved topic. */
+    topicId: z.string().nullable(),
+    producerId: producerIdSchema,
     sequence: z.int(),
-    records: z.int(),
-    /** The last record, where it was saved. */
-    last: place,
+    /** Leader epoch, first offset and last offset of each run of records. */
+    origins: z.array(z.tuple([z.int(), z.int(), z.int()])),
+    since: placeSchema,
   }),
-  /** The topic has only the first `kept` batches: it goes on behind them, with the next epoch of its producer, whose sequence begins at 0. */
-  z.object({ type: z.literal('renewed'), route, kept: z.int().min(0) }),
+  /** The log that ends with `last` holds every batch announced so far, except the `missing` ones (by sentKey). */
   z.object({
-    type: z.literal('done'),
-    route,
-    /** Batches. */
-    kept: z.int().min(0),
-    /** Where the last record stands in the topic, or the topic's last one if none was sent; absent: not known. */
-    last: place.exactOptional(),
+    type: z.enum(['checked', 'done']),
+    route: routeSchema,
+    missing: z.array(z.string()),
+    last: placeSchema.nullable(),
   }),
 ])
+export type Entry = z.output<typeof entry>
 
-/** Numbered from 0 without gaps: a write that was cut off uses up no number, a line that got lost shows. */
-const numbered = z.object({ seq: z.int().min(0), entry })
+/** Lines are numbered from 0 without gaps: a write that was cut off uses up no number, and a lost line shows. */
+const seq = z.int().min(0)
+const line = z.union([
+  z.object({ seq, format: z.literal(2), entry }),
+  z.object({ seq, format: z.literal(1).default(1), entry: format1Entry }),
+])
 
-type Entry = z.output<typeof entry>
-export type Route = z.output<typeof route>
-
-export interface SentBatch {
-  /** Of its producer. */
-  readonly epoch: number
-  readonly sequence: number
-  readonly records: number
-  /** The last record, where it was saved. */
-  readonly last: Place
+interface JournalledBatch extends SentBatch {
+  readonly topicId: string | null
+  isStored: boolean
+  witness: Place | null
+  /** Once the batch is missing: the index of the first batch that was sent in that knowledge. */
+  missingSince: number
 }
 
-/** How far a partition was produced. */
-export interface Produced {
-  readonly contents: string
-  readonly producer: { readonly id: bigint; readonly epoch: number }
-  readonly since: Place
-  /** In their order. */
-  readonly batches: readonly SentBatch[]
-  /** So many of them were stored at their time: all, or all but the last. */
-  readonly acknowledged: number
-  readonly isDone: boolean
-  /** Of what is done: where its last record stands in the topic. A log that has it has all of them. Null: not known. */
-  readonly last: Place | null
+interface JournalledRoute {
+  readonly batches: JournalledBatch[]
+  isDone: boolean
 }
 
-export function recordsIn(batches: readonly Pick<SentBatch, 'records'>[]): number {
-  return batches.reduce((sum, { records }) => sum + records, 0)
-}
+const NEWLINE = 10
 
-/** The saved files of a partition, as one text. */
-export function contentsOf({ files }: SavedPartition): string {
-  const hash = createHash('sha256')
-  for (const { sha256, ranges } of files) hash.update(JSON.stringify([sha256, ranges]))
-  return hash.digest('hex')
-}
-
-/** What earlier runs have produced of this folder. */
+/** What earlier runs have produced from one folder. */
 export class ProducedBefore {
-  private readonly routes = new Map<string, MutableProduced>()
+  readonly format1 = new Format1Journal()
+  private readonly routes = new Map<string, JournalledRoute>()
   private entries = 0
 
-  private constructor() {}
-
-  /** Of the next entry. */
+  /** The number of the next line. */
   get nextSeq(): number {
     return this.entries
   }
 
   /** @throws InputFileError where a line is lost: what was sent is not known then */
-  static async read(folder: string): Promise<ProducedBefore> {
-    const path = join(folder, JOURNAL_NAME)
+  static async read(folder: string, name: string = JOURNAL_NAME): Promise<ProducedBefore> {
+    const path = join(folder, name)
     const bytes = (await readIfThere(path)) ?? Buffer.alloc(0)
     const before = new ProducedBefore()
     for (let start = 0; start < bytes.length; ) {
@@ -118,118 +90,64 @@ export class ProducedBefore {
       start = end + 1
       // Cut off by a kill: what it announces was never sent.
       if (text === null) continue
-      const parsed = numbered.safeParse(JSON.parse(text))
-      if (!parsed.success || parsed.data.seq !== before.nextSeq || !before.add(parsed.data.entry)) {
+      const { data } = line.safeParse(JSON.parse(text))
+      if (data?.seq !== before.entries || (data.format === 1 && !before.format1.add(data.entry))) {
         throw new InputFileError(
           `${path}: line ${before.nextSeq + 1} is damaged or of another version: what was produced before is not known; produce to another topic with --to, from a copy of the folder without this file`,
         )
       }
+      if (data.format === 2) before.add(data.entry)
+      before.entries += 1
     }
     return before
   }
 
-  /** Null: nothing was. */
-  of(route: Route): Produced | null {
-    return this.routes.get(keyOf(route)) ?? null
+  /** The batches in the order of sending, without those of format 1. */
+  batches(route: Route, topicId: string | null): readonly SentBatch[] {
+    return this.routes.get(routeKey(route))?.batches.filter((batch) => sameTopic(batch, topicId)) ?? []
   }
 
-  /** False: it does not follow from those before it. */
-  add(next: Entry): boolean {
-    const key = keyOf(next.route)
-    const before = this.routes.get(key)
-    if (next.type === 'begun') {
-      const { contents, since, producer } = next
-      const begun = { contents, since, producer: { id: BigInt(producer.id), epoch: producer.epoch } }
-      this.routes.set(key, { ...begun, batches: [], acknowledged: 0, isDone: false, last: null })
-    } else if (before === undefined) return false
-    else if (next.type === 'sending') {
-      const { sequence, records, last } = next
-      const { epoch } = before.producer
-      const previous = before.batches.at(-1)
-      // The same one again: it had not been stored.
-      if (previous?.epoch === epoch && previous.sequence === sequence) before.batches.pop()
-      before.acknowledged = before.batches.length
-      before.batches.push({ epoch, sequence, records, last })
-    } else {
-      if (next.kept > before.batches.length) return false
-      before.batches.length = next.kept
-      before.acknowledged = next.kept
-      before.isDone = next.type === 'done'
-      before.last = next.type === 'done' ? (next.last ?? null) : null
-      if (next.type === 'renewed') before.producer = { ...before.producer, epoch: before.producer.epoch + 1 }
-    }
-    this.entries += 1
-    return true
-  }
-}
-
-type MutableProduced = { -readonly [Key in keyof Produced]: Key extends 'batches' ? SentBatch[] : Produced[Key] }
-
-const NEWLINE = 10
-
-/** Writes what is about to be sent. Partitions that announce a batch at the same time share a sync of the disk. */
-export class ProduceJournal {
-  private waiting: { readonly entry: Entry; readonly done: (error: Error | null) => void }[] = []
-  private writing: Promise<void> | null = null
-  private failure: Error | null = null
-
-  private constructor(
-    private readonly folder: string,
-    private readonly file: JournalFile,
-    private readonly produced: ProducedBefore,
-  ) {}
-
-  /** @throws the system's error */
-  static async open(folder: string, produced: ProducedBefore): Promise<ProduceJournal> {
-    const storage = nodeJournalStorage(folder)
-    const isThere = (await storage.list()).includes(JOURNAL_NAME)
-    const file = await (isThere ? storage.open(JOURNAL_NAME) : storage.create(JOURNAL_NAME))
-    return new ProduceJournal(folder, file, produced)
+  /** Whether the last run on this route reached its end. */
+  isDone(route: Route): boolean {
+    return this.routes.get(routeKey(route))?.isDone ?? this.format1.isDone(route)
   }
 
-  /** What is on the disk; null: nothing. */
-  of(route: Route): Produced | null {
-    return this.produced.of(route)
-  }
-
-  /** Resolves when the entry is on the disk. @throws the system's error; nothing may be sent on the strength of it, then or later */
-  append(written: Entry): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.waiting.push({ entry: written, done: (error) => (error === null ? resolve() : reject(error)) })
-      this.writing ??= this.write()
+  /** Records that are missing although a batch that was sent to follow them is present. */
+  overtaken(route: Route, isPresent: (batch: SentBatch) => boolean): Span[] {
+    const batches = this.routes.get(routeKey(route))?.batches ?? []
+    let nextPresent = batches.length
+    return [...batches.entries()].reverse().flatMap(([index, batch]) => {
+      if (!isPresent(batch)) {
+        return nextPresent < (batch.isStored ? batches.length : batch.missingSince) ? batch.origins : []
+      }
+      nextPresent = index
+      return []
     })
   }
 
-  async close(): Promise<void> {
-    await this.writing
-    await this.file.close()
-  }
-
-  private async write(): Promise<void> {
-    // Those that are announced in the same turn go together.
-    await Promise.resolve()
-    while (this.waiting.length > 0) {
-      const some = this.waiting
-      this.waiting = []
-      const lines = some.map(({ entry }, index) => checkedLine({ seq: this.produced.nextSeq + index, entry }))
-      this.failure ??= await this.file.append(Buffer.concat(lines)).then(
-        () => null,
-        (error: unknown) => {
-          const fault = folderFault(error)
-          return new Error(
-            fault === null
-              ? `${JOURNAL_NAME} cannot be written: ${errorText(error)}`
-              : `${this.folder}: ${fault.cause}: ${fault.remedy}`,
-          )
-        },
-      )
-      if (this.failure === null) for (const { entry } of some) this.produced.add(entry)
-      for (const { done } of some) done(this.failure)
+  private add(next: Entry): void {
+    const route = this.routes.get(routeKey(next.route)) ?? { batches: [], isDone: false }
+    this.routes.set(routeKey(next.route), route)
+    route.isDone = next.type === 'done'
+    const { batches } = route
+    if (next.type === 'sending') {
+      const { topicId, sequence, since } = next
+      const producer = { id: BigInt(next.producerId), epoch: COPY_EPOCH }
+      const origins = next.origins.map(([epoch, from, to]) => ({ epoch, from, to }))
+      const previous = batches.at(-1)
+      if (previous?.producer.id === producer.id) {
+        // A producer either repeats its last batch, or moves on because that batch was acknowledged.
+        if (previous.sequence === sequence) return
+        previous.isStored = true
+      }
+      batches.push({ topicId, producer, sequence, origins, since, isStored: false, witness: null, missingSince: 0 })
+      return
     }
-    this.writing = null
+    const missing = new Set(next.missing)
+    for (const batch of batches) {
+      if (batch.isStored) batch.missingSince = batches.length
+      batch.isStored = !missing.has(sentKey(batch))
+      batch.witness = batch.isStored ? (batch.witness ?? next.last) : null
+    }
   }
-}
-
-function keyOf({ clusterId, from, to, choice }: Route): string {
-  return JSON.stringify([clusterId, from, to, choice])
 }

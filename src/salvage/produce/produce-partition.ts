@@ -1,30 +1,34 @@
-import { RequestFailedError } from '../../cluster/cluster.js'
+import { isDeepStrictEqual } from 'node:util'
 import type { ProduceAnswer } from '../../cluster/records.js'
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../recovery/apply/retry.js'
 import { errorText } from '../../text/error-text.js'
 import { count, counted } from '../../text/wording.js'
-import type { OpenedSalvage } from '../reading/open-salvage.js'
-import { byPlace, type Place, placeOf } from '../reading/transactions.js'
-import { type LeftOut, nothingLeftOut } from './left-out.js'
-import { keysIn, lastPlaceIn, NOTHING_PRESENT, type Present, sentAs } from './present.js'
-import { type Produced, type ProduceJournal, recordsIn } from './produce-journal.js'
-import type { PlannedRoute } from './produce-plan.js'
-import { RaisedEpochs } from './raised-epochs.js'
+import { sizeOf } from '../reading/places.js'
+import { Copies, CopyScan, firstOffsetOf } from './copies.js'
+import type { Finding } from './findings.js'
+import type { LeftOut } from './left-out.js'
+import { holds, lastPlaceIn } from './log-places.js'
+import { missingRecords, PartlyCutError, type RoutedHistory } from './missing-records.js'
+import { failureOf, type PlannedRoute } from './plan-route.js'
+import type { Entry } from './produce-journal.js'
+import { readTarget, type TargetState } from './read-target.js'
 import { encodeReady, type ReadyBatch, readyBatches } from './ready-batches.js'
-import { savedHistory } from './saved-history.js'
-import { PartlyCutError, stillThere } from './still-there.js'
-import { type ClusterToProduce, NeedsChangeError, ProduceError, Target } from './target.js'
-
-export type ProducerId = Produced['producer']
+import { RecordChoice } from './record-choice.js'
+import { type ProducerId, type SentBatch, sentKey } from './sent-batch.js'
+import { type ClusterToProduce, type LeaderLog, NeedsChangeError, ProduceError, Target } from './target.js'
+import { minIsrObstacle, OR_OTHER_TOPIC } from './topic-checks.js'
 
 export interface PartitionOptions {
   readonly clock: Clock
   /** Of each request, ms. */
   readonly timeoutMs: number
-  /** For partitions that are begun: one for all of this run. */
+  /** The producer with which every partition of this run begins. */
+  readonly sharedProducer: () => Promise<ProducerId>
   readonly newProducer: () => Promise<ProducerId>
+  /** Resolves when the entry is on the disk. */
+  readonly journal: (entry: Entry) => Promise<void>
   readonly stop: AbortSignal
   /** So many records more are stored. */
   readonly onStored: (records: number) => void
@@ -39,6 +43,7 @@ export interface ProducedPartition {
   /** Of `records`. */
   readonly byEarlierRuns: number
   readonly leftOut: LeftOut
+  readonly findings: readonly Finding[]
   /** One line; null: all was produced. */
   readonly failure: string | null
   /** Another run would go on with it. */
@@ -50,20 +55,22 @@ const SEQUENCES = 2 ** 31
 /** Some half a minute without a leader, or with too few replicas in sync. */
 const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
 
-/** Produces one saved partition to its end, from where an earlier run stopped. */
+type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
+
+/** Produces what one partition lacks. It compares again, since the topic may have changed after the preview. */
 export class PartitionProducer {
   private readonly target: Target
-  private readonly leftOut = nothingLeftOut()
-  private byEarlierRuns = 0
-  private records = 0
-  /** Batches that are stored, of all that were announced. */
-  private kept = 0
+  private choice: RecordChoice | null = null
+  /** The batches that this run has stored. */
+  private readonly sent: SentBatch[] = []
+  /** Journalled batches that the topic does not hold, by sentKey. */
+  private readonly missing = new Set<string>()
+  /** The number of records that an election has cut during this run. */
+  private cutRecords = 0
 
   constructor(
     cluster: ClusterToProduce,
-    private readonly salvage: OpenedSalvage,
     private readonly planned: PlannedRoute,
-    private readonly journal: ProduceJournal,
     private readonly options: PartitionOptions,
   ) {
     this.target = new Target(cluster, planned.to, options)
@@ -71,146 +78,132 @@ export class PartitionProducer {
 
   /** Never rejects: what went wrong is in the answer. */
   async run(): Promise<ProducedPartition> {
-    let canGoOn = true
-    const failure = await this.produce().then(
-      () => null,
-      (error: unknown) => {
-        if (error instanceof PartlyCutError) this.records = error.records
-        const isRefused = error instanceof RequestFailedError && !error.retriable
-        canGoOn = !isRefused && !(error instanceof NeedsChangeError)
-        return isRefused ? `${errorText(error)}${ONCE_FIXED}` : errorText(error)
-      },
-    )
-    const { saved, to } = this.planned
+    const { saved, to, history, obstacle, canGoOn, stored } = this.planned
+    const result =
+      history === null
+        ? { failure: obstacle, canGoOn }
+        : await this.produce(history).then(() => ({ failure: null, canGoOn: true }), failureOf)
+    const { leftOut, findings } = this.choice ?? this.planned
+    const earlier = this.choice?.restored ?? stored
+    const records = Math.max(0, earlier + recordsIn(this.sent) - this.cutRecords)
     const from = { topic: saved.topic, partition: saved.partition }
-    const { leftOut, records } = this
-    const byEarlierRuns = Math.min(this.byEarlierRuns, records)
-    return { from, to, records, byEarlierRuns, leftOut, failure, canGoOn }
+    return { from, to, records, byEarlierRuns: Math.min(earlier, records), leftOut, findings, ...result }
   }
 
-  private async produce(): Promise<void> {
+  private async produce(history: RoutedHistory): Promise<void> {
+    const { target } = this
     this.refuseStopped()
-    const { saved, transactions, limits, route } = this.planned
-    const before = this.journal.of(route)
-    if (before === null) await this.begin()
-    const after = before === null ? null : await this.resume(before)
-    const options = {
-      choice: route.choice,
-      maxMessageBytes: limits?.maxMessageBytes ?? null,
-      needsKeys: limits?.isCompacted === true,
-      present: await this.present(this.produced.producer.id),
-      after,
-    }
-    for await (const batch of readyBatches(this.salvage, saved, transactions, options, this.leftOut)) {
-      this.refuseStopped()
-      await this.send(batch, options.maxMessageBytes)
-    }
-    const { log } = options.present
-    // Where nothing had to be sent, the topic may have had it all: that holds only until an election cuts its log.
-    const last = (await this.verified()) ?? (this.kept === 0 && log !== null ? lastPlaceIn(log) : null)
-    await this.journal.append({ type: 'done', route, kept: this.kept, ...(last === null ? {} : { last }) })
-  }
+    if (this.planned.obstacle !== null) await this.awaitMinIsr()
+    const state = await readTarget(target, history)
+    if (state.scan.lastCopy !== null) await target.replicated(state.scan.lastCopy)
+    for (const batch of history.copies.batches) if (!state.scan.isPresent(batch)) this.missing.add(sentKey(batch))
+    if (history.copies.batches.length > 0) await this.journalCheck('checked', state.log)
 
-  /** What was announced until now. */
-  private get produced(): Produced {
-    const produced = this.journal.of(this.planned.route)
-    if (produced === null) throw new Error('nothing was begun')
-    return produced
+    const choice = new RecordChoice(history, state, this.options.clock.now().getTime())
+    this.choice = choice
+    const missing = missingRecords(target, history, state, choice)
+    for await (const batch of readyBatches(missing, history.limits?.maxMessageBytes ?? null)) {
+      this.refuseStopped()
+      if (await this.send(batch, await this.numberingOf(batch, history))) continue
+      // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
+      await this.journalCheck('checked', await this.verify(history, state))
+      if (!(await this.send(batch, { producer: await this.options.newProducer(), sequence: 0 }))) {
+        throw new ProduceError('the broker expects another batch')
+      }
+    }
+    const waiting = choice.leftOut.keyInTransaction
+    await this.journalCheck(waiting === 0 ? 'done' : 'checked', await this.verify(history, state))
+    if (waiting > 0) {
+      throw new ProduceError(
+        `an open transaction has written the keys of ${counted(waiting, 'record')}: wait until it ends`,
+      )
+    }
   }
 
   private refuseStopped(): void {
     if (this.options.stop.aborted) throw new ProduceError('stopped')
   }
 
-  private async begin(): Promise<void> {
-    const { route, contents } = this.planned
-    const { id, epoch } = await this.options.newProducer()
-    const since = await this.target.logEnd()
-    await this.journal.append({ type: 'begun', route, contents, producer: { id: String(id), epoch }, since })
-  }
-
-  /** Looks for what was produced before: elections may have cut it since. @returns up to where all was produced */
-  private async resume(produced: Produced): Promise<Place | null> {
-    const { kept, last } = await stillThere(this.target, produced, this.planned.limits)
-    if (last !== null) await this.target.replicated(last.offset)
-    const there = produced.batches.slice(0, kept)
-    const after = there.at(-1)?.last ?? null
-    this.kept = kept
-    this.records = recordsIn(there)
-    this.byEarlierRuns = this.records
-    if (kept < produced.acknowledged) await this.renew()
-    return after
-  }
-
-  /** The broker expects what it has lost, or nothing: the next epoch of a producer begins at 0 anywhere. */
-  private renew(): Promise<void> {
-    return this.journal.append({ type: 'renewed', route: this.planned.route, kept: this.kept })
-  }
-
-  /**
-   * Whether all that was acknowledged is there: an unclean election in between cuts it, and what is sent later may be stored anyway.
-   * @returns where the last record stands; null: not known
-   */
-  private async verified(): Promise<Place | null> {
-    const { producer, since, batches: announced } = this.produced
-    const batches = announced.slice(0, this.kept)
-    const sent = { producer, since, batches, acknowledged: this.kept }
-    const { kept, last } = await stillThere(this.target, sent, this.planned.limits)
-    if (kept === this.kept) return last
-    const cut = recordsIn(batches.slice(kept))
-    this.records -= cut
-    throw new ProduceError(
-      `${count(cut)} of ${counted(this.records + cut, 'record')} that were stored are gone: another election has cut them meanwhile`,
-    )
-  }
-
-  /** What of the saved records the topic has already. */
-  private async present(own: bigint): Promise<Present> {
-    const { saved, limits, isOwnTopic } = this.planned
-    if (!isOwnTopic) return NOTHING_PRESENT
-    // Not known: it matters where a key was written again.
-    const keys = limits?.isCompacted === false ? null : new Map<string, Place>()
-    const batches = new Map<string, Place>()
-    let first: Place | null = null
-    const raised = new RaisedEpochs()
-    for await (const { batch } of savedHistory(this.salvage, saved)) {
-      first ??= placeOf(batch)
-      if (batch.isControl) continue
-      const sent = sentAs(batch)
-      if (sent !== null) {
-        batches.set(sent, placeOf(batch))
-        raised.add(batch, sent)
-      }
-      if (keys !== null) for (const key of keysIn(batch)) keys.set(key, placeOf(batch))
+  /** Right after an election, followers need a moment to join the ISR. */
+  private async awaitMinIsr(): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      const obstacle = minIsrObstacle(this.planned.limits, (await this.target.refresh()).state)
+      if (obstacle === null) return
+      if (attempt > RETRY.retries) throw new NeedsChangeError(obstacle.text)
+      await this.options.clock.sleep(delayBeforeRetry(RETRY, attempt))
+      this.refuseStopped()
     }
-    if (first === null) return NOTHING_PRESENT
-    const present = await this.target.present(first, { keys, batches, raised }, own)
-    if (limits !== null || keys === null) return present
-    const newer = [...(present.keys ?? [])].filter(([key, place]) => byPlace(place, keys.get(key) ?? place) > 0).length
-    if (newer === 0) return { ...present, keys: null }
-    throw new NeedsChangeError(
-      `${counted(newer, 'saved key')} ${newer === 1 ? 'has' : 'have'} newer values in the topic, and whether it is compacted is not known: a saved value could replace them. Allow this user DescribeConfigs on it and run the same command again, or produce to another topic with --to`,
-    )
   }
 
-  /** @param isRenewed its producer begins again with it */
-  private async send(batch: ReadyBatch, maxMessageBytes: number | null, isRenewed = false): Promise<void> {
-    const { producer, batches } = this.produced
-    const { records, last } = batch
-    const before = batches[this.kept - 1]
-    const sequence = before?.epoch === producer.epoch ? (before.sequence + before.records) % SEQUENCES : 0
-    const bytes = encodeReady(batch, { ...producer, baseSequence: sequence }, maxMessageBytes)
-    const { route } = this.planned
-    await this.journal.append({ type: 'sending', route, sequence, records: records.length, last })
-    if (!(await this.store(bytes, batch, producer, sequence))) {
-      if (isRenewed) throw new ProduceError('the broker expects another batch')
-      await this.renew()
-      await this.verified()
-      return this.send(batch, maxMessageBytes, true)
+  private journalCheck(type: 'checked' | 'done', log: LeaderLog | null): Promise<void> {
+    const last = log === null ? null : lastPlaceIn(log)
+    return this.options.journal({ type, route: this.planned.route, missing: [...this.missing], last })
+  }
+
+  /** Checks that no election has cut the copies, or the log on which the choice of records rests. */
+  private async verify(history: RoutedHistory, before: TargetState): Promise<LeaderLog> {
+    const log = await this.target.refresh()
+    const copies = new Copies(this.sent)
+    const from = firstOffsetOf(this.sent, log)
+    const scan = new CopyScan(copies, log, from)
+    for await (const batches of this.target.batches(log, from, log.logEndOffset)) {
+      for (const batch of batches) scan.add(batch)
     }
-    this.kept += 1
-    this.records += records.length
-    this.options.onStored(records.length)
+    scan.finish()
+    // Within one leader epoch nothing is cut, so a gap is the cleaner's work.
+    const witness = log.state.leaderEpoch === before.log.state.leaderEpoch ? lastPlaceIn(log) : null
+    const cut = this.sent.filter((batch) => !scan.isPresent({ ...batch, witness }))
+    this.cutRecords = recordsIn(cut)
+    if (cut.length > 0) {
+      if (cut[0] !== this.sent.at(-cut.length) && history.limits?.isCompacted !== true) throw new PartlyCutError()
+      throw new ProduceError(
+        `${count(this.cutRecords)} of ${counted(recordsIn(this.sent), 'record')} that were stored are gone: another election has cut them meanwhile`,
+      )
+    }
+    const last = lastPlaceIn(before.log)
+    if (last !== null && last.offset >= log.logStartOffset && !holds(log, last)) {
+      throw new ProduceError('another election has cut the log during this run')
+    }
+    return log
+  }
+
+  /** The last batch of a killed run may still reach the broker. Sent under the same number, it is stored only once. */
+  private async numberingOf({ origins }: ReadyBatch, { journals, route }: RoutedHistory): Promise<Numbering> {
+    const earlier = journals.flatMap((journal) => journal.batches(route, null).slice(-1))
+    const previous = this.sent.at(-1)
+    if (previous === undefined) {
+      const unanswered = earlier.find((batch) => !batch.isStored && isDeepStrictEqual(batch.origins, origins))
+      if (unanswered !== undefined) return unanswered
+    } else if (earlier.every(({ producer }) => producer !== previous.producer)) {
+      return { producer: previous.producer, sequence: (previous.sequence + sizeOf(previous.origins)) % SEQUENCES }
+    }
+    // An earlier run's producer gets no new batch: a copy of its folder may have used the next sequence already.
+    if (previous !== undefined) await this.journalCheck('checked', null)
+    return { producer: await this.options.sharedProducer(), sequence: 0 }
+  }
+
+  /** Journals the batch, then stores it. @returns false if the broker rejects its sequence */
+  private async send(batch: ReadyBatch, { producer, sequence }: Numbering): Promise<boolean> {
+    const { route, saved, limits } = this.planned
+    const { origins } = batch
+    const since = this.target.nextPlace
+    const bytes = encodeReady(batch, { ...producer, baseSequence: sequence }, limits?.maxMessageBytes ?? null)
+    await this.options.journal({
+      type: 'sending',
+      route,
+      topicId: saved.topicId,
+      producerId: String(producer.id),
+      sequence,
+      origins: origins.map(({ epoch, from, to }) => [epoch, from, to]),
+      since,
+    })
+    const key = sentKey({ producer, sequence })
+    this.missing.add(key)
+    if (!(await this.store(bytes, batch, producer, sequence))) return false
+    this.missing.delete(key)
+    this.sent.push({ producer, sequence, origins, since, isStored: true, witness: null })
+    this.options.onStored(batch.records.length)
+    return true
   }
 
   /** Sends until the batch is stored. False: the broker has not the one before it, or has forgotten its producer. */
@@ -231,7 +224,7 @@ export class PartitionProducer {
       if (answer.kind === 'stored' || answer.kind === 'duplicate') return true
       if (answer.kind === 'refused' && LOST_PRODUCER.has(answer.name)) return false
       if (answer.kind === 'refused' && !answer.retriable) {
-        throw new NeedsChangeError(`broker refused the records: ${answer.text}${ONCE_FIXED}`)
+        throw new NeedsChangeError(`broker refused the records: ${answer.text}; fix that and ${OR_OTHER_TOPIC}`)
       }
       if (attempt > RETRY.retries || this.options.stop.aborted) throw new ProduceError(answer.text)
       await this.options.clock.sleep(delayBeforeRetry(RETRY, attempt))
@@ -239,7 +232,9 @@ export class PartitionProducer {
   }
 }
 
-const ONCE_FIXED = '; fix that and run the same command again, or produce to another topic with --to'
+function recordsIn(batches: readonly SentBatch[]): number {
+  return batches.reduce((sum, { origins }) => sum + sizeOf(origins), 0)
+}
 
 /** The broker has not the producer's last batch: it was cut. Before Kafka 2.5 also where the producer was forgotten. */
 const LOST_PRODUCER: ReadonlySet<string> = new Set([

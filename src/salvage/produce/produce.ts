@@ -1,14 +1,20 @@
+import pLimit from 'p-limit'
 import { RequestFailedError } from '../../cluster/cluster.js'
+import type { TopicPartition } from '../../cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../recovery/apply/retry.js'
 import type { ProcessTable } from '../../recovery/journal/process-table.js'
 import { RefusedError } from '../../recovery/refused.js'
 import { cannotBegin } from '../folder/folder-error.js'
 import { lockFolder } from '../folder/take-lock.js'
+import type { Finding } from './findings.js'
+import type { HistoryFolder } from './history-folders.js'
+import { JournalWriter } from './journal-writer.js'
 import { addLeftOut, type LeftOut, nothingLeftOut } from './left-out.js'
-import { ProducedBefore, ProduceJournal } from './produce-journal.js'
-import { PartitionProducer, type ProducedPartition, type ProducerId } from './produce-partition.js'
-import type { ProducePlan } from './produce-plan.js'
+import { type Entry, ProducedBefore } from './produce-journal.js'
+import { PartitionProducer, type ProducedPartition } from './produce-partition.js'
+import { AT_ONCE, type ProducePlan } from './produce-plan.js'
+import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 import type { ClusterToProduce } from './target.js'
 
 export interface ProduceOptions {
@@ -29,57 +35,65 @@ export interface ProduceReport {
   readonly durationMs: number
 }
 
-/** Partitions that are produced at the same time: each has one batch in flight, and one in memory. */
-const AT_ONCE = 8
-
 /**
  * Produces what was planned. Interrupted at any point, the next run with the same plan goes on behind what was stored.
  * @throws RefusedError where another process uses the folder; SalvageFolderError or InputFileError where it cannot be written to: then nothing was sent
  */
 export async function produceSaved(
   cluster: ClusterToProduce,
-  { salvage, before, routes }: ProducePlan,
+  { folders, routes }: ProducePlan,
   { clock, processes }: { readonly clock: Clock; readonly processes: ProcessTable },
   { requestTimeoutMs: timeoutMs, stop, onStored }: ProduceOptions,
 ): Promise<ProduceReport> {
   const startedMs = clock.monotonicMs()
-  const notStarted = (error: unknown) => {
-    throw cannotBegin(salvage.folder, error, 'nothing was sent')
-  }
-  const release = await lockFolder(salvage.folder, processes).catch(notStarted)
+  const releases: (() => Promise<void>)[] = []
+  const writers = new Map<HistoryFolder, JournalWriter>()
   try {
-    const now = await ProducedBefore.read(salvage.folder)
-    if (now.nextSeq !== before.nextSeq) {
-      throw new RefusedError('running', `${salvage.folder}: another run has produced of it since: run it again`)
+    for (const folder of folders) {
+      const path = folder.salvage.folder
+      try {
+        releases.push(await lockFolder(path, processes))
+        const { nextSeq } = await ProducedBefore.read(path)
+        if (nextSeq !== folder.journal.nextSeq) {
+          throw new RefusedError('running', `${path}: another run has produced of it since: run it again`)
+        }
+        if (folder.isNamed) writers.set(folder, await JournalWriter.open(path, nextSeq))
+      } catch (error) {
+        // A folder that was not named may be read-only. No run can produce from it then, so it needs no lock.
+        if (folder.isNamed || error instanceof RefusedError) throw cannotBegin(path, error, 'nothing was sent')
+      }
     }
-    const journal = await ProduceJournal.open(salvage.folder, now).catch(notStarted)
-    let producer: Promise<ProducerId> | null = null
-    const newProducer = () => {
-      producer ??= producerId(cluster, clock, timeoutMs)
-      return producer
+    const newProducer = (): Promise<ProducerId> => producerId(cluster, clock, timeoutMs)
+    let shared: Promise<ProducerId> | null = null
+    const sharedProducer = (): Promise<ProducerId> => {
+      shared ??= newProducer()
+      return shared
     }
-    const options = { clock, timeoutMs, newProducer, stop, onStored }
-    const partitions: ProducedPartition[] = []
-    const waiting = routes.entries()
-    try {
-      await Promise.all(
-        Array.from({ length: AT_ONCE }, async () => {
-          for (const [index, route] of waiting) {
-            partitions[index] = await new PartitionProducer(cluster, salvage, route, journal, options).run()
-          }
-        }),
-      )
-    } finally {
-      await journal.close()
+    // Each named folder gets the entries of its partitions, so that it can later be produced without the others.
+    const journal = async (entry: Entry): Promise<void> => {
+      for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
     }
+    const options = { clock, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
+    const partitions = await pLimit(AT_ONCE).map(routes, (route) =>
+      new PartitionProducer(cluster, route, options).run(),
+    )
     const leftOut = nothingLeftOut()
     for (const one of partitions) addLeftOut(leftOut, one.leftOut)
     const records = partitions.reduce((sum, one) => sum + one.records, 0)
     const byEarlierRuns = partitions.reduce((sum, one) => sum + one.byEarlierRuns, 0)
     return { partitions, records, byEarlierRuns, leftOut, durationMs: Math.round(clock.monotonicMs() - startedMs) }
   } finally {
-    await release()
+    await Promise.allSettled([...writers.values()].map((writer) => writer.close()))
+    for (const release of releases) await release()
   }
+}
+
+/** The findings of a run, or of its preview, including those of partitions that an earlier run has finished. */
+export function findingsIn({ routes, finished }: ProducePlan, report?: ProduceReport): (TopicPartition & Finding)[] {
+  const current = report?.partitions.map(({ from, findings }) => ({ saved: from, findings })) ?? routes
+  return [...current, ...finished].flatMap(({ saved: { topic, partition }, findings }) =>
+    findings.map((found) => ({ topic, partition, ...found })),
+  )
 }
 
 /** A broker that has just started has none to give yet. */
@@ -89,7 +103,7 @@ const RETRY: RetryPolicy = { retries: 8, firstDelayMs: 250, maxDelayMs: 4000 }
 async function producerId(cluster: ClusterToProduce, clock: Clock, timeoutMs: number): Promise<ProducerId> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await cluster.records.producerId(timeoutMs)
+      return { ...(await cluster.records.producerId(timeoutMs)), epoch: COPY_EPOCH }
     } catch (error) {
       if (!(error instanceof RequestFailedError) || !error.retriable || attempt > RETRY.retries) throw error
       await clock.sleep(delayBeforeRetry(RETRY, attempt))

@@ -3,11 +3,10 @@ import type { RecordBatch } from '../../records/batch.js'
 import { AT } from '../../records/layout.js'
 
 /** One of the times that a batch was sent. */
-interface Sending {
+interface Sending<Name> {
   /** Of the producer. */
   readonly epoch: number
-  /** By sentAs. */
-  readonly name: string
+  readonly name: Name
 }
 
 /**
@@ -15,33 +14,33 @@ interface Sending {
  * raises its epoch and numbers what was not acknowledged from 0 (KIP-360; TransactionManager.bumpIdempotentProducerEpoch, 4.4.0): these batches come first
  * in the new epoch, with the very same records and times. A transaction is aborted instead.
  */
-export class RaisedEpochs {
+export class RaisedEpochs<Name> {
   /** By content; null: the producer sends equal batches, so that equal contents prove nothing. */
-  private readonly sent = new Map<string, Sending[] | null>()
+  private readonly sent = new Map<string, Sending<Name>[] | null>()
   /** By producer and epoch: the sequence behind what it began with and had sent before. */
   private readonly next = new Map<string, number>()
 
   /**
    * Takes note of a batch, in the order in which they were written.
-   * @param name of this sending (sentAs)
-   * @returns whether it was sent before under a lower epoch
+   * @param name of this sending
+   * @returns its sendings under lower epochs
    */
-  add(batch: RecordBatch, name: string): boolean {
+  add(batch: RecordBatch, name: Name): readonly Name[] {
     const { producer, isTransactional } = batch
-    if (producer === null || isTransactional) return false
+    if (producer === null || isTransactional) return []
     const content = contentOf(batch, producer.id)
     const known = this.sent.get(content)
     const sending = { epoch: producer.epoch, name }
     if (known === undefined) this.sent.set(content, [sending])
-    if (known == null || known.some((one) => one.name === name)) return false
-    const isAgain = this.sentBefore(batch).length > 0
-    if (isAgain) known.push(sending)
+    if (known == null || known.some((one) => one.name === name)) return []
+    const before = this.sentBefore(batch)
+    if (before.length > 0) known.push(sending)
     else this.sent.set(content, null)
-    return isAgain
+    return before
   }
 
   /** The names of its earlier sendings; empty: none is known. In the order of a log. */
-  sentBefore(batch: RecordBatch): readonly string[] {
+  sentBefore(batch: RecordBatch): readonly Name[] {
     const { producer, isTransactional, baseOffset, lastOffset } = batch
     if (producer === null || isTransactional || producer.baseSequence < 0) return []
     const { id, epoch, baseSequence } = producer

@@ -6,10 +6,14 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../cluster/snapshot.js'
+import { RefusedError } from '../../recovery/refused.js'
 import { counted } from '../../text/wording.js'
 import type { SavedPartition } from '../reading/saved-partition.js'
-import { refused } from './choose-route.js'
 import type { ClusterToProduce } from './target.js'
+
+export function refused(message: string): RefusedError {
+  return new RefusedError('notProducible', message)
+}
 
 /** Each partition has to be there, led, and that of the same topic: else nothing is produced. */
 export async function refuseTargets(

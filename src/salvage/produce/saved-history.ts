@@ -1,79 +1,90 @@
-import type { RecordBatch } from '../../records/batch.js'
+import type { KafkaRecord, RecordBatch } from '../../records/batch.js'
+import { MalformedBatchError } from '../../records/malformed-batch-error.js'
+import { recordsOf } from '../../records/read-records.js'
+import type { LostRange } from '../../recovery/planning/plan.js'
 import type { SalvagedFile } from '../manifest.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
+import { byPlace, placeOf, spanOf } from '../reading/places.js'
 import { savedBatches } from '../reading/saved-batches.js'
 import type { SavedPartition } from '../reading/saved-partition.js'
-import { byPlace, placeOf } from '../reading/transactions.js'
 
-/** A batch, with the file that says which of its offsets were saved. */
-interface SavedBatch {
+/** What one folder holds of a partition. */
+export interface SavedSource {
+  readonly salvage: OpenedSalvage
+  readonly saved: SavedPartition
+  /** Whether the operator named the folder. Other folders only complete the history. */
+  readonly isNamed: boolean
+  /** Whether an earlier run has produced the folder to the same target. */
+  readonly wasProduced: boolean
+}
+
+/** A log that holds a batch, and the offsets that count in that log. */
+export interface Holder {
+  /** Null: the leader. */
+  readonly source: SavedSource | null
+  readonly ranges: readonly LostRange[]
+}
+
+/** One batch, however many logs hold it. */
+export interface HistoryBatch {
+  /** Compaction may have gone further on one replica than on another: this is the batch with the most records. */
   readonly batch: RecordBatch
-  readonly file: SalvagedFile
+  readonly holders: readonly Holder[]
 }
 
-interface SavedLog {
-  readonly batches: AsyncGenerator<SavedBatch, void, undefined>
-  /** The next one; null: it has ended. */
-  head: SavedBatch | null
-}
+type Batches = AsyncGenerator<HistoryBatch, void, undefined>
 
-/** One batch, however often it was saved. */
-export interface SavedCopies {
-  /** Compaction may have gone further on one replica than on another: the copy with the most records. */
-  readonly batch: RecordBatch
-  /** Which of its offsets were saved, by each copy. */
-  readonly ranges: readonly SalvagedFile['ranges'][]
-}
-
-/** What was saved of a partition, of all replicas, in the order in which it was written: by leader epoch, then offset. @throws InputFileError */
-export async function* savedHistory(
-  { folder }: OpenedSalvage,
-  { files }: SavedPartition,
-): AsyncGenerator<SavedCopies, void, undefined> {
-  const brokers = [...new Set(files.map(({ broker }) => broker))]
-  const logs = brokers.map((broker): SavedLog => {
-    const own = files.filter((file) => file.broker === broker)
-    return { batches: batchesOf(folder, own), head: null }
-  })
-  const advance = async (log: SavedLog) => {
-    const next = await log.batches.next()
-    log.head = next.done === true ? null : next.value
+/**
+ * The batches of all folders and replicas in the order of writing: by leader epoch, then offset.
+ * @param fromLeader batches of the leader to merge in, ascending
+ * @throws InputFileError
+ */
+export async function* savedHistory(sources: readonly SavedSource[], fromLeader?: AsyncIterable<RecordBatch>): Batches {
+  const logs = sources.flatMap((source) => source.saved.files.map((file) => batchesOf(source, file)))
+  if (fromLeader !== undefined) logs.push(leaderBatches(fromLeader))
+  const heads = new Map<Batches, HistoryBatch>()
+  const advance = async (log: Batches): Promise<void> => {
+    const next = await log.next()
+    if (next.done === true) heads.delete(log)
+    else heads.set(log, next.value)
   }
   try {
-    await Promise.all(logs.map(advance))
-    yield* merged(logs, advance)
+    for (const log of logs) await advance(log)
+    while (heads.size > 0) {
+      const { batch } = [...heads.values()].reduce((a, b) =>
+        (byPlace(placeOf(a.batch), placeOf(b.batch)) || b.batch.records - a.batch.records) <= 0 ? a : b,
+      )
+      const same = [...heads].filter(([, head]) => byPlace(placeOf(head.batch), placeOf(batch)) === 0)
+      yield { batch, holders: same.flatMap(([, { holders }]) => holders) }
+      for (const [log] of same) await advance(log)
+    }
   } finally {
     // Where the reader stops early, files are open.
-    await Promise.all(logs.map(({ batches }) => batches.return()))
+    await Promise.all(logs.map((log) => log.return()))
   }
 }
 
-async function* merged(
-  logs: readonly SavedLog[],
-  advance: (log: SavedLog) => Promise<void>,
-): AsyncGenerator<SavedCopies, void, undefined> {
-  for (;;) {
-    const heads = logs.flatMap(({ head }) => (head === null ? [] : [placeOf(head.batch)]))
-    const [some] = heads
-    if (some === undefined) return
-    const first = heads.reduce((least, place) => (byPlace(place, least) < 0 ? place : least), some)
-    const copies: SavedBatch[] = []
-    for (const log of logs) {
-      while (log.head !== null && byPlace(placeOf(log.head.batch), first) === 0) {
-        copies.push(log.head)
-        await advance(log)
-      }
-    }
-    const batch = copies.reduce<RecordBatch | null>(
-      (most, copy) => (most === null || copy.batch.records > most.records ? copy.batch : most),
-      null,
-    )
-    if (batch !== null) yield { batch, ranges: copies.map(({ file }) => file.ranges) }
+/** The logs that hold the record at this offset. The first and last batch of a file can reach beyond its ranges. */
+export function holdersOf({ holders }: HistoryBatch, offset: number): Holder[] {
+  return holders.filter(({ ranges }) => ranges.some(({ from, to }) => from <= offset && offset <= to))
+}
+
+/** The records of a batch, up to the first one that does not decode. */
+export function* decodable(batch: RecordBatch): Generator<KafkaRecord, void, undefined> {
+  try {
+    yield* recordsOf(batch)
+  } catch (error) {
+    if (!(error instanceof MalformedBatchError)) throw error
   }
 }
 
-async function* batchesOf(folder: string, files: readonly SalvagedFile[]): AsyncGenerator<SavedBatch, void, undefined> {
-  for (const file of files) {
-    for await (const batches of savedBatches(folder, file)) for (const batch of batches) yield { batch, file }
+async function* batchesOf(source: SavedSource, file: SalvagedFile): Batches {
+  const holders = [{ source, ranges: file.ranges }]
+  for await (const batches of savedBatches(source.salvage.folder, file)) {
+    for (const batch of batches) yield { batch, holders }
   }
+}
+
+async function* leaderBatches(batches: AsyncIterable<RecordBatch>): Batches {
+  for await (const batch of batches) yield { batch, holders: [{ source: null, ranges: [spanOf(batch)] }] }
 }

@@ -1,14 +1,14 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import type { ClusterRecords, ProduceAnswer } from '../../cluster/records.js'
 import type { ReplicaLog } from '../../cluster/replica-log.js'
-import { knownLeader, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { knownLeader, type PartitionState, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
+import type { RecordBatch } from '../../records/batch.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../recovery/apply/retry.js'
-import type { EpochHistory } from '../../recovery/planning/truncation.js'
+import type { Place } from '../reading/places.js'
 import { replicaBatches } from '../reading/replica-batches.js'
-import type { Place } from '../reading/transactions.js'
-import { NOTHING_PRESENT, type Present, presentIn, type Wanted } from './present.js'
-import type { Produced } from './produce-journal.js'
+import { writtenSince } from './log-places.js'
+import type { ProducerId } from './sent-batch.js'
 
 /** What producing asks of a cluster. */
 export type ClusterToProduce = Pick<Cluster, 'readPartitions' | 'readReplicaLogs'> & {
@@ -23,14 +23,9 @@ export class ProduceError extends Error {
 /** The same command would fail again until something else is changed: the message says what, and what to do next. */
 export class NeedsChangeError extends ProduceError {}
 
-/** A batch of this program in the topic. */
-export interface OwnBatch {
-  /** Of its producer. */
-  readonly epoch: number
-  readonly sequence: number
-  readonly records: number
-  /** Its last record. */
-  readonly last: Place
+/** The leader's log, and the partition's state when the log was read. */
+export interface LeaderLog extends ReplicaLog {
+  readonly state: PartitionState
 }
 
 /** The partition that records are produced to, as its leader has it. */
@@ -55,13 +50,19 @@ export class Target {
     return answer
   }
 
-  /** Where its log ends: what is written from now on follows this place, in this log and in any that an election puts in its place. @throws ProduceError, TransportError */
-  async logEnd(): Promise<Place> {
-    this.end = endOf(await this.log())
+  /** The next batch is stored at this place or later, in this log and in any that an election puts in its place. */
+  get nextPlace(): Place {
     return this.end
   }
 
-  private async log(): Promise<ReplicaLog> {
+  /** Reads the leader's log, and moves `nextPlace` to its end. @throws ProduceError, TransportError */
+  async refresh(): Promise<LeaderLog> {
+    const log = await this.log()
+    this.end = endOf(log)
+    return log
+  }
+
+  private async log(): Promise<LeaderLog> {
     const name = partitionName(this.partition)
     const { found, missing } = await this.cluster.readPartitions([this.partition])
     const [state] = found
@@ -73,15 +74,7 @@ export class Target {
     if (log?.kind !== 'read')
       throw new ProduceError(log?.reason ?? `broker ${leader} did not report the log of ${name}`)
     this.leader = leader
-    return log
-  }
-
-  /** Which of what was saved it holds, of what was written since this place. @throws ProduceError, ReplicaReadError, TransportError */
-  async present(since: Place, wanted: Wanted, own: bigint | null): Promise<Present> {
-    const log = await this.log()
-    const isNothingWanted = wanted.keys === null && wanted.batches.size === 0
-    const present = isNothingWanted ? NOTHING_PRESENT : await presentIn(this.batches(log, since), wanted, own)
-    return { ...present, log }
+    return { ...log, state }
   }
 
   /**
@@ -89,9 +82,9 @@ export class Target {
    * Brokers forget producers, the earlier the older the records' times are, and would store the batch again.
    * @throws ProduceError, ReplicaReadError, TransportError
    */
-  async holds(producer: Produced['producer'], sequence: number): Promise<boolean> {
+  async holds(producer: ProducerId, sequence: number): Promise<boolean> {
     const log = await this.log()
-    for await (const batches of this.batches(log, this.end)) {
+    for await (const batches of this.batches(log, writtenSince(log, this.end))) {
       for (const batch of batches) {
         const { producer: own, lastOffset } = batch
         if (own?.id !== producer.id || own.epoch !== producer.epoch || own.baseSequence !== sequence) continue
@@ -102,28 +95,6 @@ export class Target {
     }
     this.end = endOf(log)
     return false
-  }
-
-  /**
-   * What it has of this producer, of what was written since this place, in its order.
-   * @returns isDeletedFrom: its log begins above that place by now, and what was deleted is not known
-   * @throws ProduceError, ReplicaReadError, TransportError
-   */
-  async own(
-    producer: bigint,
-    since: Place,
-  ): Promise<{ readonly found: readonly OwnBatch[]; readonly isDeletedFrom: boolean }> {
-    const log = await this.log()
-    const found: OwnBatch[] = []
-    for await (const batches of this.batches(log, since)) {
-      for (const { producer: own, baseOffset, lastOffset, leaderEpoch } of batches) {
-        if (own?.id !== producer) continue
-        const last = { epoch: leaderEpoch, offset: lastOffset }
-        found.push({ epoch: own.epoch, sequence: own.baseSequence, records: lastOffset - baseOffset + 1, last })
-      }
-    }
-    this.end = endOf(log)
-    return { found, isDeletedFrom: log.logStartOffset > since.offset }
   }
 
   /** Resolves once all in sync have the record at this offset. @throws ProduceError, TransportError */
@@ -140,25 +111,20 @@ export class Target {
     }
   }
 
-  private batches(log: ReplicaLog, since: Place): ReturnType<typeof replicaBatches> {
-    return replicaBatches(this.cluster.records, log.broker, this.partition, writtenSince(log, since), this.options)
+  /** The leader's batches from offset `from` to the log end, or up to (not including) `end`. @throws ReplicaReadError */
+  async *batches(
+    { broker }: ReplicaLog,
+    from: number,
+    end: number = Number.POSITIVE_INFINITY,
+  ): AsyncGenerator<readonly RecordBatch[], void, undefined> {
+    if (from >= end) return
+    for await (const batches of replicaBatches(this.cluster.records, broker, this.partition, from, this.options)) {
+      yield batches.filter(({ baseOffset }) => baseOffset < end)
+      if (batches.some(({ lastOffset }) => lastOffset + 1 >= end)) return
+    }
   }
 }
 
 function endOf({ epochs, logEndOffset }: ReplicaLog): Place {
   return { epoch: epochs.at(-1)?.epoch ?? -1, offset: logEndOffset }
-}
-
-/**
- * From which offset on a log may hold records that were written at this place or later, whichever log the place is of. An epoch has one leader, which
- * only appends, so later records have a higher epoch, or the same and a higher offset.
- */
-export function writtenSince({ epochs, logStartOffset, logEndOffset }: EpochHistory, { epoch, offset }: Place): number {
-  const next = epochs.findIndex((one) => one.epoch > epoch)
-  // Below the first known epoch there may be any.
-  if (next === 0 || epochs.length === 0) return logStartOffset
-  const end = epochs[next]?.startOffset ?? logEndOffset
-  const last = epochs.at(next === -1 ? -1 : next - 1)
-  if (last === undefined || last.epoch < epoch) return end
-  return Math.min(end, Math.max(last.startOffset, offset))
 }

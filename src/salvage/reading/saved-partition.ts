@@ -110,6 +110,7 @@ export async function surveyPartition(salvage: OpenedSalvage, partition: SavedPa
 async function survey(folder: string, { files }: SavedPartition): Promise<Transactions> {
   const transactions = new Transactions()
   for (const file of files) {
+    transactions.cover(file.ranges)
     const hash = createHash('sha256')
     for await (const batches of savedBatches(folder, file, (bytes) => hash.update(bytes))) {
       for (const batch of batches) transactions.add(batch)

@@ -1,6 +1,8 @@
 import type { RecordBatch } from '../../records/batch.js'
 import { MalformedBatchError } from '../../records/malformed-batch-error.js'
 import { recordsOf } from '../../records/read-records.js'
+import type { LostRange } from '../../recovery/planning/plan.js'
+import { byPlace, countBefore, type Place, PlaceSet, placeOf, spanOf } from './places.js'
 
 /** open: no saved marker says how it ended; the elected log may have one. */
 export type TransactionOutcome = 'committed' | 'aborted' | 'open'
@@ -21,16 +23,20 @@ export function controlKind(batch: RecordBatch): ControlKind {
   return 'other'
 }
 
-interface Marker extends Place {
+export interface Marker extends Place {
   readonly outcome: 'committed' | 'aborted'
   readonly producerEpoch: number
 }
 
+/** A batch without its records. */
+export type BatchHeader = Omit<RecordBatch, 'bytes'>
+
 /** What was saved of one producer. */
 interface TransactionalProducer {
+  /** Ascending. */
   readonly markers: Marker[]
-  /** Where its first record of each producer epoch stands. */
-  readonly firsts: Map<number, Place>
+  /** The first and the last data batch of each producer epoch, and the one with sequence 0. */
+  readonly epochs: Map<number, { first: Place; last: Place; start: Place | null }>
 }
 
 /**
@@ -39,69 +45,85 @@ interface TransactionalProducer {
  */
 export class Transactions {
   private readonly producers = new Map<bigint, TransactionalProducer>()
-  private sorted = true
+  /** Offsets that were read. Any other offset may hold a marker. */
+  private readonly read = new PlaceSet()
+
+  /** Notes offsets that were read, including those that compaction has emptied. */
+  cover(ranges: readonly LostRange[]): void {
+    for (const { epoch, from, to } of ranges) if (epoch !== null) this.read.addSpan({ epoch, from, to })
+  }
 
   /** Takes note of markers, and of what they may end; in any order. */
   add(batch: RecordBatch): void {
+    this.read.addSpan(spanOf(batch))
     if (!batch.isTransactional || batch.producer === null) return
     const { id, epoch } = batch.producer
     const place = placeOf(batch)
-    const producer = this.producers.get(id) ?? { markers: [], firsts: new Map<number, Place>() }
+    const producer: TransactionalProducer = this.producers.get(id) ?? { markers: [], epochs: new Map() }
     this.producers.set(id, producer)
     if (!batch.isControl) {
-      const first = producer.firsts.get(epoch)
-      if (first === undefined || byPlace(place, first) < 0) producer.firsts.set(epoch, place)
+      const written = producer.epochs.get(epoch) ?? { first: place, last: place, start: null }
+      if (batch.producer.baseSequence === 0) written.start ??= place
+      if (byPlace(place, written.first) < 0) written.first = place
+      if (byPlace(place, written.last) > 0) written.last = place
+      producer.epochs.set(epoch, written)
       return
     }
     const kind = controlKind(batch)
     if (kind === 'other') return
-    producer.markers.push({ ...place, outcome: kind === 'commit' ? 'committed' : 'aborted', producerEpoch: epoch })
-    this.sorted = false
+    const marker: Marker = { ...place, outcome: kind === 'commit' ? 'committed' : 'aborted', producerEpoch: epoch }
+    producer.markers.splice(markersUpTo(producer, place), 0, marker)
   }
 
   /** Null: the batch belongs to none. */
-  outcomeOf(batch: RecordBatch): TransactionOutcome | null {
+  outcomeOf(batch: BatchHeader): TransactionOutcome | null {
     if (!batch.isTransactional || batch.isControl || batch.producer === null) return null
-    if (!this.sorted) for (const { markers } of this.producers.values()) markers.sort(byPlace)
-    this.sorted = true
+    return this.markerOf(batch)?.outcome ?? 'open'
+  }
+
+  /** The marker that ended the transaction of a data batch; null: none is known. */
+  markerOf(batch: BatchHeader): Marker | null {
+    if (!batch.isTransactional || batch.producer === null) return null
     const producer = this.producers.get(batch.producer.id)
-    if (producer === undefined) return 'open'
-    const { markers } = producer
+    if (producer === undefined) return null
     const place = placeOf(batch)
-    let [low, high] = [0, markers.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const marker = markers[middle]
-      if (marker !== undefined && byPlace(marker, place) <= 0) low = middle + 1
-      else high = middle
-    }
-    // Later ones have no lower producer epoch: what this one does not end, none does.
-    const next = markers[low]
-    return next !== undefined && endsEpoch(next, batch.producer.epoch, producer) ? next.outcome : 'open'
+    // Later markers have no lower producer epoch, so only the next one can end the transaction.
+    const next = producer.markers[markersUpTo(producer, place)]
+    if (next === undefined) return null
+    // Before KIP-890 many transactions share an epoch: behind a gap, the marker may belong to a later one.
+    if (next.producerEpoch === batch.producer.epoch) return this.read.connects(place, next) ? next : null
+    if (next.producerEpoch !== batch.producer.epoch + 1 || !beginsEpoch(producer, next)) return null
+    // A gap can also hide the restart of an older producer, whose next transaction this marker commits.
+    return next.outcome === 'aborted' || this.read.connects(place, next) || this.commitsBump(producer) ? next : null
+  }
+
+  /** A producer's COMMIT markers, each with the place before which its transaction has no record; null: unknown. */
+  commitsOf(id: bigint): { readonly marker: Marker; readonly begin: Place | null }[] {
+    const { markers = [], epochs } = this.producers.get(id) ?? {}
+    return markers.flatMap((marker, index) => {
+      if (marker.outcome !== 'committed') return []
+      const starts = [0, 1].flatMap((bump) => epochs?.get(marker.producerEpoch - bump)?.start ?? [])
+      const bounds = [...starts, markers[index - 1] ?? []].flat().filter((place) => byPlace(place, marker) <= 0)
+      return { marker, begin: bounds.sort(byPlace).at(-1) ?? null }
+    })
+  }
+
+  /** Whether a gapless part of the log shows that this producer's commits bump its epoch (KIP-890). */
+  private commitsBump(producer: TransactionalProducer): boolean {
+    return producer.markers.some((marker) => {
+      const last = producer.epochs.get(marker.producerEpoch - 1)?.last
+      if (last === undefined || marker.outcome !== 'committed') return false
+      return beginsEpoch(producer, marker) && this.read.connects(last, marker)
+    })
   }
 }
 
-/**
- * Whether a marker ends a transaction of this producer epoch. It has the same one, or the next: since KIP-890 each end raises it, and before that an abort
- * by the coordinator does. Where the producer has written with the marker's own epoch before, it ended that.
- */
-function endsEpoch(marker: Marker, epoch: number, { firsts }: TransactionalProducer): boolean {
-  if (marker.producerEpoch === epoch) return true
-  if (marker.producerEpoch !== epoch + 1) return false
-  const own = firsts.get(marker.producerEpoch)
-  return own === undefined || byPlace(own, marker) > 0
+/** Since KIP-890 every marker begins an epoch; before it, an abort by the coordinator does. */
+function beginsEpoch({ epochs }: TransactionalProducer, marker: Marker): boolean {
+  const first = epochs.get(marker.producerEpoch)?.first
+  return first === undefined || byPlace(first, marker) > 0
 }
 
-/** Where a record stands in the history of a partition: two are the same where epoch and offset are. */
-export interface Place {
-  readonly epoch: number
-  readonly offset: number
-}
-
-export function placeOf({ leaderEpoch, baseOffset }: RecordBatch): Place {
-  return { epoch: leaderEpoch, offset: baseOffset }
-}
-
-export function byPlace(a: Place, b: Place): number {
-  return a.epoch - b.epoch || a.offset - b.offset
+function markersUpTo({ markers }: TransactionalProducer, place: Place): number {
+  return countBefore(markers, (marker) => byPlace(marker, place) <= 0)
 }

@@ -10,6 +10,7 @@ const TOOLS = {
   'kafka-leader-election.sh': 'org.apache.kafka.tools.LeaderElectionCommand',
   'kafka-reassign-partitions.sh': 'org.apache.kafka.tools.reassign.ReassignPartitionsCommand',
   'kafka-share-groups.sh': 'org.apache.kafka.tools.consumer.group.ShareGroupCommand',
+  'kafka-transactions.sh': 'org.apache.kafka.tools.TransactionsCommand',
   'kafka-run-class.sh': '',
 }
 

@@ -88,7 +88,7 @@ it('what elections cut between the runs is produced again, behind what they left
       const { folder } = await madeSalvage(TWO_LOGS.slice(0, 1))
       const history = new History(known)
       await history.play(folder, steps)
-      const { records } = await planProduce(history.topics, 'made-cluster', folder, CHOICE, hurriedClock())
+      const { records } = await planProduce(history.topics, 'made-cluster', [folder], CHOICE, { clock: hurriedClock() })
       const report = await produce(history.topics, folder)
       expect(failuresOf(report).filter((failure) => failure !== null)).toEqual([])
       expect(report.records - report.byEarlierRuns).toBe(records)

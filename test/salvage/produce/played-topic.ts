@@ -16,11 +16,15 @@ export const LIMITS: TopicLimits = {
   isCompacted: false,
   deletesByTime: true,
   retentionMs: null,
+  deleteRetentionMs: 86_400_000,
+  minInsyncReplicas: 1,
+  maxAge: null,
+  maxLead: null,
 }
 
 /** A clock that nothing waits for. */
-export const hurriedClock = (): Clock => {
-  let now = 0
+export const hurriedClock = (start = 0): Clock => {
+  let now = start
   return {
     monotonicMs: () => now,
     now: () => new Date(now),
@@ -42,6 +46,9 @@ export class PlayedTopics implements ClusterToProduce {
   states = new Map<string, Partial<PartitionState>>()
   /** Of the leaders. */
   epoch = 9
+  logStartOffset = 0
+  /** The wall clock of a run, ms since 1970. */
+  now = 0
   /** Called before and after each request; what it throws is the request's end. */
   step: (request: string, isDone: boolean) => void = () => {}
   private producers = 0n
@@ -78,7 +85,8 @@ export class PlayedTopics implements ClusterToProduce {
     fetch: (_, [wanted]) =>
       this.request('fetch', (): FetchedRecords[] => {
         const { offset, ...partition } = wanted!
-        if (offset > this.endOf(partitionName(partition))) return [{ ...partition, kind: 'outOfRange' }]
+        if (offset < this.logStartOffset || offset > this.endOf(partitionName(partition)))
+          return [{ ...partition, kind: 'outOfRange' }]
         const batches = (this.logs.get(partitionName(partition)) ?? []).filter(
           (bytes) => [...batchesIn(bytes)][0]!.lastOffset >= offset,
         )
@@ -113,7 +121,7 @@ export class PlayedTopics implements ClusterToProduce {
         const log = {
           kind: 'read',
           broker: LEADER,
-          logStartOffset: 0,
+          logStartOffset: this.logStartOffset,
           logEndOffset,
           highWatermark: logEndOffset,
           epochs,
@@ -136,6 +144,8 @@ export class PlayedTopics implements ClusterToProduce {
       if (epochs.at(-1)?.epoch !== epoch) epochs.push({ epoch, startOffset })
     }
     return epochs
+      .map(({ epoch, startOffset }) => ({ epoch, startOffset: Math.max(startOffset, this.logStartOffset) }))
+      .filter(({ startOffset }, index, all) => startOffset !== all[index + 1]?.startOffset)
   }
 
   private endOf(name: string): number {

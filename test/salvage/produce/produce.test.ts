@@ -67,9 +67,12 @@ describe('produced records', () => {
     }
     expect(failuresOf(await produce(topics, folder))).toEqual(['connection lost'])
     topics.step = () => {}
-    await expect(produce(topics, folder, all)).rejects.toThrow(/run the same command without it first, then again/)
-    expect((await produce(topics, folder)).leftOut).toMatchObject({ uncommitted: 0 })
-    expect(await produce(topics, folder, all)).toMatchObject({ records: 1, leftOut: { savedTwice: 0 } })
+    expect(await produce(topics, folder)).toMatchObject({ records: 3, byEarlierRuns: 2, leftOut: { uncommitted: 1 } })
+    expect(await produce(topics, folder, all)).toMatchObject({
+      records: 4,
+      byEarlierRuns: 3,
+      leftOut: { savedTwice: 0 },
+    })
     const produced = ['value-0', 'value-2', 'value-3', 'value-1']
     expect(valuesIn(topics)).toEqual(produced)
     for (const includeUncommitted of [true, false]) {
@@ -148,7 +151,7 @@ describe('produced records', () => {
     // Of epoch 5 the leader has up to offset 3; behind it stands another leader's record.
     for (const offset of [0, 1, 2, 3]) topics.append('ledger-0', batch([offset]), 5)
     topics.append('ledger-0', batch([4], { records: [record(4, { value: Buffer.from('newer') })] }))
-    expect((await planProduce(topics, 'made-cluster', folder, CHOICE)).records).toBe(2)
+    expect((await planProduce(topics, 'made-cluster', [folder], CHOICE)).records).toBe(2)
     expect(await produce(topics, folder)).toMatchObject({ records: 2, leftOut: { notCut: 3 } })
     const produced = ['value-0', 'value-1', 'value-2', 'value-3', 'newer', 'value-4', 'value-5']
     expect(valuesIn(topics)).toEqual(produced)
@@ -254,7 +257,7 @@ describe('produced records', () => {
     ])
     const topics = new PlayedTopics(['ledger-0'])
     topics.limits = { ...LIMITS, maxMessageBytes: 1000 }
-    const plan = await planProduce(topics, 'made-cluster', folder, CHOICE)
+    const plan = await planProduce(topics, 'made-cluster', [folder], CHOICE)
     const obstacle = expect.stringMatching(/^offset 1 takes 2,\d+ bytes, .* is 1,000: raise it/)
     expect(plan.routes[0]).toMatchObject({ records: 1, obstacle })
     expect(await produce(topics, folder)).toMatchObject({ records: 1, partitions: [{ failure: obstacle }] })
@@ -279,7 +282,7 @@ describe('a producer that was interrupted', () => {
     }
     expect(failuresOf(await produce(topics, folder))).toContain('connection lost')
     topics.step = () => {}
-    const plan = await planProduce(topics, 'made-cluster', folder, CHOICE)
+    const plan = await planProduce(topics, 'made-cluster', [folder], CHOICE)
     const report = await produce(topics, folder)
     expect(producedText(plan, report)).toEqual([
       '16 records produced, 6 of them by this run; 2 of 2 partitions complete',
@@ -331,12 +334,13 @@ describe('another election cuts what was produced', () => {
     const topics = new PlayedTopics(['ledger-0'])
     await produce(topics, folder)
     topics.logs.set('ledger-0', [])
-    for (const offset of [0, 1, 2, 3]) topics.append('ledger-0', batch([offset]), 10)
-    const plan = await planProduce(topics, 'made-cluster', folder, CHOICE)
+    topics.epoch = 10
+    for (const offset of [0, 1, 2, 3]) topics.append('ledger-0', batch([offset]))
+    const plan = await planProduce(topics, 'made-cluster', [folder], CHOICE)
     expect(plan).toMatchObject({ records: 3, finished: [], cut: [{ topic: 'ledger', partition: 0 }] })
     expect(failuresOf(await produce(topics, folder))).toEqual([null])
     expect(valuesIn(topics).slice(4)).toEqual(['value-10', 'value-11', 'value-12'])
-    expect((await planProduce(topics, 'made-cluster', folder, CHOICE)).routes).toEqual([])
+    expect((await planProduce(topics, 'made-cluster', [folder], CHOICE)).routes).toEqual([])
   })
 
   it('some of it, while it is produced: that is said, and the rest is not there twice', async () => {

@@ -1,7 +1,8 @@
 import { cpSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
-import { expect, onTestFinished } from 'vitest'
+import { expect } from 'vitest'
 import type { ProcessTable } from '../../../src/recovery/journal/process-table.js'
+import type { KnownSalvages } from '../../../src/salvage/produce/history-folders.js'
 import { type ProduceReport, produceSaved } from '../../../src/salvage/produce/produce.js'
 import { type ProduceChoice, planProduce } from '../../../src/salvage/produce/produce-plan.js'
 import { batch, type MadeLog, madeSalvage } from '../made-salvage.js'
@@ -12,11 +13,23 @@ const processes: ProcessTable = {
   self: () => ({ pid: 1, host: 'test', bootId: null, startTicks: null, pidNamespace: null }),
   stateOf: () => 'gone',
 }
-export const CHOICE: ProduceChoice = { to: null, includeUncommitted: false }
+export const CHOICE: ProduceChoice = { to: null, includeUncommitted: false, includeDeleted: false }
 
-export async function produce(topics: PlayedTopics, folder: string, choice: Partial<ProduceChoice> = {}) {
-  const clock = hurriedClock()
-  const plan = await planProduce(topics, 'made-cluster', folder, { ...CHOICE, ...choice }, clock)
+export async function produce(
+  topics: PlayedTopics,
+  folders: string | readonly string[],
+  choice: Partial<ProduceChoice> = {},
+  known: Partial<KnownSalvages> = {},
+) {
+  const clock = hurriedClock(topics.now)
+  const knownSalvages = async () => ({ folders: [], journals: [], ...known })
+  const plan = await planProduce(
+    topics,
+    'made-cluster',
+    [folders].flat(),
+    { ...CHOICE, ...choice },
+    { clock, knownSalvages },
+  )
   const options = { requestTimeoutMs: 1000, stop: new AbortController().signal, onStored: () => {} }
   return produceSaved(topics, plan, { clock, processes }, options)
 }
@@ -63,7 +76,8 @@ export async function killAndContinue(stride: number, forgetsProducers: boolean)
       expect(at).toBeGreaterThan(30)
       return
     }
-    onTestFinished(() => rm(left, { recursive: true, force: true }))
+    // The dead process went on writing there.
+    await rm(folder, { recursive: true })
     const report = await produce(topics, left)
     expect([at, failuresOf(report)]).toEqual([at, report.partitions.map(() => null)])
     expect([at, valuesIn(topics), valuesIn(topics, 'ledger-1')]).toEqual([at, ALL, ALL])

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { writtenSince } from '../../../src/salvage/produce/target.js'
-import { byPlace } from '../../../src/salvage/reading/transactions.js'
+import { writtenSince } from '../../../src/salvage/produce/log-places.js'
+import { byPlace } from '../../../src/salvage/reading/places.js'
 import { runs } from '../../runs.js'
 
 /** The epoch of each record. */

@@ -1,0 +1,29 @@
+import { dirname, join } from 'node:path'
+import { stateFolders } from '../../config/state-folder.js'
+import { salvageFoldersOf } from '../../history/list-runs.js'
+import type { KnownSalvages } from '../../salvage/produce/history-folders.js'
+import { pathsIn, rememberedSalvages, rememberSalvage } from '../../salvage/produce/known-salvages.js'
+import { errorText } from '../../text/error-text.js'
+import type { Output } from '../process/output.js'
+
+function inStateFolder(name: string): string {
+  return join(dirname(stateFolders().reports), name)
+}
+
+/** The folders that this user has saved to or produced from: by an election, in the console, or with `salvage`. */
+export async function knownSalvages(clusterId: string): Promise<KnownSalvages> {
+  const { folders, journals } = await rememberedSalvages(inStateFolder('salvage-index'), clusterId)
+  const ofElections = await salvageFoldersOf(stateFolders().reports, clusterId)
+  return { folders: [...folders, ...ofElections, ...(await pathsIn(inStateFolder('salvages')))], journals }
+}
+
+/** Lets later runs of `salvage produce` find this folder. A failure is only a warning. */
+export async function noteSalvage(output: Output, clusterId: string, folder: string): Promise<void> {
+  try {
+    await rememberSalvage(inStateFolder('salvage-index'), clusterId, folder)
+  } catch (error) {
+    output.note(
+      `warning: name ${folder} whenever you produce another salvage: it could not be remembered (${errorText(error)})`,
+    )
+  }
+}

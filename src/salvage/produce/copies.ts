@@ -1,0 +1,84 @@
+import type { RecordBatch } from '../../records/batch.js'
+import type { EpochHistory } from '../../recovery/planning/truncation.js'
+import { type Place, toPlaces } from '../reading/places.js'
+import { holds, writtenSince } from './log-places.js'
+import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
+
+/** The batches that this program sent, from all journals. A copy has the identity and the age of its original. */
+export class Copies {
+  private readonly sent = new Map<string, SentBatch>()
+
+  /** @param batches where several journals list a batch, the first one counts */
+  constructor(batches: readonly SentBatch[]) {
+    for (const batch of batches) if (!this.sent.has(sentKey(batch))) this.sent.set(sentKey(batch), batch)
+  }
+
+  get batches(): readonly SentBatch[] {
+    return [...this.sent.values()]
+  }
+
+  includes(batch: RecordBatch): boolean {
+    return this.sent.has(storedKey(batch))
+  }
+
+  /** Whether this program sent the batch, and no journal at hand lists it. */
+  isUnexplained(batch: RecordBatch): boolean {
+    return batch.producer?.epoch === COPY_EPOCH && !batch.isTransactional && !this.includes(batch)
+  }
+
+  /** Maps an offset of the batch to the place where that record was first written. */
+  originsIn(batch: RecordBatch): (offset: number) => Place {
+    const origins = toPlaces(this.sent.get(storedKey(batch))?.origins ?? [])
+    return (offset) => origins[offset - batch.baseOffset] ?? { epoch: batch.leaderEpoch, offset }
+  }
+}
+
+/** The first offset of a log that can hold one of these batches. */
+export function firstOffsetOf(sent: readonly Pick<SentBatch, 'since'>[], log: EpochHistory): number {
+  return sent.reduce((first, { since }) => Math.min(first, writtenSince(log, since)), log.logEndOffset)
+}
+
+/** Finds out, while the leader's log is read, which copies have survived. */
+export class CopyScan {
+  private readonly found = new Set<string>()
+  /** The last offset that holds a copy; null: none does. */
+  lastCopy: number | null = null
+  /** The last offset whose record the log cleaner may have removed; null: the log has no gap. */
+  lastGap: number | null = null
+  /** The first and last offset of each run of offsets that has lost whole batches, ascending. */
+  readonly emptied: number[] = []
+
+  /** @param next the offset at which reading starts */
+  constructor(
+    private readonly copies: Copies,
+    private readonly log: EpochHistory,
+    private next: number,
+  ) {}
+
+  add(batch: RecordBatch): void {
+    const { baseOffset, lastOffset } = batch
+    if (baseOffset > this.next) {
+      this.lastGap = baseOffset - 1
+      this.emptied.push(this.next, baseOffset - 1)
+    }
+    if (batch.records === 0) this.emptied.push(baseOffset, lastOffset)
+    if (batch.records <= lastOffset - baseOffset) this.lastGap = lastOffset
+    this.next = lastOffset + 1
+    if (!this.copies.includes(batch)) return
+    this.found.add(storedKey(batch))
+    this.lastCopy = lastOffset
+  }
+
+  /** Called at the end of the log, whose last offsets may be cleaned, too. */
+  finish(): void {
+    if (this.next < this.log.logEndOffset) this.lastGap = this.log.logEndOffset - 1
+  }
+
+  /** Whether the topic holds the batch, or held it until retention or compaction removed it. */
+  isPresent(batch: Omit<SentBatch, 'origins'>): boolean {
+    if (this.found.has(sentKey(batch))) return true
+    if (!batch.isStored) return false
+    const isCleaned = this.lastGap !== null && batch.witness !== null && holds(this.log, batch.witness)
+    return isCleaned || batch.since.offset < this.log.logStartOffset
+  }
+}

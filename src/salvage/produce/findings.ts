@@ -1,0 +1,51 @@
+import { count } from '../../text/wording.js'
+import type { Span } from '../reading/places.js'
+
+/** Records that the operator has to know of by their offsets. */
+export interface Finding {
+  readonly code: FindingCode
+  readonly ranges: readonly Span[]
+  /** One line: what happened to them, and what to do. */
+  readonly text: string
+}
+
+const ON_REQUEST = 'To produce them anyway, add --include-deleted, or use --to with another topic'
+
+const TEXTS = {
+  committedElsewhere: (offsets: string) =>
+    `the committed records at ${offsets} are included: another folder holds them, and their COMMIT marker is known now`,
+  wronglyAborted: (offsets: string) =>
+    `the committed records at ${offsets} are included: an election cut their COMMIT marker, and Kafka then aborted them`,
+  wronglyCommitted: (offsets: string) =>
+    `consumers see the aborted records at ${offsets}: an election cut their ABORT marker. Correct them in the application`,
+  partialCommit: (offsets: string) =>
+    `the transaction that was committed at ${offsets} may lack records: its beginning was not found whole on the leader. Check it in the application`,
+  unknownOutcome: (offsets: string) =>
+    `the records at ${offsets} are left out: the outcome of their transaction is unknown. Save the disks of the other replicas with salvage take --log-dir, or add --include-uncommitted`,
+  belowLogStart: (offsets: string) =>
+    `the records at ${offsets} are left out: retention or DeleteRecords has removed these offsets from the topic. ${ON_REQUEST}`,
+  keyMaybeDeleted: (offsets: string) =>
+    `the records at ${offsets} are left out: their keys may have been deleted since, and the tombstones cleaned. ${ON_REQUEST}`,
+  expired: (offsets: string) =>
+    `the records at ${offsets} are older than the topic's retention.ms, so Kafka may delete them at once. To keep them, use --to with another topic`,
+  unexplainedCopies: (offsets: string) =>
+    `the topic holds records from another salvage folder at ${offsets}. Name that folder too, or a record that both folders hold is produced twice`,
+} as const
+
+export type FindingCode = keyof typeof TEXTS
+
+/** No finding for empty ranges. */
+export function finding(code: FindingCode, ranges: readonly Span[]): Finding[] {
+  return ranges.length === 0 ? [] : [{ code, ranges, text: TEXTS[code](rangesText(ranges)) }]
+}
+
+/** Ranges that a line lists; JSON has all of them. */
+const LISTED = 4
+
+/** "offsets 5 to 9, 12". */
+export function rangesText(ranges: readonly Span[]): string {
+  const listed = ranges.slice(0, LISTED).map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`))
+  const more = ranges.length > LISTED ? ` and ${count(ranges.length - LISTED)} more (see --json)` : ''
+  const isSingle = ranges.length === 1 && ranges[0]?.from === ranges[0]?.to
+  return `${isSingle ? 'offset' : 'offsets'} ${listed.join(', ')}${more}`
+}

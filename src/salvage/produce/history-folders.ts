@@ -1,0 +1,89 @@
+import { readdir, realpath, stat } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { partitionName, sameTopic } from '../../cluster/snapshot.js'
+import { errorText } from '../../text/error-text.js'
+import { MANIFEST_NAME } from '../manifest-file.js'
+import { type OpenedSalvage, openSalvage } from '../reading/open-salvage.js'
+import { damageOf, type SavedPartition, type SavedSelection, savedPartitions } from '../reading/saved-partition.js'
+import { ProducedBefore } from './produce-journal.js'
+
+/** A salvage folder with its journal. */
+export interface HistoryFolder {
+  readonly salvage: OpenedSalvage
+  readonly isNamed: boolean
+  /** The partitions that matter to this run, by partitionName. */
+  readonly partitions: ReadonlyMap<string, SavedPartition>
+  readonly journal: ProducedBefore
+}
+
+/** What a machine remembers of a cluster's salvages. */
+export interface KnownSalvages {
+  readonly folders: readonly string[]
+  /** Paths of journal backups, which outlive their folders. */
+  readonly journals: readonly string[]
+}
+
+/** The rest of the named folders' history. */
+export interface RelatedSalvages {
+  readonly folders: readonly HistoryFolder[]
+  readonly backups: readonly ProducedBefore[]
+  /** One line for each part that cannot be read. */
+  readonly problems: readonly string[]
+}
+
+/** Opens each folder once, however often it is named. @throws InputFileError */
+export async function openNamed(paths: readonly string[], selection: SavedSelection): Promise<HistoryFolder[]> {
+  const folders = new Map<string, HistoryFolder>()
+  for (const path of paths) {
+    const salvage = await openSalvage(path)
+    const partitions = new Map(
+      savedPartitions(salvage.manifest, selection).map((saved) => [partitionName(saved), saved]),
+    )
+    folders.set(await realpath(path), { salvage, isNamed: true, partitions, journal: await ProducedBefore.read(path) })
+  }
+  return [...folders.values()]
+}
+
+/** Finds other salvages of the same partitions: those that this machine knows, and those beside a named folder. */
+export async function openRelated(named: readonly HistoryFolder[], known: KnownSalvages): Promise<RelatedSalvages> {
+  const own = await Promise.all(named.map(({ salvage }) => realpath(salvage.folder)))
+  const candidates = [...known.folders, ...(await Promise.all(own.map(salvagesBeside))).flat()]
+  const paths = new Set((await Promise.all(candidates.map((path) => realpath(path).catch(() => [])))).flat())
+  const problems: string[] = []
+  const readJournal = (folder: string, name?: string): Promise<ProducedBefore | null> =>
+    ProducedBefore.read(folder, name).catch((error: unknown) => {
+      problems.push(errorText(error))
+      return null
+    })
+  const folders: HistoryFolder[] = []
+  for (const path of paths) {
+    const salvage = own.includes(path) ? null : await openSalvage(path).catch(() => null)
+    if (salvage === null || salvage.manifest.clusterId !== named[0]?.salvage.manifest.clusterId) continue
+    const partitions = new Map<string, SavedPartition>()
+    for (const saved of savedPartitions(salvage.manifest, {})) {
+      const wanted = named.flatMap((folder) => folder.partitions.get(partitionName(saved)) ?? [])
+      if (!wanted.some(({ topicId }) => sameTopic(saved, topicId))) continue
+      const damage = await damageOf(path, saved)
+      if (damage !== null) problems.push(damage)
+      // The journal of damaged files still explains their copies.
+      partitions.set(partitionName(saved), damage === null ? saved : { ...saved, files: [] })
+    }
+    const journal = partitions.size === 0 ? null : await readJournal(path)
+    if (journal !== null) folders.push({ salvage, isNamed: false, partitions, journal })
+  }
+  const backups = await Promise.all(known.journals.map((path) => readJournal(dirname(path), basename(path))))
+  return { folders, backups: backups.filter((journal) => journal !== null), problems }
+}
+
+/** Only folders of the same owner count: in a shared directory, anyone could plant records. */
+async function salvagesBeside(folder: string): Promise<string[]> {
+  const ownerOf = async (path: string): Promise<number | undefined> =>
+    (await stat(join(path, MANIFEST_NAME)).catch(() => null))?.uid
+  const owner = await ownerOf(folder)
+  const found: string[] = []
+  for (const entry of await readdir(dirname(folder), { withFileTypes: true }).catch(() => [])) {
+    const path = join(dirname(folder), entry.name)
+    if (entry.isDirectory() && (await ownerOf(path)) === owner) found.push(path)
+  }
+  return found
+}

@@ -1,0 +1,36 @@
+import { createHash } from 'node:crypto'
+import { byPlace, type Place } from '../reading/places.js'
+
+/** Keys up to this many bytes are kept as they are; longer ones as a hash. */
+const LONGEST_OWN_NAME = 32
+
+export function keyName(key: Buffer): string {
+  // Prefixed, so that no short key is taken for the hash of a long one.
+  if (key.length <= LONGEST_OWN_NAME) return `=${key.toString('latin1')}`
+  return `#${createHash('sha256').update(key).digest('base64')}`
+}
+
+/** A key by keyName, and where its record was first written. */
+export type KeyWrite = readonly [key: string, origin: Place]
+
+/** The newest write of each key. */
+export class KeyWrites {
+  private readonly newest = new Map<string, Place>()
+
+  get writes(): Iterable<KeyWrite> {
+    return this.newest
+  }
+
+  add(writes: Iterable<KeyWrite>): void {
+    for (const [key, origin] of writes) if (!this.hasNewer(key, origin)) this.newest.set(key, origin)
+  }
+
+  has(key: string): boolean {
+    return this.newest.has(key)
+  }
+
+  hasNewer(key: string, than: Place): boolean {
+    const newest = this.newest.get(key)
+    return newest !== undefined && byPlace(newest, than) > 0
+  }
+}

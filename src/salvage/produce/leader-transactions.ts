@@ -1,0 +1,147 @@
+import { addTo, countUp, groupBy } from '../../lib/groups.js'
+import type { RecordBatch } from '../../records/batch.js'
+import { byPlace, countBefore, type Place, PlaceSet, placeOf, spanOf } from '../reading/places.js'
+import { type BatchHeader, controlKind, type TransactionOutcome } from '../reading/transactions.js'
+import { type KeyWrite, KeyWrites } from './key-writes.js'
+import { writtenSince } from './log-places.js'
+import type { Attempts } from './retries.js'
+import type { Survey } from './survey.js'
+import type { LeaderLog, Target } from './target.js'
+
+/** How far before the cut the beginning of a transaction is searched, in offsets; each window extends the last. */
+const SEARCH_WINDOWS = [1_000, 30_000, 1_000_000]
+
+/** Markers kept after a producer's saved batches. The first may end them; the others show how it numbers epochs. */
+const LATER_MARKERS = 10
+
+/**
+ * The offset from which the leader's log holds the transactions that an election cut in two. Searches backwards from
+ * the cut for each producer's previous marker or first sequence.
+ * @throws ReplicaReadError
+ */
+export async function firstTransactionOffset(target: Target, log: LeaderLog, { producers }: Survey): Promise<number> {
+  const split = [...producers].filter(([, { mayBeginEarlier, hasMarker }]) => hasMarker && mayBeginEarlier)
+  let offset = log.logEndOffset
+  for (const [cut, group] of groupBy(split, ([, { first }]) => writtenSince(log, first))) {
+    const searched = new Set(group.map(([id]) => id))
+    let end = cut
+    for (const window of SEARCH_WINDOWS) {
+      if (searched.size === 0) break
+      const from = Math.max(log.logStartOffset, cut - window)
+      for await (const batches of target.batches(log, from, end)) {
+        for (const { producer, isControl } of batches) {
+          if (producer !== null && (isControl || producer.baseSequence === 0)) searched.delete(producer.id)
+        }
+      }
+      end = from
+    }
+    offset = Math.min(offset, end)
+  }
+  return offset
+}
+
+/** The effects of a transaction on the leader, held back until its marker is read. */
+interface OpenTransaction {
+  readonly keys: KeyWrites
+  readonly retries: [Attempts, Place][]
+  /** The batches that a saved marker may end. */
+  readonly batches: BatchHeader[]
+}
+
+/**
+ * Reads the leader's log as a read_committed consumer does, and compares each outcome with the saved markers.
+ * Once an election has cut a marker, the producer's next marker decides on the leader, rightly or not.
+ */
+export class LeaderTransactions {
+  /** Keys that a consumer sees. */
+  readonly committedKeys = new KeyWrites()
+  readonly openKeys = new KeyWrites()
+  /** Committed records that the leader has aborted. */
+  readonly wronglyAborted = new PlaceSet()
+  /** Aborted records that the leader has committed. */
+  readonly wronglyCommitted = new PlaceSet()
+  /** Committed records whose transaction is still open on the leader. */
+  readonly hanging = new PlaceSet()
+  /** The leader's markers of each saved producer. */
+  private readonly markers = new Map<bigint, { readonly offset: number; readonly outcome: TransactionOutcome }[]>()
+  private readonly open = new Map<bigint, OpenTransaction>()
+  /** The number of markers after each producer's last saved batch. */
+  private readonly laterMarkers = new Map<bigint, number>()
+
+  constructor(private readonly survey: Survey) {}
+
+  /** Whether a saved marker may end this batch's transaction. */
+  mayBeCut(batch: RecordBatch): boolean {
+    const saved = batch.producer === null ? undefined : this.survey.producers.get(batch.producer.id)
+    return saved !== undefined && byPlace(placeOf(batch), saved.last) < 0
+  }
+
+  /** Call it in the order of the log. */
+  add(batch: RecordBatch, writes: readonly KeyWrite[]): void {
+    const { transactions, producers, retries } = this.survey
+    const repeated = batch.isControl ? null : retries.repeatedBy(batch)
+    if (!batch.isTransactional || batch.producer === null) {
+      this.committedKeys.add(writes)
+      repeated?.onLeader.push(placeOf(batch))
+      return
+    }
+    const { id } = batch.producer
+    const isRelevant = producers.has(id) && (this.laterMarkers.get(id) ?? 0) < LATER_MARKERS
+    if (isRelevant) transactions.add(batch)
+    if (batch.isControl) {
+      const outcome = controlKind(batch) === 'commit' ? 'committed' : 'aborted'
+      this.end(id, outcome)
+      if (!isRelevant) return
+      addTo(this.markers, id, { offset: batch.baseOffset, outcome })
+      if (!this.mayBeCut(batch)) countUp(this.laterMarkers, id)
+      return
+    }
+    const open = this.open.get(id) ?? { keys: new KeyWrites(), retries: [], batches: [] }
+    this.open.set(id, open)
+    open.keys.add(writes)
+    if (repeated !== null) open.retries.push([repeated, placeOf(batch)])
+    const { bytes: _, ...header } = batch
+    if (this.mayBeCut(batch)) open.batches.push(header)
+  }
+
+  /** Called at the end of the log. */
+  finish(): void {
+    for (const id of this.open.keys()) this.end(id, 'open')
+  }
+
+  /**
+   * Saved COMMIT markers whose transaction the leader has aborted and may no longer hold whole: the cleaner removes
+   * aborted batches.
+   * @param unread ascending offsets at which the leader's log has no batch, or was not read
+   */
+  partialCommits(log: LeaderLog, unread: readonly number[]): PlaceSet {
+    const partial = new PlaceSet()
+    for (const [id, markers] of this.markers) {
+      for (const { marker, begin } of this.survey.transactions.commitsOf(id)) {
+        const cut = writtenSince(log, marker)
+        const onLeader = markers[countBefore(markers, ({ offset }) => offset < cut)]
+        const lastUnread = unread[countBefore(unread, (offset) => offset < cut) - 1] ?? -1
+        const first = begin === null ? 0 : writtenSince(log, begin)
+        if (onLeader?.outcome === 'aborted' && first < cut && lastUnread >= first) partial.add(marker)
+      }
+    }
+    return partial
+  }
+
+  private end(producer: bigint, outcome: TransactionOutcome): void {
+    const open = this.open.get(producer)
+    if (open === undefined) return
+    this.open.delete(producer)
+    if (outcome !== 'aborted') {
+      const keys = outcome === 'open' ? this.openKeys : this.committedKeys
+      keys.add(open.keys.writes)
+      for (const [attempts, place] of open.retries) attempts.onLeader.push(place)
+    }
+    for (const batch of open.batches) {
+      const truth = this.survey.transactions.outcomeOf(batch)
+      if (truth === 'committed' && outcome === 'aborted') this.wronglyAborted.addSpan(spanOf(batch))
+      if (truth === 'committed' && outcome === 'open') this.hanging.addSpan(spanOf(batch))
+      if (truth === 'aborted' && outcome === 'committed') this.wronglyCommitted.addSpan(spanOf(batch))
+    }
+  }
+}

@@ -1,0 +1,43 @@
+import type { EpochHistory } from '../../recovery/planning/truncation.js'
+import type { Place, Span } from '../reading/places.js'
+
+/**
+ * Whether the log has the very record that was written at this place, which no election has cut then. In an epoch one leader writes (KIP-101), so epoch and
+ * offset name a record.
+ */
+export function holds({ epochs, logEndOffset }: EpochHistory, { epoch, offset }: Place): boolean {
+  const index = epochs.findIndex((one) => one.epoch === epoch)
+  const start = epochs[index]?.startOffset
+  return start !== undefined && offset >= start && offset < (epochs[index + 1]?.startOffset ?? logEndOffset)
+}
+
+/** Where the last record of a log stands; null: it has none, or that one has no epoch. */
+export function lastPlaceIn({ epochs, logEndOffset }: EpochHistory): Place | null {
+  const last = epochs.findLast(({ startOffset }) => startOffset < logEndOffset)
+  return last === undefined ? null : { epoch: last.epoch, offset: logEndOffset - 1 }
+}
+
+/** The offsets of a log from `start` on, by leader epoch. */
+export function spansFrom({ epochs, logEndOffset }: EpochHistory, start: number): Span[] {
+  return epochs
+    .map(({ epoch, startOffset }, index) => ({
+      epoch,
+      from: Math.max(start, startOffset),
+      to: (epochs[index + 1]?.startOffset ?? logEndOffset) - 1,
+    }))
+    .filter(({ from, to }) => from <= to)
+}
+
+/**
+ * From which offset on a log may hold records that were written at this place or later, whichever log the place is of. An epoch has one leader, which
+ * only appends, so later records have a higher epoch, or the same and a higher offset.
+ */
+export function writtenSince({ epochs, logStartOffset, logEndOffset }: EpochHistory, { epoch, offset }: Place): number {
+  const next = epochs.findIndex((one) => one.epoch > epoch)
+  // Below the first known epoch there may be any.
+  if (next === 0 || epochs.length === 0) return logStartOffset
+  const end = epochs[next]?.startOffset ?? logEndOffset
+  const last = epochs.at(next === -1 ? -1 : next - 1)
+  if (last === undefined || last.epoch < epoch) return end
+  return Math.min(end, Math.max(last.startOffset, offset))
+}

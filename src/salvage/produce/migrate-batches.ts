@@ -1,0 +1,101 @@
+import { createHash } from 'node:crypto'
+import { addTo } from '../../lib/groups.js'
+import type { KafkaRecord } from '../../records/batch.js'
+import { byPlace, type Place, placeOf, toSpans } from '../reading/places.js'
+import { surveyPartition } from '../reading/saved-partition.js'
+import { firstOffsetOf } from './copies.js'
+import type { Format1Batch } from './journal-format-1.js'
+import { decodable, holdersOf, type SavedSource, savedHistory } from './saved-history.js'
+import { type SentBatch, sentKey, storedKey } from './sent-batch.js'
+import type { Target } from './target.js'
+
+/** A saved record that a batch may hold. */
+interface Candidate extends Place {
+  readonly content: string
+}
+
+/** The content digests of a batch's records by index. Compaction leaves holes. */
+type Contents = readonly (string | undefined)[]
+
+/**
+ * Works out the origins that format 1 of the journal lacks, from the saved files and the copies in the topic.
+ * @param target null: the batches went to another topic than the one that is read
+ */
+export async function migrateBatches(
+  source: SavedSource,
+  sent: readonly Format1Batch[],
+  target: Target | null,
+): Promise<SentBatch[]> {
+  if (sent.length === 0) return []
+  const stored = target === null ? new Map<string, Contents>() : await contentsIn(target, sent)
+  const transactions = await surveyPartition(source.salvage, source.saved)
+  const candidates = new Map<Format1Batch, Candidate[]>()
+  for await (const saved of savedHistory([source])) {
+    const { batch } = saved
+    if (batch.isControl) continue
+    const outcome = transactions.outcomeOf(batch) ?? 'committed'
+    const kind = outcome === 'committed' ? 'committed' : 'uncommitted'
+    const end = { epoch: batch.leaderEpoch, offset: batch.lastOffset }
+    const overlapping = sent.filter((copy) => overlaps(copy, placeOf(batch), end))
+    for (const record of overlapping.length === 0 ? [] : decodable(batch)) {
+      if (holdersOf(saved, record.offset).length === 0) continue
+      const candidate = { epoch: batch.leaderEpoch, offset: record.offset, content: digestOf(record) }
+      for (const copy of overlapping) {
+        // The writer of format 1 trusted a marker behind a gap. The copy's contents show what it sent.
+        const fits = copy.choice === 'all' || copy.choice === kind || (outcome === 'open' && stored.has(sentKey(copy)))
+        if (fits && overlaps(copy, candidate, candidate)) addTo(candidates, copy, candidate)
+      }
+    }
+  }
+  return sent.map((copy) => ({
+    ...copy,
+    origins: toSpans(matchOrigins(copy, candidates.get(copy) ?? [], stored.get(sentKey(copy)))),
+  }))
+}
+
+function overlaps({ after, last }: Format1Batch, from: Place, to: Place): boolean {
+  return (after === null || byPlace(to, after) > 0) && byPlace(from, last) <= 0
+}
+
+/**
+ * Matches backwards, since the last record is certain and the records that a run skipped mostly come first.
+ * A record that compaction has removed gets the last record's origin, which claims nothing new.
+ */
+function matchOrigins(
+  { records, last }: Format1Batch,
+  candidates: Candidate[],
+  contents: Contents | undefined,
+): Place[] {
+  if (candidates.length === records) return candidates
+  const origins = new Array<Place>(records).fill(last)
+  for (let index = records - 1; index >= 0; index--) {
+    if (contents !== undefined && contents[index] === undefined) continue
+    let match = candidates.pop()
+    while (match !== undefined && contents !== undefined && match.content !== contents[index]) match = candidates.pop()
+    origins[index] = match ?? last
+  }
+  return origins
+}
+
+async function contentsIn(target: Target, sent: readonly Format1Batch[]): Promise<Map<string, Contents>> {
+  const wanted = new Set(sent.map(sentKey))
+  const found = new Map<string, Contents>()
+  const log = await target.refresh()
+  for await (const batches of target.batches(log, firstOffsetOf(sent, log), log.logEndOffset)) {
+    for (const batch of batches.filter((stored) => wanted.has(storedKey(stored)))) {
+      const contents: string[] = []
+      for (const record of decodable(batch)) contents[record.offset - batch.baseOffset] = digestOf(record)
+      found.set(storedKey(batch), contents)
+    }
+  }
+  return found
+}
+
+/** The timestamp is left out, because LogAppendTime replaces it. */
+function digestOf({ key, value, headers }: KafkaRecord): string {
+  const hash = createHash('sha256')
+  for (const part of [key, value, ...headers.flatMap((header) => [header.key, header.value])]) {
+    hash.update(`${part?.length ?? -1}:`).update(part ?? '')
+  }
+  return hash.digest().toString('latin1', 0, 12)
+}

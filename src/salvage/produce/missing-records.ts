@@ -1,0 +1,65 @@
+import { counted } from '../../text/wording.js'
+import { PlaceSet } from '../reading/places.js'
+import { rangesText } from './findings.js'
+import type { ProducedBefore } from './produce-journal.js'
+import { type PartitionHistory, type TargetState, wronglyAbortedBatches } from './read-target.js'
+import type { ChosenRecord, RecordChoice } from './record-choice.js'
+import { savedHistory } from './saved-history.js'
+import type { Route } from './sent-batch.js'
+import { NeedsChangeError, type Target } from './target.js'
+import { OR_OTHER_TOPIC } from './topic-checks.js'
+
+/** A history on its way to one partition. */
+export interface RoutedHistory extends PartitionHistory {
+  readonly route: Route
+  /** The journals of the named folders that hold the partition. */
+  readonly journals: readonly ProducedBefore[]
+}
+
+/** An election has cut some copies and kept later ones: the missing records can no longer follow in their order. */
+export class PartlyCutError extends NeedsChangeError {
+  constructor() {
+    super(
+      'elections have cut some of what was produced, and kept later records: the rest cannot follow in its order; produce this partition to another topic with --to',
+    )
+  }
+}
+
+/**
+ * The records that the target lacks, in their order.
+ * @throws NeedsChangeError where producing would leave a wrong state; `choice` has counted the whole history by then
+ */
+export async function* missingRecords(
+  target: Target,
+  history: RoutedHistory,
+  state: TargetState,
+  choice: RecordChoice,
+): AsyncGenerator<readonly ChosenRecord[], void, undefined> {
+  // In a compacted topic only the order within a key matters, and RecordChoice keeps that.
+  const ordered = history.limits?.isCompacted === true ? [] : history.journals
+  const overtaken = new PlaceSet(
+    ordered.flatMap((journal) => journal.overtaken(history.route, (batch) => state.scan.isPresent(batch))),
+  )
+  let isPartlyCut = false
+  for await (const batch of savedHistory(history.sources, wronglyAbortedBatches(target, state))) {
+    const chosen = choice.from(batch)
+    isPartlyCut ||= chosen.some(({ origin }) => overtaken.has(origin))
+    if (!isPartlyCut && obstacleOf(history, state, choice) === null) yield chosen
+  }
+  if (isPartlyCut) throw new PartlyCutError()
+  const obstacle = obstacleOf(history, state, choice)
+  if (obstacle !== null) throw new NeedsChangeError(obstacle)
+}
+
+function obstacleOf({ limits }: PartitionHistory, { leader }: TargetState, choice: RecordChoice): string | null {
+  // The producer's next marker can still commit or abort these records, so a copy could become a duplicate.
+  if (leader.hanging.spans.length > 0) {
+    return `the transaction at ${rangesText(leader.hanging.spans)} was committed, but an election cut its COMMIT marker, so it is still open. Abort it with kafka-transactions.sh, then run the same command again to produce its records with the others`
+  }
+  if (choice.keyAgeUnknown > 0) {
+    return `another salvage folder has written the keys of ${counted(choice.keyAgeUnknown, 'record')}, and only that folder shows which values are newer. Name both folders in one command, or produce to another topic with --to`
+  }
+  const newer = choice.leftOut.keyPresent
+  if (limits !== null || newer === 0) return null
+  return `${counted(newer, 'saved key')} ${newer === 1 ? 'has' : 'have'} newer values in the topic, and whether it is compacted is not known: a saved value could replace them. Allow this user DescribeConfigs on it and ${OR_OTHER_TOPIC}`
+}

@@ -1,0 +1,142 @@
+import { RequestFailedError } from '../../cluster/cluster.js'
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { errorText } from '../../text/error-text.js'
+import { type SavedPartition, surveyPartition } from '../reading/saved-partition.js'
+import { Copies } from './copies.js'
+import type { Finding } from './findings.js'
+import type { HistoryFolder } from './history-folders.js'
+import { type LeftOut, nothingLeftOut } from './left-out.js'
+import { migrateBatches } from './migrate-batches.js'
+import { missingRecords, type RoutedHistory } from './missing-records.js'
+import type { ProducedBefore } from './produce-journal.js'
+import { type PartitionHistory, readTarget } from './read-target.js'
+import { readyBatches, TooLargeError } from './ready-batches.js'
+import { RecordChoice } from './record-choice.js'
+import type { Route, SentBatch } from './sent-batch.js'
+import { NeedsChangeError, type Target } from './target.js'
+import { minIsrObstacle, OR_OTHER_TOPIC, retentionObstacle, timestampObstacle } from './topic-checks.js'
+
+/** One saved partition, and where it goes. */
+export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies' | 'savedCopies'> {
+  readonly saved: SavedPartition
+  readonly to: TopicPartition
+  readonly route: Route
+}
+
+/** What a run would do. */
+interface Preview {
+  /** The number of records to produce. */
+  readonly records: number
+  /** The number of records that earlier runs have produced. */
+  readonly stored: number
+  readonly leftOut: LeftOut
+  readonly findings: readonly Finding[]
+  /** Folders that were not named and hold records that the topic lacks. */
+  readonly pendingFolders: readonly string[]
+  /** Whether an election has cut records that were produced. */
+  readonly isCut: boolean
+  /** Why the run cannot reach the end, one line; null: it can. */
+  readonly obstacle: string | null
+  /** Whether the same command may pass the obstacle later, with nothing changed. */
+  readonly canGoOn: boolean
+  /** What the run produces from; null: the obstacle allows nothing to be sent. */
+  readonly history: RoutedHistory | null
+}
+
+export type PlannedRoute = WantedRoute & Preview
+
+/** Compares a partition's history with its target. Writes nothing. @throws InputFileError for a damaged folder */
+export async function planRoute(
+  target: Target,
+  wanted: WantedRoute,
+  folders: readonly HistoryFolder[],
+  backups: readonly ProducedBefore[],
+  nowMs: number,
+): Promise<PlannedRoute> {
+  try {
+    return { ...wanted, ...(await preview(target, await historyOf(target, wanted, folders, backups), nowMs)) }
+  } catch (error) {
+    if (error instanceof InputFileError) throw error
+    const { failure, canGoOn } = failureOf(error)
+    const nothing = { records: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
+    return { ...wanted, ...nothing, isCut: false, obstacle: failure, canGoOn, history: null }
+  }
+}
+
+/** An error as one line, and whether another run may get further. */
+export function failureOf(error: unknown): { readonly failure: string; readonly canGoOn: boolean } {
+  if (error instanceof RequestFailedError && !error.retriable) {
+    return { failure: `${errorText(error)}; fix that and ${OR_OTHER_TOPIC}`, canGoOn: false }
+  }
+  return { failure: errorText(error), canGoOn: !(error instanceof NeedsChangeError) }
+}
+
+async function historyOf(
+  target: Target,
+  wanted: WantedRoute,
+  folders: readonly HistoryFolder[],
+  backups: readonly ProducedBefore[],
+): Promise<RoutedHistory> {
+  const name = partitionName(wanted.saved)
+  const sources = folders.flatMap((folder) => {
+    const saved = folder.partitions.get(name)
+    return saved === undefined ? [] : [{ ...folder, saved, wasProduced: folder.journal.isDone(wanted.route) }]
+  })
+  const named = sources.filter(({ isNamed }) => isNamed)
+  for (const { salvage, saved } of named) await surveyPartition(salvage, saved)
+  const copiesOn = async (route: Route, readable: Target | null): Promise<Copies> => {
+    const journals = [...sources.map(({ journal }) => journal), ...backups]
+    const batches: (readonly SentBatch[])[] = journals.map((journal) => journal.batches(route, wanted.saved.topicId))
+    for (const source of sources)
+      batches.push(await migrateBatches(source, source.journal.format1.batches(route), readable))
+    return new Copies(batches.flat())
+  }
+  const copies = await copiesOn(wanted.route, target)
+  const clusterId = named[0]?.salvage.manifest.clusterId ?? wanted.route.clusterId
+  const savedCopies = wanted.isOwnTopic ? copies : await copiesOn({ clusterId, from: name, to: name }, null)
+  return { ...wanted, sources, copies, savedCopies, journals: named.map(({ journal }) => journal) }
+}
+
+async function preview(target: Target, history: RoutedHistory, nowMs: number): Promise<Preview> {
+  const { limits } = history
+  const state = await readTarget(target, history)
+  const choice = new RecordChoice(history, state, nowMs)
+  const times = { oldest: Number.POSITIVE_INFINITY, newest: Number.NEGATIVE_INFINITY }
+  let records = 0
+  let stop: NeedsChangeError | null = null
+  try {
+    const missing = missingRecords(target, history, state, choice)
+    for await (const batch of readyBatches(missing, limits?.maxMessageBytes ?? null)) {
+      records += batch.records.length
+      for (const { timestamp } of batch.records) {
+        times.oldest = Math.min(times.oldest, timestamp ?? nowMs)
+        times.newest = Math.max(times.newest, timestamp ?? nowMs)
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof NeedsChangeError)) throw error
+    stop = error
+  }
+  const minIsr = records === 0 ? null : minIsrObstacle(limits, state.log.state)
+  const blocker =
+    (stop instanceof TooLargeError ? null : stop?.message) ??
+    timestampObstacle(limits, times, nowMs) ??
+    (records === 0 || history.includeDeleted ? null : retentionObstacle(limits, times, nowMs)) ??
+    (minIsr?.isCatchingUp === false ? minIsr.text : null)
+  const own = history.journals.flatMap((journal) => [
+    ...journal.batches(history.route, null),
+    ...journal.format1.batches(history.route),
+  ])
+  return {
+    records: blocker === null ? records : 0,
+    stored: choice.restored,
+    leftOut: choice.leftOut,
+    findings: blocker === null ? choice.findings : [],
+    pendingFolders: [...choice.pendingFolders],
+    isCut: records > 0 && own.some((batch) => batch.isStored && !state.scan.isPresent(batch)),
+    obstacle: blocker ?? stop?.message ?? minIsr?.text ?? null,
+    canGoOn: false,
+    history: blocker === null ? history : null,
+  }
+}

@@ -1,0 +1,173 @@
+import type { Compression, KafkaRecord, RecordBatch } from '../../records/batch.js'
+import { type Place, PlaceSet } from '../reading/places.js'
+import type { TransactionOutcome } from '../reading/transactions.js'
+import { type Finding, type FindingCode, finding } from './findings.js'
+import { KeyWrites, keyName } from './key-writes.js'
+import { type LeftOut, nothingLeftOut } from './left-out.js'
+import { holds, writtenSince } from './log-places.js'
+import type { PartitionHistory, TargetState } from './read-target.js'
+import type { Attempts } from './retries.js'
+import { decodable, type HistoryBatch, type Holder, holdersOf } from './saved-history.js'
+import { isExpired } from './topic-checks.js'
+
+/** A record to produce. */
+export interface ChosenRecord {
+  readonly record: KafkaRecord
+  /** Where it was first written. */
+  readonly origin: Place
+  readonly compression: Compression
+}
+
+/** What the verdicts on the records of a batch share. */
+interface BatchFacts {
+  readonly batch: RecordBatch
+  readonly outcome: TransactionOutcome | null
+  readonly attempts: Attempts
+}
+
+/** restored: an earlier run has produced the record. keyAgeUnknown: an unexplained copy has the same key. */
+type Verdict = 'produce' | 'restored' | 'keyAgeUnknown' | keyof LeftOut
+
+/** Decides for each record of a history whether the target lacks it. The preview and the run both use it. */
+export class RecordChoice {
+  readonly leftOut: LeftOut = nothingLeftOut()
+  /** The number of records that earlier runs have produced. */
+  restored = 0
+  /** The number of records whose key has a copy of unknown age in the topic. */
+  keyAgeUnknown = 0
+  /** Folders that were not named and hold records that the target lacks. */
+  readonly pendingFolders = new Set<string>()
+  private readonly inTopic: PlaceSet
+  /** Records of this pass that are restored or chosen. */
+  private readonly handled = new PlaceSet()
+  /** A saved copy comes late in the history, so its key may have a newer record among the chosen ones. */
+  private readonly chosenKeys = new KeyWrites()
+  private readonly noted = new Map<FindingCode, PlaceSet>()
+  private readonly firstTakenMs: number
+
+  constructor(
+    private readonly history: PartitionHistory,
+    private readonly state: TargetState,
+    private readonly nowMs: number,
+  ) {
+    const present = history.copies.batches.filter((batch) => state.scan.isPresent(batch))
+    this.inTopic = new PlaceSet(present.flatMap(({ origins }) => origins))
+    this.firstTakenMs = Math.min(...history.sources.map(({ salvage }) => salvage.manifest.takenAt.getTime()))
+  }
+
+  get findings(): Finding[] {
+    const { leader, partialCommits, unexplained } = this.state
+    return [
+      ...[...this.noted].flatMap(([code, { spans }]) => finding(code, spans)),
+      ...finding('wronglyCommitted', leader.wronglyCommitted.spans),
+      ...finding('partialCommit', partialCommits.spans),
+      ...finding('unexplainedCopies', unexplained.spans),
+    ]
+  }
+
+  /** Call it in the order of the history. */
+  from(saved: HistoryBatch): ChosenRecord[] {
+    const { batch } = saved
+    if (batch.isControl) {
+      if (holdersOf(saved, batch.baseOffset).some(isNamed)) this.leftOut.markers += 1
+      return []
+    }
+    const { transactions, requestedMarkers, retries } = this.state.survey
+    const marker = transactions.markerOf(batch)
+    // A COMMIT marker brings its whole transaction along, wherever the records are.
+    const hasRequestedCommit = marker?.outcome === 'committed' && requestedMarkers.has(marker)
+    const facts = { batch, outcome: transactions.outcomeOf(batch), attempts: retries.otherAttempts(batch) }
+    const originOf = this.history.savedCopies.originsIn(batch)
+    const chosen: ChosenRecord[] = []
+    let decoded = 0
+    for (const record of decodable(batch)) {
+      decoded += 1
+      const holders = holdersOf(saved, record.offset)
+      if (holders.length === 0) continue
+      const origin = originOf(record.offset)
+      const verdict = this.verdictOn(record, origin, facts)
+      const named = holders.filter(isNamed).length
+      if (named === 0 && (!hasRequestedCommit || verdict === 'restored' || verdict === 'notCut')) {
+        if (verdict !== 'produce') continue
+        for (const { source } of holders) if (source !== null) this.pendingFolders.add(source.salvage.folder)
+        continue
+      }
+      this.leftOut.savedTwice += Math.max(0, named - 1)
+      if (verdict === 'produce') {
+        this.choose(record, origin, named > 0)
+        chosen.push({ record, origin, compression: batch.compression })
+      } else this.skip(verdict, origin, facts)
+    }
+    if (saved.holders.some(isNamed)) this.leftOut.unreadable += batch.records - decoded
+    return chosen
+  }
+
+  private verdictOn(record: KafkaRecord, origin: Place, { batch, outcome, attempts }: BatchFacts): Verdict {
+    const { isOwnTopic, includeUncommitted, includeDeleted } = this.history
+    const { log, leader } = this.state
+    if (this.handled.has(origin)) return 'savedTwice'
+    if (this.inTopic.has(origin)) return 'restored'
+    if (isOwnTopic && holds(log, origin) && !leader.wronglyAborted.has(origin)) return 'notCut'
+    const hasTwin = attempts.saved.some(({ epoch, offset }) => {
+      const twin = { epoch, offset: offset + record.offset - batch.baseOffset }
+      return this.handled.has(twin) || this.inTopic.has(twin)
+    })
+    if (hasTwin || attempts.onLeader.length > 0) return 'sentAgain'
+    if (isOwnTopic && !includeDeleted && record.offset < log.logStartOffset) return 'belowLogStart'
+    if (outcome !== null && outcome !== 'committed' && !includeUncommitted) return 'uncommitted'
+    return this.state.survey.keys === null ? 'produce' : this.verdictOnKey(record, origin)
+  }
+
+  private verdictOnKey(record: KafkaRecord, origin: Place): Verdict {
+    if (record.key === null) return this.history.limits === null ? 'produce' : 'withoutKey'
+    const { leader, unexplainedKeys } = this.state
+    const key = keyName(record.key)
+    if (leader.committedKeys.hasNewer(key, origin)) return 'keyPresent'
+    if (leader.openKeys.hasNewer(key, origin)) return 'keyInTransaction'
+    if (unexplainedKeys.hasNewer(key, origin)) return 'keyAgeUnknown'
+    if (this.chosenKeys.hasNewer(key, origin)) return 'keyPresent'
+    // Tombstones wait, too: their copy would make a deleted key look present to the next run.
+    return !leader.committedKeys.has(key) && this.mayHideTombstone(record, origin) ? 'keyMaybeDeleted' : 'produce'
+  }
+
+  /** Whether a tombstone that was written after this record can have left the log. */
+  private mayHideTombstone({ timestamp }: KafkaRecord, origin: Place): boolean {
+    const { isOwnTopic, includeDeleted, limits } = this.history
+    const { log, scan } = this.state
+    // A record that the leader still holds would have left the log before its tombstone.
+    if (!isOwnTopic || includeDeleted || holds(log, origin)) return false
+    const later = writtenSince(log, origin)
+    if (limits !== null && log.logStartOffset > 0 && later === log.logStartOffset) return true
+    if (scan.lastGap === null || scan.lastGap < later) return false
+    // A producer can date a record in the future, but it was written before it was saved.
+    return this.nowMs - Math.min(timestamp ?? 0, this.firstTakenMs) >= (limits?.deleteRetentionMs ?? 0)
+  }
+
+  private choose({ key, timestamp }: KafkaRecord, origin: Place, isInNamedFolder: boolean): void {
+    this.handled.add(origin)
+    if (key !== null && this.state.survey.keys !== null) this.chosenKeys.add([[keyName(key), origin]])
+    if (this.state.leader.wronglyAborted.has(origin)) this.note('wronglyAborted', origin)
+    else if (!isInNamedFolder) this.note('committedElsewhere', origin)
+    if (isExpired(this.history.limits, timestamp, this.nowMs)) this.note('expired', origin)
+  }
+
+  private skip(verdict: Exclude<Verdict, 'produce'>, origin: Place, { outcome }: BatchFacts): void {
+    if (verdict === 'restored') {
+      this.handled.add(origin)
+      this.restored += 1
+    } else if (verdict === 'keyAgeUnknown') this.keyAgeUnknown += 1
+    else this.leftOut[verdict] += 1
+    if (verdict === 'belowLogStart' || verdict === 'keyMaybeDeleted') this.note(verdict, origin)
+    if (verdict === 'uncommitted' && outcome === 'open') this.note('unknownOutcome', origin)
+  }
+
+  private note(code: FindingCode, origin: Place): void {
+    const places = this.noted.get(code) ?? new PlaceSet()
+    this.noted.set(code, places)
+    places.add(origin)
+  }
+}
+
+function isNamed({ source }: Holder): boolean {
+  return source?.isNamed === true
+}

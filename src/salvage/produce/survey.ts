@@ -1,0 +1,70 @@
+import { byPlace, type Place, PlaceSet, placeOf } from '../reading/places.js'
+import { Transactions } from '../reading/transactions.js'
+import type { Copies } from './copies.js'
+import { keyName } from './key-writes.js'
+import { Retries } from './retries.js'
+import { decodable, type SavedSource, savedHistory } from './saved-history.js'
+
+/** Where a transactional producer appears in the saved history. */
+interface SavedProducer {
+  readonly first: Place
+  /** Whether the transaction at `first` can have earlier records: its sequence does not start there. */
+  readonly mayBeginEarlier: boolean
+  last: Place
+  hasMarker: boolean
+}
+
+/** What to look for in the leader's log, from one pass over all folders. */
+export interface Survey {
+  /** The oldest record that may be produced; null: there is none. */
+  readonly oldest: Place | null
+  readonly transactions: Transactions
+  readonly producers: ReadonlyMap<bigint, SavedProducer>
+  /** The transaction markers in the folders that the operator has asked to produce, now or earlier. */
+  readonly requestedMarkers: PlaceSet
+  readonly retries: Retries
+  /** The saved keys by keyName; null: the topic is not compacted. */
+  readonly keys: Set<string> | null
+}
+
+/** @param lowestOffset records below it are not produced @throws InputFileError */
+export async function surveyHistory(
+  sources: readonly SavedSource[],
+  copies: Copies,
+  { tracksKeys, lowestOffset }: { readonly tracksKeys: boolean; readonly lowestOffset: number },
+): Promise<Survey> {
+  const transactions = new Transactions()
+  const producers = new Map<bigint, SavedProducer>()
+  const requestedMarkers = new PlaceSet()
+  const retries = new Retries()
+  const keys = tracksKeys ? new Set<string>() : null
+  let oldest: Place | null = null
+  for (const { saved } of sources) for (const { ranges } of saved.files) transactions.cover(ranges)
+  for await (const { batch, holders } of savedHistory(sources)) {
+    const place = placeOf(batch)
+    transactions.add(batch)
+    if (batch.lastOffset >= lowestOffset) {
+      const origin = copies.originsIn(batch)(batch.baseOffset)
+      if (oldest === null || byPlace(origin, oldest) < 0) oldest = origin
+    }
+    if (batch.isTransactional && batch.producer !== null && batch.lastOffset >= lowestOffset) {
+      const mayBeginEarlier = batch.producer.baseSequence !== 0
+      const producer = producers.get(batch.producer.id) ?? {
+        first: place,
+        mayBeginEarlier,
+        last: place,
+        hasMarker: false,
+      }
+      producer.last = place
+      producer.hasMarker ||= batch.isControl
+      producers.set(batch.producer.id, producer)
+    }
+    if (batch.isControl) {
+      if (holders.some(({ source }) => source?.isNamed || source?.wasProduced)) requestedMarkers.add(place)
+      continue
+    }
+    retries.addSaved(batch)
+    if (keys !== null) for (const { key } of decodable(batch)) if (key !== null) keys.add(keyName(key))
+  }
+  return { oldest, transactions, producers, requestedMarkers, retries, keys }
+}

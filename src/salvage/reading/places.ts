@@ -1,0 +1,116 @@
+import type { RecordBatch } from '../../records/batch.js'
+
+/** The identity of a record in a partition's history. An epoch has one leader, so no two records share it (KIP-101). */
+export interface Place {
+  readonly epoch: number
+  readonly offset: number
+}
+
+/** Consecutive offsets of one leader epoch; both ends are inclusive. */
+export interface Span {
+  readonly epoch: number
+  readonly from: number
+  readonly to: number
+}
+
+export function placeOf({ leaderEpoch, baseOffset }: Pick<RecordBatch, 'leaderEpoch' | 'baseOffset'>): Place {
+  return { epoch: leaderEpoch, offset: baseOffset }
+}
+
+export function spanOf(batch: Pick<RecordBatch, 'leaderEpoch' | 'baseOffset' | 'lastOffset'>): Span {
+  return { epoch: batch.leaderEpoch, from: batch.baseOffset, to: batch.lastOffset }
+}
+
+/** Orders places by the time of writing, across all replicas of a partition. */
+export function byPlace(a: Place, b: Place): number {
+  return a.epoch - b.epoch || a.offset - b.offset
+}
+
+/** Run-length encodes places and keeps their order. */
+export function toSpans(places: Iterable<Place>): Span[] {
+  const spans: { epoch: number; from: number; to: number }[] = []
+  for (const { epoch, offset } of places) {
+    const last = spans.at(-1)
+    if (last?.epoch === epoch && last.to + 1 === offset) last.to = offset
+    else spans.push({ epoch, from: offset, to: offset })
+  }
+  return spans
+}
+
+export function toPlaces(spans: readonly Span[]): Place[] {
+  return spans.flatMap(({ epoch, from, to }) =>
+    Array.from({ length: to - from + 1 }, (_, index) => ({ epoch, offset: from + index })),
+  )
+}
+
+export function sizeOf(spans: readonly Span[]): number {
+  return spans.reduce((sum, { from, to }) => sum + to - from + 1, 0)
+}
+
+/** Binary search: the number of leading items that satisfy `isBefore`. */
+export function countBefore<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {
+  let [low, high] = [0, sorted.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    const item = sorted[middle]
+    if (item !== undefined && isBefore(item)) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** A set of places. Its memory grows with the number of gaps, not with the number of records. */
+export class PlaceSet {
+  private readonly sorted: Span[] = []
+
+  constructor(spans: readonly Span[] = []) {
+    for (const span of spans.toSorted((a, b) => a.epoch - b.epoch || a.from - b.from)) this.addSpan(span)
+  }
+
+  /** Ascending; adjacent spans are merged. */
+  get spans(): readonly Span[] {
+    return this.sorted
+  }
+
+  add({ epoch, offset }: Place): void {
+    this.addSpan({ epoch, from: offset, to: offset })
+  }
+
+  addSpan({ epoch, from, to }: Span): void {
+    const merged = { epoch, from, to }
+    const first = this.indexOf(epoch, from - 1)
+    let end = first
+    for (let next = this.sorted[end]; next?.epoch === epoch && next.from <= to + 1; next = this.sorted[++end]) {
+      merged.from = Math.min(merged.from, next.from)
+      merged.to = Math.max(merged.to, next.to)
+    }
+    this.sorted.splice(first, end - first, merged)
+  }
+
+  has({ epoch, offset }: Place): boolean {
+    const span = this.sorted[this.indexOf(epoch, offset)]
+    return span?.epoch === epoch && span.from <= offset
+  }
+
+  /** Whether the set holds a gapless log from `start` to `end`. A later epoch can branch off anywhere after `start`. */
+  connects(start: Place, end: Place): boolean {
+    if (!this.has(start) || !this.has(end)) return false
+    const [first, ...later] = this.sorted.slice(
+      this.indexOf(start.epoch, start.offset),
+      this.indexOf(end.epoch, end.offset) + 1,
+    )
+    if (first === undefined) return false
+    const reached: Span[] = [{ ...first, from: start.offset }]
+    for (const span of later) {
+      if (reached.some(({ epoch, from, to }) => epoch < span.epoch && from < span.from && span.from <= to + 1)) {
+        reached.push(span)
+      }
+    }
+    return later.length === 0 || reached.at(-1) === later.at(-1)
+  }
+
+  /** The index of the first span that ends at this place or later. */
+  private indexOf(epoch: number, offset: number): number {
+    return countBefore(this.sorted, (span) => span.epoch < epoch || (span.epoch === epoch && span.to < offset))
+  }
+}

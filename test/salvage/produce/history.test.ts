@@ -1,0 +1,280 @@
+import { rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { plannedText } from '../../../src/cli/text/produce-text.js'
+import type { TopicLimits } from '../../../src/cluster/records.js'
+import { encodeBatch } from '../../../src/records/encode-batch.js'
+import { batchesIn } from '../../../src/records/read-batches.js'
+import { recordsOf } from '../../../src/records/read-records.js'
+import { checkedLine } from '../../../src/recovery/journal/line.js'
+import { rememberedSalvages, rememberSalvage } from '../../../src/salvage/produce/known-salvages.js'
+import type { ProduceReport } from '../../../src/salvage/produce/produce.js'
+import { JOURNAL_NAME } from '../../../src/salvage/produce/produce-journal.js'
+import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
+import { batch, madeSalvage, record, TIME } from '../made-salvage.js'
+import { Incident, tableOf } from './incident.js'
+import { hurriedClock, LIMITS, PlayedTopics } from './played-topic.js'
+import { CHOICE, failuresOf, produce, valuesIn } from './producing.js'
+
+const findingsOf = ({ partitions }: ProduceReport) =>
+  partitions.flatMap(({ findings }) =>
+    findings.map(({ code, ranges }) => [code, ...ranges.map(({ from, to }) => `${from}-${to}`)].join(' ')),
+  )
+
+/** The dead disk updates one saved key and deletes another. */
+async function twoFolders(isCompacted = true) {
+  const incident = new Incident({ isCompacted }).write('a=0').write('a=1 b=1 c=1').write('a=2 b')
+  const [first, second] = incident.elect(1)
+  return { incident, saved: await incident.save([first!]), found: await incident.save([second!]), first, second }
+}
+
+describe('the other folders of a partition', () => {
+  it('are found beside the named one, and are named but not produced', async () => {
+    const { incident, saved, found } = await twoFolders()
+    await rename(found, `${saved}-2`)
+    const plan = await planProduce(incident.topics, 'made-cluster', [saved], CHOICE)
+    expect(plan).toMatchObject({ records: 3, pendingFolders: [expect.stringMatching(/salvage-2$/)] })
+    for (const folder of [saved, `${saved}-2`]) await produce(incident.topics, folder)
+    expect(tableOf(incident.consumed)).toEqual({ a: '2', c: '1' })
+  })
+
+  it('come in the order of writing when they are named together', async () => {
+    const { incident, saved, found } = await twoFolders(false)
+    await incident.produce([found, saved, found])
+    expect(incident.consumed).toEqual(incident.truth)
+  })
+
+  it('may be deleted once produced: the machine keeps their journal', async () => {
+    const { incident, saved, found } = await twoFolders()
+    const index = join(found, '..', 'index')
+    await produce(incident.topics, saved)
+    await rememberSalvage(index, 'made-cluster', saved)
+    await rm(saved, { recursive: true })
+    await produce(incident.topics, found, {}, await rememberedSalvages(index, 'made-cluster'))
+    expect(tableOf(incident.consumed)).toEqual({ a: '2', c: '1' })
+  })
+
+  it('are asked for where their copies share keys and this machine does not know them', async () => {
+    const { incident, saved, found } = await twoFolders()
+    await produce(incident.topics, saved)
+    expect(failuresOf(await produce(incident.topics, found))).toEqual([expect.stringContaining('Name both folders')])
+    await produce(incident.topics, [saved, found])
+    expect(incident.consumed).toEqual(incident.truth)
+  })
+
+  it('are warned of where an uncompacted topic holds their copies', async () => {
+    const { incident, saved, found } = await twoFolders(false)
+    await produce(incident.topics, saved)
+    expect(findingsOf(await produce(incident.topics, found))).toEqual(['unexplainedCopies 1-3'])
+  })
+
+  it('give another topic the same final state in any order', async () => {
+    const { incident, saved, found } = await twoFolders()
+    for (const folder of [found, saved]) await incident.produce(folder, { to: 'copy' })
+    expect(valuesIn(incident.topics, 'copy-0')).toEqual(['2', null, '1'])
+  })
+
+  it('have to be of one cluster', async () => {
+    const { incident, saved } = await twoFolders()
+    const { folder } = await madeSalvage([{ batches: [batch([0])] }], { clusterId: 'elsewhere' })
+    await expect(incident.produce([saved, folder])).rejects.toThrow('was saved from another cluster')
+  })
+})
+
+it('a journal of format 1 is continued, and the records that its writer skipped wrongly follow', async () => {
+  const incident = new Incident({ isCompacted: true }).write('a=0').write('a=1 b=1').write('c=2 a=2 b d=2')
+  const folders = []
+  // That release took its own copies of a and b for newer writes, and sent only c and d from the second folder.
+  for (const [index, bytes] of incident.elect(1).entries()) {
+    const sent = [...recordsOf([...batchesIn(bytes)][0]!)].filter(({ offset }) => offset !== 4 && offset !== 5)
+    const records = sent.map((copy, offset) => ({ ...copy, offset }))
+    const producer = { id: BigInt(70 + index), epoch: 0, baseSequence: 0 }
+    const offset = incident.topics.append('ledger-0', encodeBatch({ records, producer }))
+    const route = { clusterId: 'made-cluster', from: 'ledger-0', to: 'ledger-0', choice: 'committed' }
+    const entries = [
+      { type: 'begun', route, contents: '', producer: { id: `${producer.id}`, epoch: 0 }, since: { epoch: 9, offset } },
+      { type: 'sending', route, sequence: 0, records: 2, last: { epoch: 9, offset: sent[1]!.offset } },
+      { type: 'done', route, kept: 1, last: { epoch: 10, offset: offset + 1 } },
+    ]
+    const folder = await incident.save([bytes])
+    await writeFile(join(folder, JOURNAL_NAME), Buffer.concat(entries.map((entry, seq) => checkedLine({ seq, entry }))))
+    folders.push(folder)
+  }
+  expect((await incident.produce(folders[0]!)).partitions).toEqual([])
+  expect(await incident.produce(folders[1]!)).toMatchObject({ records: 4, byEarlierRuns: 2 })
+  expect((await incident.produce(folders)).partitions).toEqual([])
+  expect(incident.consumed).toEqual(['a=0', 'a=1', 'b=1', 'c=2', 'd=2', 'a=2', 'b'])
+})
+
+describe.each([true, false])('a transaction (each marker bumps the epoch: %s)', (bumpsEpoch) => {
+  it('comes whole from the leader and two folders once the leader has aborted it', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).write('b=1', 1).write('c=1', 1).end(1, true)
+    const cut = incident.elect(1)
+    const [saved, found] = [await incident.save(cut.slice(0, 1)), await incident.save(cut.slice(1))]
+    expect(findingsOf(await incident.produce(saved))).toEqual(['unknownOutcome 1-1'])
+    expect(failuresOf(await incident.produce(found))).toEqual([
+      expect.stringMatching(/offset 0 was committed.*Abort it/),
+    ])
+    incident.abortAll()
+    expect(findingsOf(await incident.produce(found))).toEqual(['wronglyAborted 0-0', 'committedElsewhere 1-1'])
+    expect(incident.consumed).toEqual(['a=1', 'b=1', 'c=1'])
+  })
+
+  it('is found when it began thousands of offsets before the cut', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).write(Array(3000).fill('x').join(' ')).end(1, true)
+    const found = await incident.save(incident.elect(2))
+    incident.abortAll()
+    expect(findingsOf(await incident.produce(found))).toEqual(['wronglyAborted 0-0'])
+  })
+
+  it.each([true, false])('is not sent again once the next commit has exposed it (committed: %s)', async (commits) => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, commits)
+    const found = await incident.save(incident.elect(1))
+    incident.write('b=1', 1).end(1, true)
+    expect(findingsOf(await incident.produce(found))).toEqual(commits ? [] : ['wronglyCommitted 0-0'])
+    expect(incident.consumed).toEqual(['a=1', 'b=1'])
+  })
+
+  it('is named where the cleaner has removed its aborted records', async () => {
+    const incident = new Incident({ bumpsEpoch, isCompacted: true }).write('a=1', 1).end(1, true)
+    const found = await incident.save(incident.elect(1))
+    incident.abortAll()
+    incident.remove([0])
+    expect(findingsOf(await incident.produce(found))).toEqual(['partialCommit 1-1'])
+  })
+
+  it('stays out where damage hides its ABORT marker', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, false).write('b=1', 1).end(1, true)
+    const found = await incident.save(incident.elect(0).toSpliced(1, 1))
+    expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0'])
+    expect(incident.consumed).toEqual(['b=1'])
+  })
+
+  it('stays out where a gap hides the restart of its producer', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, false, true).write('b=1', 1).end(1, true)
+    const found = await incident.save(incident.elect(0).toSpliced(1, 2))
+    expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0'])
+  })
+
+  it('is committed by a marker on the new leader only if the epoch identifies it', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1)
+    const saved = await incident.save(incident.elect(0))
+    incident.end(1, true).write('b=1', 1).end(1, true)
+    expect(findingsOf(await incident.produce(saved))).toEqual(bumpsEpoch ? [] : ['unknownOutcome 0-0'])
+    expect(incident.consumed).toEqual(bumpsEpoch ? ['b=1', 'a=1'] : ['b=1'])
+  })
+
+  it.each([true, false])('hides a saved value only once it commits (commits: %s)', async (commits) => {
+    const incident = new Incident({ bumpsEpoch, isCompacted: true }).write('a=1 b=1')
+    const saved = await incident.save(incident.elect(0))
+    incident.write('a=2', 1)
+    expect(await incident.produce(saved)).toMatchObject({
+      records: 1,
+      partitions: [{ failure: expect.stringContaining('open transaction') }],
+    })
+    incident.end(1, commits)
+    expect(failuresOf(await incident.produce(saved))).toEqual([null])
+    expect(tableOf(incident.consumed)).toEqual({ a: commits ? '2' : '1', b: '1' })
+  })
+})
+
+describe('deleted records', () => {
+  it.each([true, false])('of a compacted topic stay deleted (tombstones cleaned: %s)', async (tombstones) => {
+    const incident = new Incident({ isCompacted: true }).write('a=0 b=0').write('a=1 b=1 c=1')
+    const saved = await incident.save(incident.elect(1))
+    incident.write('a=2').write('a').compact({ tombstones })
+    expect(findingsOf(await incident.produce(saved))).toEqual(tombstones ? ['keyMaybeDeleted 2-2 4-4'] : [])
+    expect(tableOf(incident.consumed)).toEqual(tombstones ? { b: '1' } : { b: '1', c: '1' })
+  })
+
+  it('below the log start are produced only on request', async () => {
+    const incident = new Incident().write('a=1').write('b=1').write('c=1')
+    const saved = await incident.save([incident.log[0]!.bytes, ...incident.elect(2)])
+    incident.topics.logStartOffset = 1
+    expect(findingsOf(await incident.produce(saved))).toEqual(['belowLogStart 0-0'])
+    expect(incident.consumed).toEqual(['b=1', 'c=1'])
+    await incident.produce(saved, { includeDeleted: true })
+    expect(incident.consumed).toEqual(['b=1', 'c=1', 'a=1'])
+  })
+
+  it('are not produced again where retention has deleted their copies', async () => {
+    const { incident, found } = await twoFolders(false)
+    await incident.produce(found)
+    incident.write('z=1').topics.logStartOffset = 3
+    expect((await incident.produce(found)).partitions).toEqual([])
+  })
+})
+
+describe("a producer's retry", () => {
+  it.each([0, 1])('is recognised after compaction has removed record %i of it', async (removed) => {
+    const incident = new Incident().write('a=1 b=1')
+    const [sent] = incident.elect(0)
+    incident.topics.append('ledger-0', sent!)
+    incident.remove([removed])
+    expect(await incident.produce(await incident.save([sent!]))).toMatchObject({
+      records: 0,
+      leftOut: { sentAgain: 2 },
+    })
+  })
+
+  it('is produced once when the later folder comes first', async () => {
+    const incident = new Incident().write('a=1')
+    const first = incident.elect(0)
+    incident.topics.append('ledger-0', first[0]!)
+    for (const batches of [incident.elect(0), first]) await incident.produce(await incident.save(batches))
+    expect(incident.consumed).toEqual(['a=1'])
+  })
+})
+
+describe('the topic is checked before anything is sent', () => {
+  const HOUR = 3_600_000
+  async function dated(limits: Partial<TopicLimits>, ages: number[]) {
+    const records = ages.map((age, offset) => record(offset, { timestamp: TIME - age * HOUR }))
+    const { folder } = await madeSalvage([{ batches: [batch([], { records })] }])
+    const topics = Object.assign(new PlayedTopics(['ledger-0']), { now: TIME, limits: { ...LIMITS, ...limits } })
+    topics.states.set('ledger-0', { replicas: [1, 2], offlineReplicas: [2] })
+    return { folder, topics }
+  }
+
+  it.each<[string, Partial<TopicLimits>, number[]]>([
+    ['min.insync.replicas', { minInsyncReplicas: 2 }, [0]],
+    ['before.max.ms', { maxAge: { name: 'before.max.ms', ms: HOUR } }, [0, 2]],
+    ['after.max.ms', { maxLead: { name: 'after.max.ms', ms: HOUR } }, [0, -2]],
+    ['retention.ms', { retentionMs: HOUR }, [3, 2]],
+  ])('%s', async (setting, limits, ages) => {
+    const { folder, topics } = await dated(limits, ages)
+    const obstacle = expect.stringMatching(`${setting}.*--to`)
+    const plan = await planProduce(topics, 'made-cluster', [folder], CHOICE, { clock: hurriedClock(TIME) })
+    expect(plan.routes).toMatchObject([{ obstacle }])
+    expect([failuresOf(await produce(topics, folder)), valuesIn(topics)]).toEqual([[obstacle], []])
+    topics.limits = LIMITS
+    expect((await produce(topics, folder)).records).toBe(ages.length)
+  })
+
+  it('names the expired records among newer ones, unless the broker sets new times', async () => {
+    for (const setsAppendTime of [false, true]) {
+      const { folder, topics } = await dated({ retentionMs: HOUR, setsAppendTime }, [2, 0])
+      const report = await produce(topics, folder)
+      expect([report.records, findingsOf(report)]).toEqual([2, setsAppendTime ? [] : ['expired 0-0']])
+    }
+  })
+
+  it('waits for a follower that is catching up', async () => {
+    const { folder, topics } = await dated({ minInsyncReplicas: 2 }, [0])
+    let reads = 0
+    topics.step = (request) => {
+      if (request === 'logs') reads += 1
+      if (request === 'produce' && reads <= 10) throw new Error('sent under min ISR')
+      topics.states.set('ledger-0', { replicas: [1, 2], isr: reads > 10 ? [1, 2] : [1] })
+    }
+    expect(await produce(topics, folder)).toMatchObject({ records: 1, partitions: [{ failure: null }] })
+  })
+
+  it('warns of a topic that holds the state of a service', async () => {
+    const { folder } = await madeSalvage([{ topic: '_schemas', batches: [batch([0])] }])
+    const plan = await planProduce(new PlayedTopics(['_schemas-0']), 'made-cluster', [folder], CHOICE)
+    expect(plannedText(plan, { all: false })).toContainEqual(
+      expect.stringMatching(/^warning: _schemas .*Schema Registry/),
+    )
+  })
+})
