@@ -88,8 +88,7 @@ async function openReplica(
   const isLeader = elected.leader === broker && isResultKnown(elected)
   const logs: StoredLog[] = []
   const unreadable: string[] = []
-  // The current log of the elected leader lost nothing.
-  for (const { dir, path, isCurrent, mismatch } of copies.filter((copy) => !(isLeader && copy.isCurrent))) {
+  for (const { dir, path, isCurrent, mismatch } of copies) {
     if (mismatch !== null) {
       unreadable.push(mismatch)
       continue
@@ -98,13 +97,23 @@ async function openReplica(
     const isCompacted = elected.isCompacted === true || dir.checkpointsOf(elected).cleanedTo !== null
     const context = { broker, checkpoints, isCompacted, isTiered: elected.isTiered === true, leaderEnd }
     try {
-      logs.push(await StoredLog.open(path, context, warn))
+      const stored = await StoredLog.open(path, context, warn)
+      if (!(isLeader && isCurrent && isElectedLog(elected, stored))) logs.push(stored)
     } catch (error) {
       unreadable.push(`${path} cannot be read (${errorCode(error)})`)
     }
   }
   const isEmpty = !isLeader && leaderEnd > 0 && logs.length > 0 && logs.every(({ log }) => log.logEndOffset === 0)
   return { elected, broker, logs, unreadable, hasCurrent: copies.some(({ isCurrent }) => isCurrent), isEmpty }
+}
+
+/**
+ * Whether a log of the elected broker is the one that was elected: all it adds was written after the election.
+ * A broker that was elected with a new disk has another log on its old one.
+ */
+function isElectedLog({ leaderLog }: ElectedPartition, { log, doubt }: StoredLog): boolean {
+  const { leaderEpoch = Number.POSITIVE_INFINITY } = leaderLog
+  return doubt === null && lossOf(leaderLog, log).ranges.every(({ epoch }) => epoch !== null && epoch > leaderEpoch)
 }
 
 /** All that any possible leader cuts from a broker's logs. What the real one still has is left out when producing. */
