@@ -206,3 +206,33 @@ test.each([
   const produced = await recovery('salvage', 'produce', found, '--yes', '--json', ...server)
   expect(documentOf(produced), produced.stderr).toMatchObject({ records: missing })
 })
+
+test.each([
+  { disk: 'old', epoch: 0, saved: 2 },
+  { disk: 'elected', epoch: 2, saved: 0 },
+])('$saved records are saved from the $disk disk of the elected broker', async ({ epoch, saved }) => {
+  const { elect, disk, take, found } = await outage([1, 2], [2])
+  const report = await elect(2)
+  writeFileSync(join(disk, 'meta.properties'), `cluster.id=${clusterId}\nnode.id=2\n`)
+  const batches = Array.from({ length: 10 }, (_, offset) => batch([offset], { leaderEpoch: offset < 8 ? 0 : epoch }))
+  writeFileSync(join(disk, 't-0', `${'0'.repeat(20)}.log`), Buffer.concat(batches))
+  expect((await take(report)).exit).toBe(0)
+  expect((await readManifest(found)).files.reduce((sum, { records }) => sum + records, 0)).toBe(saved)
+})
+
+test("the printed command produces the election's salvage together with that of the disk", async () => {
+  const { server, elect, found, take } = await outage([1, 2, 4], [2, 4])
+  // Not beside the other folder: only the state folder connects them.
+  const earlier = folder.path('earlier/saved')
+  const report = await elect(2, '--salvage', earlier)
+  const taken = await take(report)
+  expect(taken.stdout).toContain(`salvage produce ${earlier} ${found}`)
+  const produce = (...args: string[]) => recovery('salvage', 'produce', ...args, '--json', ...server).then(documentOf)
+  expect(await produce(earlier, '--dry-run')).toMatchObject({ records: 1, pendingFolders: [found] })
+  expect(await produce(earlier, found, '--yes')).toMatchObject({ records: 2, pendingFolders: [] })
+
+  // Without its folders the disk is saved again, and the backup of the journal prevents duplicates.
+  for (const path of [earlier, found]) rmSync(path, { recursive: true })
+  await take(report)
+  expect(await produce(found, '--yes')).toMatchObject({ records: 2, byEarlierRuns: 2 })
+})

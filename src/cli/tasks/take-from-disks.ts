@@ -44,7 +44,8 @@ export async function takeFromDisks(
   const report = parseReportFile(await readInputFile(reportPath), reportPath)
   const dirs = await openLogDirs(logDirs)
   for (const { path } of dirs) await refuseOutputInside(path, options.output)
-  const lost = await interruption.whileReading(compareDisks(context, dirs, report, all))
+  const earlier = await interruption.whileReading(alreadySaved(context, dirs, report))
+  const lost = await interruption.whileReading(compareDisks(context, dirs, report, earlier.saved, all))
   // No broker is asked: nothing is to be spared, and nothing times out.
   const limits = { ...options, maxBytesPerSecond: 0 }
   const source = { cluster: lost.disk, requestTimeoutMs: 0 }
@@ -66,13 +67,13 @@ export async function takeFromDisks(
   for (const line of unsavedAdvice(lost, taken, missing)) output.note(line)
 
   const { notFound } = lost
-  const suggestsNext = !problems.some(({ code }) => code === 'otherElection')
+  const toProduce = problems.some(({ code }) => code === 'otherElection') ? [] : [...earlier.folders, taken.folder]
   if (output.json) output.document({ ...salvageToJson(taken), notFound, missing, problems })
   else {
     const isLowerBound = lost.plan.partitions.some(({ unknownEnds = [] }) => unknownEnds.length > 0)
     output.text([
       ...notFoundLines(notFound, report, all),
-      ...takenText(taken, withServers(options), output.columns, suggestsNext, isLowerBound),
+      ...takenText(taken, withServers(options), output.columns, toProduce, isLowerBound),
     ])
   }
   return problems.length === 0 ? EXIT.done : EXIT.failed
@@ -83,13 +84,11 @@ async function compareDisks(
   context: CommandContext,
   dirs: readonly MountedLogDir[],
   report: ElectionReport,
+  before: AlreadySaved,
   all: boolean,
 ): Promise<LostOnDisk> {
   const { output } = context
-  const elected = report.elected.filter((partition) =>
-    dirs.some(({ folders }) => foldersOf(folders, partition).length > 0),
-  )
-  const lost = await lostOnDisk(dirs, report, await alreadySaved(context, { ...report, elected }))
+  const lost = await lostOnDisk(dirs, report, before)
   const { replicas, warnings } = lost
   const paths = dirs.map(({ path }) => path).join(',')
   // A script starts the broker after a success: another disk may hold what was to be saved.
@@ -109,13 +108,15 @@ async function compareDisks(
   return lost
 }
 
-/** What the salvage of that election has, and the disks need not supply. */
+/** What the salvage of that election has, and the disks need not supply; with its folder, if that is intact. */
 async function alreadySaved(
   { output }: CommandContext,
+  dirs: readonly MountedLogDir[],
   { salvageFolder, clusterId, elected }: ElectionReport,
-): Promise<AlreadySaved> {
-  if (salvageFolder === null) return new AlreadySaved([])
-  const { files, problems } = await intactFiles(salvageFolder, clusterId, elected)
+): Promise<{ readonly saved: AlreadySaved; readonly folders: readonly string[] }> {
+  if (salvageFolder === null) return { saved: new AlreadySaved([]), folders: [] }
+  const onDisk = elected.filter((partition) => dirs.some(({ folders }) => foldersOf(folders, partition).length > 0))
+  const { files, problems } = await intactFiles(salvageFolder, clusterId, onDisk)
   const [first, ...others] = problems
   if (first !== undefined) {
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`
@@ -125,7 +126,7 @@ async function alreadySaved(
     await noteSalvage(output, clusterId, salvageFolder)
     output.note(`keep ${salvageFolder} and produce it too: it holds what the election saved`)
   }
-  return new AlreadySaved(files)
+  return { saved: new AlreadySaved(files), folders: files.length > 0 && problems.length === 0 ? [salvageFolder] : [] }
 }
 
 function notCompared({ replicas }: LostOnDisk): Remark[] {

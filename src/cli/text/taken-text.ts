@@ -5,12 +5,15 @@ import type { ConnectionOptions } from '../options/connection.js'
 import { nextLines } from './command-line.js'
 import type { Remark } from './grouping.js'
 
-/** What a take has saved, where, and how to look at it. `suggestsNext` false: more belongs into the folder before it is produced. */
+/**
+ * What a take has saved, where, and how to look at it.
+ * @param toProduce the folders to produce together; none: more has to be saved first
+ */
 export function takenText(
   { folder, failingBrokers, partitions }: SalvageReport,
   connection: ConnectionOptions,
   width: number | null,
-  suggestsNext = true,
+  toProduce: readonly string[] = [folder],
   hasUnknownEnd = false,
 ): string[] {
   const totals = salvageTotals({ partitions })
@@ -28,7 +31,7 @@ export function takenText(
           `to read ${brokerList(failingBrokers)} anyway, which may take further log directories offline, add ${readAnywayWords(failingBrokers).join(' ')}`,
         ]),
     // A salvage of nothing but a COMMIT marker still brings its transaction back.
-    ...(totals.bytes === 0 || !suggestsNext
+    ...(totals.bytes === 0 || toProduce.length === 0
       ? []
       : [
           ...nextLines({}, { why: 'look at what was saved', words: ['salvage', 'show', folder] }, width),
@@ -36,7 +39,7 @@ export function takenText(
             connection,
             {
               why: 'once its partitions have leaders, produce it again (it asks first)',
-              words: ['salvage', 'produce', folder],
+              words: ['salvage', 'produce', ...toProduce],
             },
             width,
           ),

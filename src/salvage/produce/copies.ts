@@ -38,7 +38,7 @@ export function firstOffsetOf(sent: readonly Pick<SentBatch, 'since'>[], log: Ep
   return sent.reduce((first, { since }) => Math.min(first, writtenSince(log, since)), log.logEndOffset)
 }
 
-/** Finds out, while the leader's log is read, which copies have survived. */
+/** Detects, while the leader's log is read, which copies have survived. */
 export class CopyScan {
   private readonly found = new Set<string>()
   /** The last offset that holds a copy; null: none does. */
