@@ -241,7 +241,9 @@ describe('salvage take', () => {
     expect(found.stdout).toContain("1 of the report's 2 partitions not found: second-0")
     // Without servers the command would be refused.
     const commands = found.stdout.replaceAll(/\s*\\?\n\s*/g, ' ')
-    expect(commands).toMatch(/salvage show \S+found next: .* salvage produce \S+found --bootstrap-server HOST:PORT/)
+    expect(commands).toMatch(
+      /salvage show \S+found next: .* salvage produce \S+disk \S+found --bootstrap-server HOST:PORT/,
+    )
 
     const other = folder.path('mounted-too')
     cpSync(disk, other, { recursive: true })

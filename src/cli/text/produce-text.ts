@@ -1,5 +1,6 @@
 import { partitionName } from '../../cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
+import { isUnresolved } from '../../salvage/produce/findings.js'
 import type { LeftOut } from '../../salvage/produce/left-out.js'
 import type { PlannedRoute } from '../../salvage/produce/plan-route.js'
 import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
@@ -65,17 +66,30 @@ export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean 
   ]
 }
 
-export function producedText({ routes, finished }: ProducePlan, report: ProduceReport): string[] {
+export function producedText(plan: ProducePlan, report: ProduceReport): string[] {
+  const { routes, finished } = plan
+  const unresolved = new Map(
+    findingsIn(plan, report)
+      .filter(isUnresolved)
+      .map((found) => [partitionName(found), found]),
+  )
+  const lacking =
+    unresolved.size === 0
+      ? []
+      : [`Records may still be missing, as named above: ${namesText([...unresolved.values()])}`]
   if (routes.length === 0) {
     const were = finished.length === 1 ? 'was' : 'were'
-    return [`nothing to produce: ${counted(finished.length, 'partition')} ${were} produced before`]
+    return [`nothing to produce: ${counted(finished.length, 'partition')} ${were} produced before`, ...lacking]
   }
-  const done = report.partitions.filter(({ failure }) => failure === null).length
+  const done = report.partitions.filter(
+    ({ from, failure }) => failure === null && !unresolved.has(partitionName(from)),
+  ).length
   const { records, byEarlierRuns } = report
   const now = byEarlierRuns === 0 ? '' : `, ${count(records - byEarlierRuns)} of them by this run`
   return [
     `${counted(records, 'record')} produced${now}; ${count(done)} of ${counted(routes.length, 'partition')} complete`,
     ...leftOutText(report.leftOut),
+    ...lacking,
   ]
 }
 
@@ -142,6 +156,7 @@ function topicNotes(routes: readonly PlannedRoute[]): string[] {
       continue
     }
     if (limits.setsAppendTime) notes.push(`${topic} has LogAppendTime: the records get new times`)
+    if (limits.isCompacted && !isOwnTopic) notes.push(`${topic} is compacted: saved values replace those that it holds`)
     if (limits.isCompacted && isOwnTopic) {
       notes.push(
         `${topic} is compacted: records whose key was written later are left out. Pause its producers, or a value that they write during this run may be replaced`,

@@ -1,6 +1,6 @@
 import type { RecordBatch } from '../../records/batch.js'
 import type { EpochHistory } from '../../recovery/planning/truncation.js'
-import { type Place, toPlaces } from '../reading/places.js'
+import { type Place, sizeOf, toPlaces } from '../reading/places.js'
 import { holds, writtenSince } from './log-places.js'
 import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
 
@@ -8,8 +8,14 @@ import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
 export class Copies {
   private readonly sent = new Map<string, SentBatch>()
 
-  /** @param batches where several journals list a batch, the first one counts */
-  constructor(batches: readonly SentBatch[]) {
+  /**
+   * @param batches where several journals list a batch, the first one counts
+   * @param unmarked copies of journal format 1 by sentKey: they lack COPY_EPOCH
+   */
+  constructor(
+    batches: readonly SentBatch[],
+    private readonly unmarked: ReadonlySet<string> = new Set(),
+  ) {
     for (const batch of batches) if (!this.sent.has(sentKey(batch))) this.sent.set(sentKey(batch), batch)
   }
 
@@ -17,18 +23,27 @@ export class Copies {
     return [...this.sent.values()]
   }
 
+  map(change: (batch: SentBatch) => SentBatch): Copies {
+    return new Copies(this.batches.map(change), this.unmarked)
+  }
+
+  find(batch: RecordBatch): SentBatch | undefined {
+    return this.sent.get(storedKey(batch))
+  }
+
   includes(batch: RecordBatch): boolean {
     return this.sent.has(storedKey(batch))
   }
 
-  /** Whether this program sent the batch, and no journal at hand lists it. */
+  /** Whether this program sent the batch, and its originals are unknown. */
   isUnexplained(batch: RecordBatch): boolean {
-    return batch.producer?.epoch === COPY_EPOCH && !batch.isTransactional && !this.includes(batch)
+    const isMarked = batch.producer?.epoch === COPY_EPOCH && !batch.isTransactional
+    return (isMarked || this.unmarked.has(storedKey(batch))) && !this.includes(batch)
   }
 
   /** Maps an offset of the batch to the place where that record was first written. */
   originsIn(batch: RecordBatch): (offset: number) => Place {
-    const origins = toPlaces(this.sent.get(storedKey(batch))?.origins ?? [])
+    const origins = toPlaces(this.find(batch)?.origins ?? [])
     return (offset) => origins[offset - batch.baseOffset] ?? { epoch: batch.leaderEpoch, offset }
   }
 }
@@ -75,10 +90,10 @@ export class CopyScan {
   }
 
   /** Whether the topic holds the batch, or held it until retention or compaction removed it. */
-  isPresent(batch: Omit<SentBatch, 'origins'>): boolean {
+  isPresent(batch: SentBatch): boolean {
     if (this.found.has(sentKey(batch))) return true
     if (!batch.isStored) return false
     const isCleaned = this.lastGap !== null && batch.witness !== null && holds(this.log, batch.witness)
-    return isCleaned || batch.since.offset < this.log.logStartOffset
+    return isCleaned || batch.since.offset + sizeOf(batch.origins) <= this.log.logStartOffset
   }
 }

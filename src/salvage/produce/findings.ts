@@ -19,13 +19,17 @@ const TEXTS = {
   wronglyCommitted: (offsets: string) =>
     `consumers see the aborted records at ${offsets}: an election cut their ABORT marker. Correct them in the application`,
   partialCommit: (offsets: string) =>
-    `the transaction that was committed at ${offsets} may lack records: its beginning was not found whole on the leader. Check it in the application`,
+    `the transaction that was committed at ${offsets} may lack records: its beginning was not found whole. Check it in the application`,
   unknownOutcome: (offsets: string) =>
     `the records at ${offsets} are left out: the outcome of their transaction is unknown. Save the disks of the other replicas with salvage take --log-dir, or add --include-uncommitted`,
   belowLogStart: (offsets: string) =>
     `the records at ${offsets} are left out: retention or DeleteRecords has removed these offsets from the topic. ${ON_REQUEST}`,
   keyMaybeDeleted: (offsets: string) =>
     `the records at ${offsets} are left out: their keys may have been deleted since, and the tombstones cleaned. ${ON_REQUEST}`,
+  notSaved: (offsets: string) =>
+    `no folder at hand holds ${offsets}. If another salvage folder does, name it too. Otherwise save a disk that has them with salvage take --log-dir, before its broker starts`,
+  overwritten: (offsets: string) =>
+    `older saved values have replaced the values that an application wrote at ${offsets}. Write those values again before the log is compacted`,
   expired: (offsets: string) =>
     `the records at ${offsets} are older than the topic's retention.ms, so Kafka may delete them at once. To keep them, use --to with another topic`,
   unexplainedCopies: (offsets: string) =>
@@ -33,6 +37,19 @@ const TEXTS = {
 } as const
 
 export type FindingCode = keyof typeof TEXTS
+
+const UNRESOLVED: ReadonlySet<FindingCode> = new Set([
+  'notSaved',
+  'partialCommit',
+  'unknownOutcome',
+  'keyMaybeDeleted',
+  'overwritten',
+])
+
+/** Whether the partition may still lack committed records. */
+export function isUnresolved({ code }: Finding): boolean {
+  return UNRESOLVED.has(code)
+}
 
 /** No finding for empty ranges. */
 export function finding(code: FindingCode, ranges: readonly Span[]): Finding[] {

@@ -29,6 +29,10 @@ export class KeyWrites {
     return this.newest.has(key)
   }
 
+  get(key: string): Place | undefined {
+    return this.newest.get(key)
+  }
+
   hasNewer(key: string, than: Place): boolean {
     const newest = this.newest.get(key)
     return newest !== undefined && byPlace(newest, than) > 0

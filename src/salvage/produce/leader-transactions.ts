@@ -1,6 +1,6 @@
 import { addTo, countUp, groupBy } from '../../lib/groups.js'
 import type { RecordBatch } from '../../records/batch.js'
-import { byPlace, countBefore, type Place, PlaceSet, placeOf, spanOf } from '../reading/places.js'
+import { byPlace, countBefore, type Place, PlaceSet, placeOf, type Span, spanOf, toSpans } from '../reading/places.js'
 import { type BatchHeader, controlKind, type TransactionOutcome } from '../reading/transactions.js'
 import { type KeyWrite, KeyWrites } from './key-writes.js'
 import { writtenSince } from './log-places.js'
@@ -68,7 +68,16 @@ export class LeaderTransactions {
   /** The number of markers after each producer's last saved batch. */
   private readonly laterMarkers = new Map<bigint, number>()
 
+  /** Batches that the leader has aborted, and whose true outcome a gap in the salvage hides; base offsets by producer. */
+  private readonly undecided = new Map<bigint, number[]>()
+  private readonly replaced = new Map<string, Place>()
+
   constructor(private readonly survey: Survey) {}
+
+  /** The newest values of keys that a copy of an older value has replaced. */
+  get overwritten(): Span[] {
+    return toSpans([...this.replaced.values()].sort(byPlace))
+  }
 
   /** Whether a saved marker may end this batch's transaction. */
   mayBeCut(batch: RecordBatch): boolean {
@@ -81,7 +90,7 @@ export class LeaderTransactions {
     const { transactions, producers, retries } = this.survey
     const repeated = batch.isControl ? null : retries.repeatedBy(batch)
     if (!batch.isTransactional || batch.producer === null) {
-      this.committedKeys.add(writes)
+      this.commit(writes)
       repeated?.onLeader.push(placeOf(batch))
       return
     }
@@ -122,10 +131,24 @@ export class LeaderTransactions {
         const onLeader = markers[countBefore(markers, ({ offset }) => offset < cut)]
         const lastUnread = unread[countBefore(unread, (offset) => offset < cut) - 1] ?? -1
         const first = begin === null ? 0 : writtenSince(log, begin)
-        if (onLeader?.outcome === 'aborted' && first < cut && lastUnread >= first) partial.add(marker)
+        const doubts = [lastUnread, ...(this.undecided.get(id) ?? [])]
+        if (onLeader?.outcome === 'aborted' && doubts.some((offset) => first <= offset && offset < cut))
+          partial.add(marker)
       }
     }
     return partial
+  }
+
+  /** @param isInLogOrder false for a transaction, whose writes are applied at its marker */
+  private commit(writes: Iterable<KeyWrite>, isInLogOrder = true): void {
+    for (const write of writes) {
+      const [key, origin] = write
+      const newest = this.committedKeys.get(key)
+      if (newest === undefined || byPlace(newest, origin) <= 0) {
+        this.committedKeys.add([write])
+        this.replaced.delete(key)
+      } else if (isInLogOrder) this.replaced.set(key, newest)
+    }
   }
 
   private end(producer: bigint, outcome: TransactionOutcome): void {
@@ -133,14 +156,15 @@ export class LeaderTransactions {
     if (open === undefined) return
     this.open.delete(producer)
     if (outcome !== 'aborted') {
-      const keys = outcome === 'open' ? this.openKeys : this.committedKeys
-      keys.add(open.keys.writes)
+      if (outcome === 'open') this.openKeys.add(open.keys.writes)
+      else this.commit(open.keys.writes, false)
       for (const [attempts, place] of open.retries) attempts.onLeader.push(place)
     }
     for (const batch of open.batches) {
       const truth = this.survey.transactions.outcomeOf(batch)
       if (truth === 'committed' && outcome === 'aborted') this.wronglyAborted.addSpan(spanOf(batch))
       if (truth === 'committed' && outcome === 'open') this.hanging.addSpan(spanOf(batch))
+      if (truth === 'open' && outcome === 'aborted') addTo(this.undecided, producer, batch.baseOffset)
       if (truth === 'aborted' && outcome === 'committed') this.wronglyCommitted.addSpan(spanOf(batch))
     }
   }

@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto'
+import { crc32 } from 'node:zlib'
 import { addTo } from '../../lib/groups.js'
 import type { KafkaRecord } from '../../records/batch.js'
-import { byPlace, type Place, placeOf, toSpans } from '../reading/places.js'
+import { byPlace, type Place, placeOf, type Span, toSpans } from '../reading/places.js'
 import { surveyPartition } from '../reading/saved-partition.js'
 import { firstOffsetOf } from './copies.js'
 import type { Format1Batch } from './journal-format-1.js'
@@ -11,11 +11,11 @@ import type { Target } from './target.js'
 
 /** A saved record that a batch may hold. */
 interface Candidate extends Place {
-  readonly content: string
+  readonly content: number
 }
 
-/** The content digests of a batch's records by index. Compaction leaves holes. */
-type Contents = readonly (string | undefined)[]
+/** The content digests of a batch's records by index. 0: compaction has removed the record. */
+type Contents = Uint32Array
 
 /**
  * Works out the origins that format 1 of the journal lacks, from the saved files and the copies in the topic.
@@ -30,8 +30,17 @@ export async function migrateBatches(
   const stored = target === null ? new Map<string, Contents>() : await contentsIn(target, sent)
   const transactions = await surveyPartition(source.salvage, source.saved)
   const candidates = new Map<Format1Batch, Candidate[]>()
+  const origins = new Map<Format1Batch, Span[]>()
+  const match = (copy: Format1Batch): Span[] =>
+    toSpans(matchOrigins(copy, candidates.get(copy) ?? [], stored.get(sentKey(copy))))
   for await (const saved of savedHistory([source])) {
     const { batch } = saved
+    // Matching each batch as soon as the history has passed it keeps few candidates in memory.
+    for (const copy of candidates.keys()) {
+      if (byPlace(copy.last, placeOf(batch)) >= 0) continue
+      origins.set(copy, match(copy))
+      candidates.delete(copy)
+    }
     if (batch.isControl) continue
     const outcome = transactions.outcomeOf(batch) ?? 'committed'
     const kind = outcome === 'committed' ? 'committed' : 'uncommitted'
@@ -47,10 +56,7 @@ export async function migrateBatches(
       }
     }
   }
-  return sent.map((copy) => ({
-    ...copy,
-    origins: toSpans(matchOrigins(copy, candidates.get(copy) ?? [], stored.get(sentKey(copy)))),
-  }))
+  return sent.map((copy) => ({ ...copy, origins: origins.get(copy) ?? match(copy) }))
 }
 
 function overlaps({ after, last }: Format1Batch, from: Place, to: Place): boolean {
@@ -69,7 +75,7 @@ function matchOrigins(
   if (candidates.length === records) return candidates
   const origins = new Array<Place>(records).fill(last)
   for (let index = records - 1; index >= 0; index--) {
-    if (contents !== undefined && contents[index] === undefined) continue
+    if (contents?.[index] === 0) continue
     let match = candidates.pop()
     while (match !== undefined && contents !== undefined && match.content !== contents[index]) match = candidates.pop()
     origins[index] = match ?? last
@@ -81,9 +87,9 @@ async function contentsIn(target: Target, sent: readonly Format1Batch[]): Promis
   const wanted = new Set(sent.map(sentKey))
   const found = new Map<string, Contents>()
   const log = await target.refresh()
-  for await (const batches of target.batches(log, firstOffsetOf(sent, log), log.logEndOffset)) {
+  for await (const batches of target.batches(log, firstOffsetOf(sent, log))) {
     for (const batch of batches.filter((stored) => wanted.has(storedKey(stored)))) {
-      const contents: string[] = []
+      const contents = new Uint32Array(batch.lastOffset - batch.baseOffset + 1)
       for (const record of decodable(batch)) contents[record.offset - batch.baseOffset] = digestOf(record)
       found.set(storedKey(batch), contents)
     }
@@ -92,10 +98,7 @@ async function contentsIn(target: Target, sent: readonly Format1Batch[]): Promis
 }
 
 /** The timestamp is left out, because LogAppendTime replaces it. */
-function digestOf({ key, value, headers }: KafkaRecord): string {
-  const hash = createHash('sha256')
-  for (const part of [key, value, ...headers.flatMap((header) => [header.key, header.value])]) {
-    hash.update(`${part?.length ?? -1}:`).update(part ?? '')
-  }
-  return hash.digest().toString('latin1', 0, 12)
+function digestOf({ key, value, headers }: KafkaRecord): number {
+  const parts = [key, value, ...headers.flatMap((header) => [header.key, header.value])]
+  return parts.reduce((sum: number, part) => crc32(part?.length ? part : '-', crc32(`${part?.length}:`, sum)), 0) || 1
 }

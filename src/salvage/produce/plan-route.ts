@@ -13,7 +13,8 @@ import type { ProducedBefore } from './produce-journal.js'
 import { type PartitionHistory, readTarget } from './read-target.js'
 import { readyBatches, TooLargeError } from './ready-batches.js'
 import { RecordChoice } from './record-choice.js'
-import type { Route, SentBatch } from './sent-batch.js'
+import { originResolver } from './resolve-origins.js'
+import { type Route, type SentBatch, sentKey } from './sent-batch.js'
 import { NeedsChangeError, type Target } from './target.js'
 import { minIsrObstacle, OR_OTHER_TOPIC, retentionObstacle, timestampObstacle } from './topic-checks.js'
 
@@ -90,12 +91,19 @@ async function historyOf(
     const batches: (readonly SentBatch[])[] = journals.map((journal) => journal.batches(route, wanted.saved.topicId))
     for (const source of sources)
       batches.push(await migrateBatches(source, source.journal.format1.batches(route), readable))
-    return new Copies(batches.flat())
+    return new Copies(batches.flat(), new Set(backups.flatMap(({ format1 }) => format1.batches(route).map(sentKey))))
   }
   const copies = await copiesOn(wanted.route, target)
   const clusterId = named[0]?.salvage.manifest.clusterId ?? wanted.route.clusterId
   const savedCopies = wanted.isOwnTopic ? copies : await copiesOn({ clusterId, from: name, to: name }, null)
-  return { ...wanted, sources, copies, savedCopies, journals: named.map(({ journal }) => journal) }
+  const resolve = await originResolver(sources, savedCopies)
+  return {
+    ...wanted,
+    sources,
+    copies: copies.map(resolve),
+    savedCopies: savedCopies.map(resolve),
+    journals: named.map(({ journal }) => journal),
+  }
 }
 
 async function preview(target: Target, history: RoutedHistory, nowMs: number): Promise<Preview> {
@@ -124,17 +132,15 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
     timestampObstacle(limits, times, nowMs) ??
     (records === 0 || history.includeDeleted ? null : retentionObstacle(limits, times, nowMs)) ??
     (minIsr?.isCatchingUp === false ? minIsr.text : null)
-  const own = history.journals.flatMap((journal) => [
-    ...journal.batches(history.route, null),
-    ...journal.format1.batches(history.route),
-  ])
+  const wasDone = history.journals.some((journal) => journal.isDone(history.route))
   return {
     records: blocker === null ? records : 0,
     stored: choice.restored,
     leftOut: choice.leftOut,
     findings: blocker === null ? choice.findings : [],
     pendingFolders: [...choice.pendingFolders],
-    isCut: records > 0 && own.some((batch) => batch.isStored && !state.scan.isPresent(batch)),
+    isCut:
+      records > 0 && wasDone && history.copies.batches.some((batch) => batch.isStored && !state.scan.isPresent(batch)),
     obstacle: blocker ?? stop?.message ?? minIsr?.text ?? null,
     canGoOn: false,
     history: blocker === null ? history : null,

@@ -7,13 +7,14 @@ import { errorText } from '../../text/error-text.js'
 import { count, counted } from '../../text/wording.js'
 import { sizeOf } from '../reading/places.js'
 import { Copies, CopyScan, firstOffsetOf } from './copies.js'
-import type { Finding } from './findings.js'
+import { type Finding, finding } from './findings.js'
+import { LeaderTransactions } from './leader-transactions.js'
 import type { LeftOut } from './left-out.js'
 import { holds, lastPlaceIn } from './log-places.js'
 import { missingRecords, PartlyCutError, type RoutedHistory } from './missing-records.js'
 import { failureOf, type PlannedRoute } from './plan-route.js'
 import type { Entry } from './produce-journal.js'
-import { readTarget, type TargetState } from './read-target.js'
+import { keyWrites, readTarget, type TargetState } from './read-target.js'
 import { encodeReady, type ReadyBatch, readyBatches } from './ready-batches.js'
 import { RecordChoice } from './record-choice.js'
 import { type ProducerId, type SentBatch, sentKey } from './sent-batch.js'
@@ -145,9 +146,15 @@ export class PartitionProducer {
     const log = await this.target.refresh()
     const copies = new Copies(this.sent)
     const from = firstOffsetOf(this.sent, log)
+    const keys = history.isOwnTopic && history.limits !== null ? before.survey.keys : null
+    const during = new LeaderTransactions(before.survey)
     const scan = new CopyScan(copies, log, from)
-    for await (const batches of this.target.batches(log, from, log.logEndOffset)) {
-      for (const batch of batches) scan.add(batch)
+    for await (const batches of this.target.batches(log, from)) {
+      for (const batch of batches) {
+        scan.add(batch)
+        // The first copy's `since` is where the comparison stopped, so these are the writes that it did not see.
+        if (keys !== null) during.add(batch, keyWrites(batch, copies, keys, false))
+      }
     }
     scan.finish()
     // Within one leader epoch nothing is cut, so a gap is the cleaner's work.
@@ -164,6 +171,7 @@ export class PartitionProducer {
     if (last !== null && last.offset >= log.logStartOffset && !holds(log, last)) {
       throw new ProduceError('another election has cut the log during this run')
     }
+    for (const { text } of finding('overwritten', during.overwritten)) throw new NeedsChangeError(text)
     return log
   }
 

@@ -1,6 +1,6 @@
 import type { TopicLimits } from '../../cluster/records.js'
 import type { RecordBatch } from '../../records/batch.js'
-import { PlaceSet, placeOf, spanOf } from '../reading/places.js'
+import { PlaceSet, placeOf, spanOf, toSpans } from '../reading/places.js'
 import { type Copies, CopyScan, firstOffsetOf } from './copies.js'
 import { type KeyWrite, KeyWrites, keyName } from './key-writes.js'
 import { firstTransactionOffset, LeaderTransactions } from './leader-transactions.js'
@@ -33,7 +33,7 @@ export interface TargetState {
   /** Copies that no journal at hand explains, and their keys. */
   readonly unexplained: PlaceSet
   readonly unexplainedKeys: KeyWrites
-  /** COMMIT markers whose transaction the leader has aborted, and may no longer hold whole. */
+  /** COMMIT markers whose transaction may not reach the target whole. */
   readonly partialCommits: PlaceSet
 }
 
@@ -55,17 +55,19 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
   const unexplained = new PlaceSet()
   const unexplainedKeys = new KeyWrites()
   const writesIn = (batch: RecordBatch): KeyWrite[] => keyWrites(batch, copies, survey.keys, leader.mayBeCut(batch))
-  for await (const batches of target.batches(log, from)) {
-    for (const batch of batches) {
-      scan.add(batch)
-      if (isOwnTopic && copies.isUnexplained(batch)) {
-        if (batch.lastOffset >= oldest) unexplained.addSpan(spanOf(batch))
-        unexplainedKeys.add(writesIn(batch))
-      } else if (isOwnTopic || copies.includes(batch)) leader.add(batch, writesIn(batch))
+  const read = async (start: number, end: number): Promise<void> => {
+    for await (const batches of target.batches(log, start, end)) {
+      for (const batch of batches) {
+        scan.add(batch)
+        if (isOwnTopic && copies.isUnexplained(batch)) {
+          if (batch.lastOffset >= oldest) unexplained.addSpan(spanOf(batch))
+          unexplainedKeys.add(writesIn(batch))
+        } else if (isOwnTopic || copies.includes(batch)) leader.add(batch, writesIn(batch))
+      }
     }
   }
+  await read(from, log.logEndOffset)
   scan.finish()
-  leader.finish()
 
   // The cleaner removes a key's older records before its tombstone, so an older record proves that there was none.
   if (isOwnTopic && scan.lastGap !== null && [...(survey.keys ?? [])].some((key) => !leader.committedKeys.has(key))) {
@@ -74,15 +76,27 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
     }
   }
 
-  const partialCommits = leader.partialCommits(log, [from - 1, ...scan.emptied])
+  // Reading takes time, and a key that was written meanwhile must not be replaced.
+  if (survey.keys !== null) await read(log.logEndOffset, (await target.refresh()).logEndOffset)
+  leader.finish()
+
+  const partialCommits = isOwnTopic
+    ? leader.partialCommits(log, [from - 1, ...scan.emptied])
+    : commitsWithoutBegin(survey)
   return { log, survey, scan, leader, unexplained, unexplainedKeys, partialCommits }
+}
+
+/** Another topic gets only the saved part of a transaction. */
+function commitsWithoutBegin({ producers, transactions }: Survey): PlaceSet {
+  const commits = [...producers.keys()].flatMap((id) => transactions.commitsOf(id))
+  return new PlaceSet(toSpans(commits.filter(({ begin }) => begin === null).map(({ marker }) => marker)))
 }
 
 /**
  * The writes of a batch to the tracked keys.
  * @param mayBeProduced the batch itself may be produced again, so its keys are tracked from here on
  */
-function keyWrites(
+export function keyWrites(
   batch: RecordBatch,
   copies: Copies,
   tracked: Set<string> | null,

@@ -1,5 +1,5 @@
 import type { Compression, KafkaRecord, RecordBatch } from '../../records/batch.js'
-import { type Place, PlaceSet } from '../reading/places.js'
+import { byPlace, type Place, PlaceSet } from '../reading/places.js'
 import type { TransactionOutcome } from '../reading/transactions.js'
 import { type Finding, type FindingCode, finding } from './findings.js'
 import { KeyWrites, keyName } from './key-writes.js'
@@ -9,6 +9,7 @@ import type { PartitionHistory, TargetState } from './read-target.js'
 import type { Attempts } from './retries.js'
 import { decodable, type HistoryBatch, type Holder, holdersOf } from './saved-history.js'
 import { isExpired } from './topic-checks.js'
+import { unsavedOffsets } from './unsaved-offsets.js'
 
 /** A record to produce. */
 export interface ChosenRecord {
@@ -56,10 +57,13 @@ export class RecordChoice {
   }
 
   get findings(): Finding[] {
-    const { leader, partialCommits, unexplained } = this.state
+    const { log, leader, partialCommits, unexplained } = this.state
+    const { sources, isOwnTopic } = this.history
     return [
       ...[...this.noted].flatMap(([code, { spans }]) => finding(code, spans)),
       ...finding('wronglyCommitted', leader.wronglyCommitted.spans),
+      ...finding('overwritten', leader.overwritten),
+      ...finding('notSaved', isOwnTopic ? unsavedOffsets(sources, log, this.inTopic.spans) : []),
       ...finding('partialCommit', partialCommits.spans),
       ...finding('unexplainedCopies', unexplained.spans),
     ]
@@ -123,6 +127,9 @@ export class RecordChoice {
     const { leader, unexplainedKeys } = this.state
     const key = keyName(record.key)
     if (leader.committedKeys.hasNewer(key, origin)) return 'keyPresent'
+    // The cleaner may have removed the copy of a saved tombstone.
+    const tombstones = this.state.survey.tombstones.get(key)
+    if (tombstones?.some((place) => byPlace(place, origin) > 0 && this.inTopic.has(place))) return 'keyPresent'
     if (leader.openKeys.hasNewer(key, origin)) return 'keyInTransaction'
     if (unexplainedKeys.hasNewer(key, origin)) return 'keyAgeUnknown'
     if (this.chosenKeys.hasNewer(key, origin)) return 'keyPresent'
@@ -145,7 +152,8 @@ export class RecordChoice {
 
   private choose({ key, timestamp }: KafkaRecord, origin: Place, isInNamedFolder: boolean): void {
     this.handled.add(origin)
-    if (key !== null && this.state.survey.keys !== null) this.chosenKeys.add([[keyName(key), origin]])
+    const { keys, hasCopies } = this.state.survey
+    if (key !== null && keys !== null && hasCopies) this.chosenKeys.add([[keyName(key), origin]])
     if (this.state.leader.wronglyAborted.has(origin)) this.note('wronglyAborted', origin)
     else if (!isInNamedFolder) this.note('committedElsewhere', origin)
     if (isExpired(this.history.limits, timestamp, this.nowMs)) this.note('expired', origin)

@@ -1,3 +1,4 @@
+import { addTo } from '../../lib/groups.js'
 import { byPlace, type Place, PlaceSet, placeOf } from '../reading/places.js'
 import { Transactions } from '../reading/transactions.js'
 import type { Copies } from './copies.js'
@@ -25,6 +26,10 @@ export interface Survey {
   readonly retries: Retries
   /** The saved keys by keyName; null: the topic is not compacted. */
   readonly keys: Set<string> | null
+  /** The saved tombstones of each key. */
+  readonly tombstones: ReadonlyMap<string, readonly Place[]>
+  /** Whether a folder holds copies, which come later in the history than their originals. */
+  readonly hasCopies: boolean
 }
 
 /** @param lowestOffset records below it are not produced @throws InputFileError */
@@ -38,13 +43,17 @@ export async function surveyHistory(
   const requestedMarkers = new PlaceSet()
   const retries = new Retries()
   const keys = tracksKeys ? new Set<string>() : null
+  const tombstones = new Map<string, Place[]>()
+  let hasCopies = false
   let oldest: Place | null = null
   for (const { saved } of sources) for (const { ranges } of saved.files) transactions.cover(ranges)
   for await (const { batch, holders } of savedHistory(sources)) {
     const place = placeOf(batch)
+    const originOf = copies.originsIn(batch)
+    hasCopies ||= copies.includes(batch)
     transactions.add(batch)
     if (batch.lastOffset >= lowestOffset) {
-      const origin = copies.originsIn(batch)(batch.baseOffset)
+      const origin = originOf(batch.baseOffset)
       if (oldest === null || byPlace(origin, oldest) < 0) oldest = origin
     }
     if (batch.isTransactional && batch.producer !== null && batch.lastOffset >= lowestOffset) {
@@ -64,7 +73,13 @@ export async function surveyHistory(
       continue
     }
     retries.addSaved(batch)
-    if (keys !== null) for (const { key } of decodable(batch)) if (key !== null) keys.add(keyName(key))
+    if (keys === null) continue
+    for (const { key, value, offset } of decodable(batch)) {
+      if (key === null) continue
+      const name = keyName(key)
+      keys.add(name)
+      if (value === null) addTo(tombstones, name, originOf(offset))
+    }
   }
-  return { oldest, transactions, producers, requestedMarkers, retries, keys }
+  return { oldest, transactions, producers, requestedMarkers, retries, keys, tombstones, hasCopies }
 }

@@ -111,11 +111,11 @@ export class Target {
     }
   }
 
-  /** The leader's batches from offset `from` to the log end, or up to (not including) `end`. @throws ReplicaReadError */
+  /** The leader's batches from offset `from` until before `end`. A busy log has no end of its own. @throws ReplicaReadError */
   async *batches(
-    { broker }: ReplicaLog,
+    { broker, logEndOffset }: ReplicaLog,
     from: number,
-    end: number = Number.POSITIVE_INFINITY,
+    end: number = logEndOffset,
   ): AsyncGenerator<readonly RecordBatch[], void, undefined> {
     if (from >= end) return
     for await (const batches of replicaBatches(this.cluster.records, broker, this.partition, from, this.options)) {

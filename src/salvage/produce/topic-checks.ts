@@ -48,7 +48,7 @@ export function minIsrObstacle(
   const isCatchingUp = replicas.length - offlineReplicas.length >= needed
   const remedy = isCatchingUp
     ? 'Wait for the followers to catch up'
-    : 'Bring back a replica as status advises, or lower the setting'
+    : 'Lower the setting, or bring back a replica once status allows its broker to start'
   return {
     isCatchingUp,
     text: `the ISR has ${counted(isr.length, 'replica')} and min.insync.replicas is ${limits?.minInsyncReplicas}, so the leader rejects the records. ${remedy}. Then ${OR_OTHER_TOPIC}`,

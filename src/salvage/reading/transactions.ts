@@ -93,8 +93,8 @@ export class Transactions {
     // Before KIP-890 many transactions share an epoch: behind a gap, the marker may belong to a later one.
     if (next.producerEpoch === batch.producer.epoch) return this.read.connects(place, next) ? next : null
     if (next.producerEpoch !== batch.producer.epoch + 1 || !beginsEpoch(producer, next)) return null
-    // A gap can also hide the restart of an older producer, whose next transaction this marker commits.
-    return next.outcome === 'aborted' || this.read.connects(place, next) || this.commitsBump(producer) ? next : null
+    // A gap can also hide the restart of an older producer, whose next transaction this marker ends.
+    return this.read.connects(place, next) || this.commitsBump(producer) ? next : null
   }
 
   /** A producer's COMMIT markers, each with the place before which its transaction has no record; null: unknown. */

@@ -1,7 +1,7 @@
 import { rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { plannedText } from '../../../src/cli/text/produce-text.js'
+import { plannedText, producedText } from '../../../src/cli/text/produce-text.js'
 import type { TopicLimits } from '../../../src/cluster/records.js'
 import { encodeBatch } from '../../../src/records/encode-batch.js'
 import { batchesIn } from '../../../src/records/read-batches.js'
@@ -65,13 +65,32 @@ describe('the other folders of a partition', () => {
   it('are warned of where an uncompacted topic holds their copies', async () => {
     const { incident, saved, found } = await twoFolders(false)
     await produce(incident.topics, saved)
-    expect(findingsOf(await produce(incident.topics, found))).toEqual(['unexplainedCopies 1-3'])
+    expect(findingsOf(await produce(incident.topics, found))).toEqual(['notSaved 1-3', 'unexplainedCopies 1-3'])
   })
 
   it('give another topic the same final state in any order', async () => {
     const { incident, saved, found } = await twoFolders()
     for (const folder of [found, saved]) await incident.produce(folder, { to: 'copy' })
     expect(valuesIn(incident.topics, 'copy-0')).toEqual(['2', null, '1'])
+  })
+
+  it('are missed where the named one continues them', async () => {
+    const { incident, found } = await twoFolders()
+    const plan = await planProduce(incident.topics, 'made-cluster', [found], CHOICE)
+    const report = await produce(incident.topics, found)
+    expect(findingsOf(report)).toEqual(['notSaved 1-3'])
+    expect(producedText(plan, report)[0]).toContain('0 of 1 partition complete')
+  })
+
+  it('are not produced again where their copies were cut, saved and produced without them', async () => {
+    const incident = new Incident().write('a=0').write('b=1 c=1')
+    const folders = []
+    for (let election = 0; election < 3; election++) {
+      folders.push(await incident.save(incident.elect(1)))
+      await produce(incident.topics, folders.at(-1)!)
+    }
+    await incident.produce(folders)
+    expect(incident.consumed).toEqual(incident.truth)
   })
 
   it('have to be of one cluster', async () => {
@@ -104,6 +123,14 @@ it('a journal of format 1 is continued, and the records that its writer skipped 
   expect(await incident.produce(folders[1]!)).toMatchObject({ records: 4, byEarlierRuns: 2 })
   expect((await incident.produce(folders)).partitions).toEqual([])
   expect(incident.consumed).toEqual(['a=0', 'a=1', 'b=1', 'c=2', 'd=2', 'a=2', 'b'])
+
+  // The backup of such a journal identifies its copies, though not their originals.
+  const index = join(folders[0]!, '..', 'index')
+  await rememberSalvage(index, 'made-cluster', folders[0]!)
+  await rm(folders[0]!, { recursive: true })
+  const knownSalvages = () => rememberedSalvages(index, 'made-cluster')
+  const { finished } = await planProduce(incident.topics, 'made-cluster', [folders[1]!], CHOICE, { knownSalvages })
+  expect(finished[0]!.findings.map(({ code }) => code)).toContain('unexplainedCopies')
 })
 
 describe.each([true, false])('a transaction (each marker bumps the epoch: %s)', (bumpsEpoch) => {
@@ -143,17 +170,32 @@ describe.each([true, false])('a transaction (each marker bumps the epoch: %s)', 
     expect(findingsOf(await incident.produce(found))).toEqual(['partialCommit 1-1'])
   })
 
+  it('is named where only a part of it can be produced', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).write('x=1').write('b=1', 1).end(1, true)
+    const found = await incident.save(incident.elect(1).slice(1))
+    incident.abortAll()
+    expect(findingsOf(await incident.produce(found))).toContain(bumpsEpoch ? 'wronglyAborted 0-0' : 'partialCommit 3-3')
+    expect(findingsOf(await incident.produce(found, { to: 'copy' }))).toEqual(['partialCommit 3-3'])
+  })
+
+  it('does not count as aborted because the next one was', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, true)
+    const saved = await incident.save(incident.elect(0).slice(0, 1))
+    incident.write('b=1', 1).abortAll()
+    expect(findingsOf(await incident.produce(saved))).toEqual(['unknownOutcome 0-0'])
+  })
+
   it('stays out where damage hides its ABORT marker', async () => {
     const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, false).write('b=1', 1).end(1, true)
     const found = await incident.save(incident.elect(0).toSpliced(1, 1))
-    expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0'])
+    expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0', 'notSaved 1-1'])
     expect(incident.consumed).toEqual(['b=1'])
   })
 
   it('stays out where a gap hides the restart of its producer', async () => {
     const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, false, true).write('b=1', 1).end(1, true)
     const found = await incident.save(incident.elect(0).toSpliced(1, 2))
-    expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0'])
+    expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0', 'notSaved 1-2'])
   })
 
   it('is committed by a marker on the new leader only if the epoch identifies it', async () => {
@@ -185,6 +227,22 @@ describe('deleted records', () => {
     incident.write('a=2').write('a').compact({ tombstones })
     expect(findingsOf(await incident.produce(saved))).toEqual(tombstones ? ['keyMaybeDeleted 2-2 4-4'] : [])
     expect(tableOf(incident.consumed)).toEqual(tombstones ? { b: '1' } : { b: '1', c: '1' })
+  })
+
+  it('stay deleted on request, too, where the cleaned tombstone was a saved one', async () => {
+    const { incident, saved, found } = await twoFolders()
+    await incident.produce(found)
+    incident.compact({ tombstones: true })
+    await incident.produce(saved, { includeDeleted: true })
+    expect(tableOf(incident.consumed)).toEqual({ a: '2', c: '1' })
+  })
+
+  it('do not hide that an election has cut the copies', async () => {
+    const { incident, found } = await twoFolders(false)
+    await incident.produce(found)
+    incident.elect(1)
+    incident.write('x=1').write('y=1').topics.logStartOffset = 2
+    expect(await incident.produce(found)).toMatchObject({ records: 2, byEarlierRuns: 0 })
   })
 
   it('below the log start are produced only on request', async () => {
@@ -276,5 +334,32 @@ describe('the topic is checked before anything is sent', () => {
     expect(plannedText(plan, { all: false })).toContainEqual(
       expect.stringMatching(/^warning: _schemas .*Schema Registry/),
     )
+  })
+})
+
+describe('an application that keeps writing', () => {
+  it.each([true, false])('does not keep the run from finishing (compacted: %s)', async (isCompacted) => {
+    const { incident, saved } = await twoFolders(isCompacted)
+    let fetches = 0
+    incident.write('x=1').topics.step = (request, isDone) => {
+      if (request === 'fetch' && !isDone && ++fetches < 100) incident.write('x=1')
+    }
+    expect(failuresOf(await incident.produce(saved))).toEqual([null])
+    expect(fetches).toBeLessThan(100)
+  })
+
+  it('has its replaced value named until it writes the key again', async () => {
+    const { incident, saved } = await twoFolders()
+    incident.topics.step = (request, isDone) => {
+      if (request === 'producerId' && isDone) incident.write('a=9')
+    }
+    expect(failuresOf(await incident.produce(saved))).toEqual([
+      expect.stringContaining('application wrote at offset 1'),
+    ])
+    expect(findingsOf(await incident.produce(saved))).toEqual(['overwritten 1-1'])
+    incident.write('a=9')
+    expect((await planProduce(incident.topics, 'made-cluster', [saved], CHOICE)).finished).toMatchObject([
+      { findings: [] },
+    ])
   })
 })
