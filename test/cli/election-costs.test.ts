@@ -6,7 +6,12 @@ const own = ownFolder()
 const simulate = simulators()
 
 /** One offline partition with these log ends by broker; the first broker led last. */
-function offlineTopic(name: string, ends: Record<number, number>, config: Record<string, string> = {}): object {
+function offlineTopic(
+  name: string,
+  ends: Record<number, number>,
+  config: Record<string, string> = {},
+  lastLeaders?: number[],
+): object {
   const assignment = Object.keys(ends).map(Number)
   const logs = Object.fromEntries(
     Object.entries(ends).map(([broker, logEndOffset]) => [
@@ -14,7 +19,7 @@ function offlineTopic(name: string, ends: Record<number, number>, config: Record
       { logDir: '/data', logStartOffset: 0, logEndOffset, epochs: logEndOffset === 0 ? [] : [[0, 0]] },
     ]),
   )
-  const lastKnownElr = assignment.slice(0, 1)
+  const lastKnownElr = lastLeaders ?? assignment.slice(0, 1)
   return { name, config, partitions: [{ partition: 0, assignment, leader: -1, leaderEpoch: 4, lastKnownElr, logs }] }
 }
 
@@ -85,4 +90,21 @@ it('shows a lost only copy as ALL in the plan, the confirmation, the report and 
   for (const text of [planned.stdout, elected.stdout, history.stdout]) {
     expect(text.match(/^\w+-0(?= .* ALL\b)/gm)).toEqual(['replaced-0', 'unread-0'])
   }
+})
+
+it('reports no wipe after an empty log was elected on purpose', async () => {
+  const server = await outage([offlineTopic('chosen', { 2: 5, 3: 0 }, {}, [])])
+  await recovery('plan', 'chosen-0', ...server)
+  const elected = await recovery(
+    'elect',
+    '--leader',
+    'chosen-0=3',
+    '--yes',
+    '--accept',
+    'empty,contested',
+    ...ACCEPT_LOSS,
+    ...server,
+  )
+  expect(elected.exit, elected.stderr).toBe(0)
+  expect(JSON.parse((await recovery('status', '--json', ...server)).stdout).wiped).toEqual([])
 })

@@ -18,6 +18,7 @@ const empty = z.object({
   replicas: z.array(z.number()).default([]),
   held,
   unsure,
+  lossKnownEpoch: z.number().exactOptional(),
 })
 const emptied = z.object({
   broker: z.number(),

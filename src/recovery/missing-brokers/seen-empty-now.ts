@@ -19,7 +19,7 @@ import {
   type WipedPartition,
 } from './seen-partition.js'
 import { type ShownEmpty, type Sighting, sightings } from './sightings.js'
-import { furthestHeld, wipedSince } from './wiped-partition.js'
+import { areHoldersCut, furthestHeld, isLossKnown, wipedPartition, wipedSince } from './wiped-partition.js'
 
 export interface SeenEmptyNow {
   readonly seenEmpty: readonly SeenEmpty[]
@@ -55,13 +55,14 @@ export function seenEmptyNow(
     entry.partitions.set(name, earlier === undefined ? seen : merged(earlier, seen))
   }
   const hadNothing = replicasWithNothing(before)
+  const knownLosses = knownLossEpochs(before, logs)
   for (const { broker, seenAt, partitions, elected } of before) {
     for (const one of [...partitions, ...elected]) {
       const state = states.get(partitionName(one))
       if (state === undefined || !sameTopic(one, state.topicId) || !state.replicas.includes(broker)) continue
       const evidence = logs.evidenceOf(one)
       const held = heldNow(broker, one, state, evidence)
-      const { unsure, ...rest } = one
+      const { unsure, lossKnownEpoch: _, ...rest } = one
       const seen: SeenEmptyPartition = {
         ...rest,
         topicId: one.topicId ?? state.topicId,
@@ -71,14 +72,22 @@ export function seenEmptyNow(
         ...(unsure === true && furthestHeld({ held }) === 0 ? { unsure } : {}),
       }
       if (oldDiskIsBack(broker, seen, state, evidence) || hadRecordsBack(broker, seen, state, evidence)) continue
+      const log = leaderLog(state, evidence)
+      const lossKnownEpoch = knownLosses.get(partitionName(one))
+      const settled = log !== null && isSettled(broker, seen, state, log)
       // `held` keeps the earlier end of a log that was cut to nothing, so that log gets an entry of its own.
-      for (const { broker: cut, logDir } of state.leader === null ? emptiedSince(held, evidence) : []) {
+      const leadsEmpty = !settled && log?.logEndOffset === 0 && log.broker !== broker && lossKnownEpoch === undefined
+      for (const { broker: cut, logDir } of state.leader === null || leadsEmpty ? emptiedSince(held, evidence) : []) {
         note(cut, now, { ...seenPartition(state), replicas: state.replicas, logDir, held: [] })
       }
-      const log = leaderLog(state, evidence)
-      // Whether the others were cut to it is known once the leader's log is read.
-      if (log === null || !isSettled(broker, seen, state, log)) note(broker, seenAt, seen)
-      else wiped.push(...wipedSince({ broker, seenAt, seen, state, log, hadNothing: (id) => hadNothing(id, one), now }))
+      if (lossKnownEpoch !== undefined) {
+        if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
+      } else if (settled) {
+        wiped.push(...wipedSince({ broker, seenAt, seen, state, log, hadNothing: (id) => hadNothing(id, one), now }))
+      } else if (areHoldersCut(seen, evidence, (id) => hadNothing(id, one))) {
+        wiped.push(wipedPartition(broker, seen, seenAt, now))
+        note(broker, seenAt, { ...seen, lossKnownEpoch: state.leaderEpoch })
+      } else note(broker, seenAt, seen)
     }
   }
   for (const { broker, partition, leaderEpoch, logDir, held, unsure } of fresh) {
@@ -101,7 +110,8 @@ export function seenEmptyNow(
     return state !== undefined && seen.unsure !== true && mayLeadOnStart(broker, state, unclean)
   }
   return {
-    wiped,
+    // The last entry of a partition is kept: the one that knows most of what was held.
+    wiped: wiped.sort((a, b) => furthestHeld(a) - furthestHeld(b)),
     seenEmpty: [...found]
       .sort(([a], [b]) => a - b)
       .map(([broker, { seenAt, partitions }]) => {
@@ -114,6 +124,14 @@ export function seenEmptyNow(
         }
       }),
   }
+}
+
+/** By partition name, since a loss is reported once however many of its replicas were seen empty. */
+function knownLossEpochs(before: readonly SeenEmpty[], logs: LogsOfReading): Map<string, number | undefined> {
+  const known = before
+    .flatMap(({ partitions, elected }) => [...partitions, ...elected])
+    .filter((seen) => isLossKnown(seen, logs.evidenceOf(seen)))
+  return new Map(known.map((seen) => [partitionName(seen), seen.lossKnownEpoch]))
 }
 
 interface Found {
@@ -158,7 +176,9 @@ function emptiedSince(held: readonly HeldLog[], evidence: PartitionEvidence | un
 /** The last epoch it was seen empty in; of the rest what is known. What was certain once stays so. */
 function merged(earlier: SeenEmptyPartition, later: SeenEmptyPartition): SeenEmptyPartition {
   const { unsure, ...rest } = later
+  const { lossKnownEpoch } = earlier
   return {
+    ...(lossKnownEpoch === undefined ? {} : { lossKnownEpoch }),
     ...rest,
     ...(unsure === true && earlier.unsure === true ? { unsure } : {}),
     leaderEpoch: Math.max(earlier.leaderEpoch, later.leaderEpoch),

@@ -29,8 +29,8 @@ export function sameSeen(a: readonly SeenEmpty[], b: readonly SeenEmpty[]): bool
   return plain(a) === plain(b)
 }
 
-function plainPartition({ held, ...rest }: SeenEmptyPartition) {
-  return { ...rest, held: held.length > 0, records: held.some(({ logEndOffset }) => logEndOffset > 0) }
+function plainPartition({ held, lossKnownEpoch, ...rest }: SeenEmptyPartition) {
+  return { ...rest, lossKnownEpoch, held: held.length > 0, records: held.some(({ logEndOffset }) => logEndOffset > 0) }
 }
 
 /** Everything that was seen empty on that broker, dangerous now or not. */
@@ -112,7 +112,9 @@ export function refillsOnStart(
   const up = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
   const hasNothing = replicasWithNothing(seen)
   const refills = (one: SeenEmptyPartition) =>
-    isSurelyEmpty(one) && (one.replicas.length === 0 || !one.replicas.every((id) => hasNothing(id, one)))
+    isSurelyEmpty(one) &&
+    one.lossKnownEpoch === undefined &&
+    (one.replicas.length === 0 || !one.replicas.every((id) => hasNothing(id, one)))
   return seen
     .filter(({ broker, partitions }) => !up.has(broker) && partitions.length === 0)
     .map((one) => ({ ...one, elected: one.elected.filter(refills) }))

@@ -65,12 +65,12 @@ export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksSt
   })
 }
 
-/** Where every log that was read was empty there is most often nothing to save. */
+/** Where every log that was read was empty, an unread disk holds either nothing or the only copy. */
 function stepIfMissing(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
   const brokers = disks.map(({ broker }) => broker)
   const names = partitionsOf(disks, true)
   const why = `if records are missing in ${someNames(names)}, save them from the disk of ${brokerList(brokers)} before it starts`
-  const text = `Every log of ${someNames(names)} that was read was empty: probably nothing was ever written there. ${capitalized(why)}.`
+  const text = `Every log of ${someNames(names)} that was read was empty: whether the unread logs hold records is unknown. ${capitalized(why)}.`
   return { brokers, why, text, words: wordsFor(report) }
 }
 

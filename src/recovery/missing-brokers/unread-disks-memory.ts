@@ -5,6 +5,7 @@ import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 import type { RecoveryPlan } from '../planning/plan.js'
 import type { SeenEmptyStorage } from './remembered.js'
 import { replicasWithNothing } from './seen-empty.js'
+import type { SeenEmptyPartition } from './seen-partition.js'
 import { awayAmong, disksLeftUnread, electedOf, type UnreadDisk, withNewer, withoutPartitions } from './unread-disks.js'
 
 /** What an election leaves unread, and one line where that cannot be kept. */
@@ -48,7 +49,34 @@ export async function keepUnreadDisks(
     (hasNothing) => disksLeftUnread(electedOf(plan.partitions, report), path, hasNothing),
     (kept, found) => withNewer(withoutNoted(kept, plan), found),
   )
+  // If this fails, the chosen loss is reported as a wipe: the safe side.
+  await noteChosenLosses(memory, plan, report).catch(() => {})
   return { disks: awayAmong(disks, plan.partitions), problem }
+}
+
+/** Notes the empty logs that were elected as planned: the operator has accepted that the others are cut to them. */
+async function noteChosenLosses(memory: SeenEmptyStorage, plan: RecoveryPlan, report: RecoveryReport): Promise<void> {
+  const leaders = new Map(
+    report.outcome.filter(({ result }) => result === 'elected').map((done) => [partitionName(done), done.leader]),
+  )
+  const epochs = new Map(
+    plan.partitions
+      .filter(({ loss }) => loss.all === true && loss.atLeast > 0)
+      .filter((planned) => leaders.get(partitionName(planned)) === planned.designatedLeader)
+      .map((planned) => [partitionName(planned), planned.evidence.state.leaderEpoch + 1]),
+  )
+  if (epochs.size === 0) return
+  const mark = (seen: SeenEmptyPartition): SeenEmptyPartition => {
+    const lossKnownEpoch = epochs.get(partitionName(seen))
+    return lossKnownEpoch === undefined ? seen : { ...seen, lossKnownEpoch }
+  }
+  const kept = await memory.load(plan.clusterId)
+  const seenEmpty = kept.seenEmpty.map((seen) => ({
+    ...seen,
+    partitions: seen.partitions.map(mark),
+    elected: seen.elected.map(mark),
+  }))
+  await memory.save(plan.clusterId, { ...kept, seenEmpty })
 }
 
 /**

@@ -1,6 +1,7 @@
-import type { ReplicaLog } from '../../cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
 import type { PartitionState } from '../../cluster/snapshot.js'
 import { isEmptyLog } from '../planning/rank.js'
+import { hasOlderThan, leaderLog, readLog } from './held-logs.js'
 import { type SeenEmptyPartition, seenPartition, type WipedPartition } from './seen-partition.js'
 
 /** A remembered empty log whose partition is settled: `log` is that of its leader, which every replica in sync follows. */
@@ -25,11 +26,46 @@ export function wipedSince({ broker, seenAt, seen, state, log, hadNothing, now }
   if (furthest === 0 && seen.unsure === true) return []
   const nothingToLose = seen.replicas.every((id) => id === broker || hadNothing(id))
   if (log === null || (furthest === 0 && (state.leader !== broker || nothingToLose))) return []
-  if (furthest > 0 && log.logStartOffset >= furthest) return []
+  return lacksOldRecords(seen, log) ? [wipedPartition(broker, seen, seenAt, now)] : []
+}
+
+export function wipedPartition(broker: number, seen: SeenEmptyPartition, seenAt: Date, now: Date): WipedPartition {
+  return { ...seenPartition(seen), broker, held: seen.held, seenAt, noticedAt: now }
+}
+
+function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
+  const furthest = furthestHeld(seen)
+  if (furthest > 0 && log.logStartOffset >= furthest) return false
   const [first] = log.epochs
   // Records without epochs: whether they are the old ones is unknown.
-  if (!isEmptyLog(log) && (first === undefined || first.epoch < seen.leaderEpoch)) return []
-  return [{ ...seenPartition({ ...seen, topicId: state.topicId }), broker, held: seen.held, seenAt, noticedAt: now }]
+  return isEmptyLog(log) || (first !== undefined && first.epoch >= seen.leaderEpoch)
+}
+
+/** Whether the records that were read are gone, whoever leads now, and no unread replica may still have them. */
+export function areHoldersCut(
+  seen: SeenEmptyPartition,
+  evidence: PartitionEvidence | undefined,
+  hadNothing: Settled['hadNothing'],
+): boolean {
+  if (evidence === undefined || furthestHeld(seen) === 0 || showsOldRecords(seen, evidence)) return false
+  const { state } = evidence
+  // Only a leader cuts logs. If none has led since, an empty log is a disk that is not mounted.
+  if (state.leaderEpoch <= seen.leaderEpoch) return false
+  return state.replicas.every((broker) => {
+    const log = readLog(broker, evidence) ?? (state.isr.includes(broker) ? leaderLog(state, evidence) : null)
+    return log === null ? hadNothing(broker) : lacksOldRecords(seen, log)
+  })
+}
+
+/** Whether the known loss still stands. Records that turn up in a later outage can be lost anew. */
+export function isLossKnown(seen: SeenEmptyPartition, evidence: PartitionEvidence | undefined): boolean {
+  if (seen.lossKnownEpoch === undefined) return false
+  if (evidence?.state.leader !== null || evidence.state.leaderEpoch < seen.lossKnownEpoch) return true
+  return !showsOldRecords(seen, evidence)
+}
+
+function showsOldRecords({ leaderEpoch }: SeenEmptyPartition, { replicas }: PartitionEvidence): boolean {
+  return replicas.some((log) => log.kind === 'read' && hasOlderThan(leaderEpoch, log))
 }
 
 /** The furthest end that others were read with; 0: nothing is known. */

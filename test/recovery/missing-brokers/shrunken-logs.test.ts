@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../../src/recovery/missing-brokers/remembered.js'
+import {
+  acknowledgeWiped,
+  NOTHING_REMEMBERED,
+  type SeenEmptyStorage,
+} from '../../../src/recovery/missing-brokers/remembered.js'
 import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
 import { readSituation } from '../../../src/recovery/use-cases/read-situation.js'
 import { WatchedNight } from '../live/watched-night.js'
@@ -7,15 +11,18 @@ import { WatchedNight } from '../live/watched-night.js'
 const EMPTY = { 1: 0, 2: 0, 3: 0 }
 const LED_BY_EMPTY = { leader: 1, leaderEpoch: 7, isr: [1, 2, 3], lastKnownElr: [] }
 
-/** Reads the situation as separate runs do: only the stored memory connects them. */
-function readerOf(night: WatchedNight): () => Promise<Situation> {
+function newMemory(): SeenEmptyStorage {
   let kept = NOTHING_REMEMBERED
-  const memory: SeenEmptyStorage = {
+  return {
     load: async () => kept,
     save: async (_, remembered) => {
       kept = remembered
     },
   }
+}
+
+/** Reads the situation as separate runs do: only the stored memory connects them. */
+function readerOf(night: WatchedNight, memory = newMemory()): () => Promise<Situation> {
   const cluster = { ...night.cluster, snapshot: async () => night.snapshot() }
   return () => readSituation(cluster, night.snapshot(), { durationMs: 1_000, memory })
 }
@@ -42,4 +49,55 @@ test('records that are first read on a later run are remembered for the report o
   await read()
   night.alter('__consumer_offsets-0', LED_BY_EMPTY, EMPTY).brokers.set(1, 'up').set(2, 'up')
   expect((await read()).remembered.wiped[0]?.held).toContainEqual({ broker: 3, logEndOffset: 80 })
+})
+
+test.each([
+  ['a cut follower leads', { leader: 2, isr: [2, 3], lastKnownElr: [] }],
+  ['a cut follower leads alone', { leader: 3, isr: [3], lastKnownElr: [] }],
+  ['there is no leader', {}],
+])('a wipe is reported until acknowledged while the emptied broker is down: %s', async (_, state) => {
+  const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
+  night.add('orders', 0, { 1: 0, 2: 90, 3: 80 }, { lastKnownElr: [1] })
+  const memory = newMemory()
+  const read = readerOf(night, memory)
+  await read()
+  night.alter('orders-0', { ...state, leaderEpoch: 6 }, EMPTY).brokers.set(1, 'down')
+  const { alarms, remembered } = await read()
+  expect(alarms).toMatchObject([{ code: 'wiped' }])
+  expect(remembered.wiped).toMatchObject([{ broker: 1, held: [{ logEndOffset: 90 }, { logEndOffset: 80 }] }])
+
+  await acknowledgeWiped(memory, night.snapshot().clusterId)
+  expect((await read()).alarms).toEqual([])
+  night.alter('orders-0', LED_BY_EMPTY).brokers.set(1, 'up')
+  expect((await read()).alarms).toEqual([])
+})
+
+test.each([
+  ['one replica still has its records', { leaderEpoch: 6 }, { ...EMPTY, 3: 80 }, 'up'],
+  ['a replica that had records is unread', { leaderEpoch: 6 }, EMPTY, 'down'],
+  ['no broker has led since', {}, EMPTY, 'up'],
+] as const)('no wipe is reported where %s', async (_, state, ends, broker3) => {
+  const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
+  night.add('orders', 0, { 1: 0, 2: 90, 3: 80 }, { lastKnownElr: [1] })
+  const read = readerOf(night)
+  await read()
+  night.alter('orders-0', state, ends).brokers.set(1, 'down').set(3, broker3)
+  expect((await read()).remembered.wiped).toEqual([])
+})
+
+test('a cut follower that leads is an alarm while an unread replica may still have the records', async () => {
+  const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
+  night.add('orders', 0, { 1: 0, 2: 90, 3: 80 }, { lastKnownElr: [1] })
+  const read = readerOf(night)
+  await read()
+  night
+    .alter('orders-0', { ...LED_BY_EMPTY, leader: 2, isr: [2] }, EMPTY)
+    .brokers.set(1, 'down')
+    .set(3, 'down')
+  expect((await read()).alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 2 }])
+  night
+    .alter('orders-0', { isr: [1, 2, 3] })
+    .brokers.set(1, 'up')
+    .set(3, 'up')
+  expect((await read()).remembered.wiped).toMatchObject([{ broker: 1, held: [{ broker: 2 }, { broker: 3 }] }])
 })

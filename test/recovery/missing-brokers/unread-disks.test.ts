@@ -253,7 +253,7 @@ describe('after an election that left a disk unread', () => {
     await electAll(night)
     const said = await advice(night)
     expect(said).not.toContain('Before broker 3 starts')
-    expect(said).toContain('probably nothing was ever written there')
+    expect(said).toContain('whether the unread logs hold records is unknown')
     const snapshot = night.snapshot()
     const partitions = snapshot.partitions.map((state) => ({ ...state, topicId: 'another' }))
     expect((await night.situation({ ...snapshot, partitions })).unreadDisks).toEqual([])
