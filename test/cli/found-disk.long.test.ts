@@ -22,7 +22,7 @@ async function outage(assignment: number[], up: readonly number[], config: Recor
   const { simulator, server } = await simulated({
     clusterId,
     brokers: [1, 2, 3, 4, 5].map((id) => ({ id, state: [...up, 5].includes(id) ? 'up' : 'down', logDirs: ['/d'] })),
-    topics: [{ name: 't', config, partitions: [partition] }],
+    topics: [{ name: 't', config: { 'retention.ms': '-1', ...config }, partitions: [partition] }],
   })
   const tryElecting = (leader: number, ...more: string[]) =>
     recovery('elect', '--leader', `t-0=${leader}`, '--yes', ...ACCEPT_ALL, ...more, ...server)
@@ -89,14 +89,16 @@ test('a damaged disk stays unsaved until every wanted offset is accounted for', 
   const damaged = await take(report)
   expect(damaged.exit).toBe(1)
   expect(damaged.stderr).toContain(`offsets 6 to 7 (${file} is damaged at byte ${6 * size})`)
-  expect(damaged.stderr).toContain('--acknowledge-unsaved 1')
+  expect(damaged.stderr).toContain('--acknowledge-unsaved 1 --bootstrap-server HOST:PORT')
   expect(await offsetsIn(found)).toEqual([5, 8, 9])
   expect(await unread()).toMatchObject([{ broker: 1 }])
 
   writeFileSync(file, Buffer.concat(batches).fill(0, size, 3 * size))
   expect(await take(report)).toMatchObject({
     exit: 1,
-    stderr: expect.stringContaining(`t-0: damaged: ${file} is damaged at byte ${size} (offsets 1 to 2)`),
+    stderr: expect.stringContaining(
+      `t-0: damaged: ${file} is damaged at byte ${size} (offsets 1 to 2). All wanted records of this partition are saved`,
+    ),
   })
   expect((await readManifest(found)).missing).toEqual([])
   expect(await unread()).toMatchObject([{ broker: 1 }])
@@ -132,7 +134,7 @@ const firstFile = async (salvage: string) => join(salvage, (await readManifest(s
 const changeBytes = (file: string) => writeFileSync(file, readFileSync(file).fill(1, 70, 74))
 
 test('a damaged file of the output folder is kept and reported until its disk is saved again', async () => {
-  const { elect, disk, found, take } = await outage([1, 2, 3], [2])
+  const { elect, disk, batches, found, take } = await outage([1, 2, 3], [2])
   const report = await elect(2)
   await take(report)
   const file = await firstFile(found)
@@ -141,6 +143,7 @@ test('a damaged file of the output folder is kept and reported until its disk is
   // Another disk, which has nothing to add.
   const other = folder.path('other')
   cpSync(disk, other, { recursive: true })
+  writeFileSync(join(other, 't-0', `${'0'.repeat(20)}.log`), Buffer.concat(batches.slice(0, 8)))
   writeFileSync(join(other, 'meta.properties'), `cluster.id=${clusterId}\nnode.id=2\n`)
   expect((await take(report, other)).stderr).toContain('lacks records of t-0 from broker 1')
   expect(existsSync(`${file}.old`)).toBe(true)

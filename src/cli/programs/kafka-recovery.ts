@@ -57,8 +57,8 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     withAll(withJson(withConnection(program.command('status'))))
       .description('brokers, offline partitions, failed log directories, partitions under min ISR, alarms')
       .addOption(option('--watch', 'refresh until interrupted'))
-      .addOption(option('--until-healthy', 'refresh until nothing is wrong'))
-      .addOption(option('--exit-code', 'exit 1 when anything is wrong'))
+      .addOption(option('--until-healthy', 'refresh until --exit-code would exit 0'))
+      .addOption(option('--exit-code', 'exit 1 on any problem except under-replication at or above min ISR'))
       .addOption(option('--acknowledge-wiped', 'stop reporting wiped partitions: their loss is known'))
       .addOption(
         option(

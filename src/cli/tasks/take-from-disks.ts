@@ -15,11 +15,12 @@ import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
-import { shellWord } from '../../text/command-text.js'
+import { commandText, shellWord } from '../../text/command-text.js'
 import { brokerList, count } from '../../text/wording.js'
 import type { AllOption, ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { connectionWords, startedAs } from '../text/command-line.js'
 import { EXAMPLES, listsEach, namesText, type Remark } from '../text/grouping.js'
 import { noteReported } from '../text/noted.js'
 import { incompleteIn, takenText } from '../text/taken-text.js'
@@ -54,7 +55,11 @@ export async function takeFromDisks(
   const { missing } = await readManifest(taken.folder)
 
   const checked = await checkReplicas(lost, missing)
-  const problems = [...incompleteIn(taken), ...notCompared(lost), ...checked.flatMap(damageRemark)]
+  const problems = [
+    ...incompleteIn(taken),
+    ...notCompared(lost),
+    ...checked.flatMap((replica) => damageRemark(replica, options)),
+  ]
   const saved = checked.filter(({ isSaved }) => isSaved)
   const empty = lost.replicas.filter(({ isEmpty }) => isEmpty)
   for (const broker of new Set(dirs.map((dir) => dir.broker))) {
@@ -64,7 +69,7 @@ export async function takeFromDisks(
     for (const remark of await noteSaved(context, disk, own(saved), own(empty))) problems.push(remark)
   }
   noteReported(output, problems, all)
-  for (const line of unsavedAdvice(lost, taken, missing)) output.note(line)
+  for (const line of unsavedAdvice(lost, taken, missing, options)) output.note(line)
 
   const { notFound } = lost
   const toProduce = problems.some(({ code }) => code === 'otherElection') ? [] : [...earlier.folders, taken.folder]
@@ -138,23 +143,30 @@ function notCompared({ replicas }: LostOnDisk): Remark[] {
   ]
 }
 
-function damageRemark({ elected: { topic, partition }, broker, otherDamage }: CheckedReplica): Remark[] {
+function damageRemark(
+  { elected: { topic, partition }, broker, otherDamage, isWantedSaved }: CheckedReplica,
+  connection: ConnectionOptions,
+): Remark[] {
   const [first, ...others] = otherDamage
   if (first === undefined) return []
   const more = others.length === 0 ? '' : `, and in ${counted(others.length, 'more place')}`
-  const text = `${first.text} (offsets ${count(first.from)} to ${count(first.to)})${more}. The salvage needs none of these offsets. Check the disk before broker ${broker} starts; once the rest is saved, run ${acknowledgeCommand(broker)}`
+  const advice = isWantedSaved
+    ? `All wanted records of this partition are saved: the damage is outside them. Check the disk before broker ${broker} starts. If no other partition of it is unsaved, run ${acknowledgeCommand(broker, connection)}`
+    : `The salvage needs none of these offsets. Check the disk before broker ${broker} starts`
+  const text = `${first.text} (offsets ${count(first.from)} to ${count(first.to)})${more}. ${advice}`
   return [{ topic, partition, code: 'damaged', text }]
 }
 
-function acknowledgeCommand(broker: number): string {
-  return `kafka-recovery status --acknowledge-unsaved ${broker}`
+function acknowledgeCommand(broker: number, connection: ConnectionOptions): string {
+  const words = ['status', '--acknowledge-unsaved', String(broker)]
+  return commandText([...startedAs('kafka-recovery'), ...words, ...connectionWords(withServers(connection))])
 }
 
 /** A replica that was not read may have become leader, and may lack more. */
 function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition): Remark[] {
   if (possibleLeaders === undefined) return []
   const read = brokerList(possibleLeaders.map(({ broker }) => broker))
-  const text = `the result of its election is unknown, and this salvage only covers a leader that was read (${read}). If one of those leads, use status --acknowledge-unsaved once the rest is saved; otherwise copy this directory before its broker starts`
+  const text = `the result of its election is unknown, and this salvage only covers a leader that was read (${read}). If one of those leads, use status --acknowledge-unsaved once the other partitions are saved; otherwise copy this directory before its broker starts`
   return [{ topic, partition, code: 'unknownResult', text }]
 }
 
@@ -184,7 +196,7 @@ async function noteSaved(
   const emptied = remarks(
     empty,
     'emptyLog',
-    'its log here is empty: mount the original disk; if this is it, use status --acknowledge-unsaved once the rest is saved',
+    'its log here is empty: mount the original disk; if this is it, use status --acknowledge-unsaved once the other partitions are saved',
   )
   return [...outdated, ...emptied]
 }
@@ -194,15 +206,16 @@ function unsavedAdvice(
   { replicas }: LostOnDisk,
   { folder }: SalvageReport,
   missing: readonly MissingRecords[],
+  connection: ConnectionOptions,
 ): string[] {
   const lacking = [...groupBy(missing, ({ broker }) => broker)].map(([broker, holes]) => {
     const names = someNames([...new Map(holes.map((hole) => [partitionName(hole), hole])).values()])
-    return `warning: ${folder} lacks records of ${names} from broker ${broker}. Keep broker ${broker} stopped and save its disk again. If the disk is damaged, add --log-dir with a rescued copy or another replica's disk. To give the records up, run ${acknowledgeCommand(broker)}`
+    return `warning: ${folder} lacks records of ${names} from broker ${broker}. Keep broker ${broker} stopped and save its disk again. If the disk is damaged, add --log-dir with a rescued copy or another replica's disk. To give the records up, run ${acknowledgeCommand(broker, connection)}`
   })
   const copiesOnly = replicas.filter(({ hasCurrent }) => !hasCurrent)
   const elsewhere = [...groupBy(copiesOnly, ({ broker }) => broker)].map(([broker, found]) => {
     const names = someNames(found.map(({ elected }) => elected))
-    return `warning: broker ${broker} has only a -stray, -future or -delete folder of ${names} here. Save its other log directories too. If none holds the current log, run ${acknowledgeCommand(broker)}`
+    return `warning: broker ${broker} has only a -stray, -future or -delete folder of ${names} here. Save its other log directories too. If none holds the current log, run ${acknowledgeCommand(broker, connection)}`
   })
   return [...lacking, ...elsewhere]
 }

@@ -23,7 +23,7 @@ import {
   type Remark,
   reasonLines,
 } from './grouping.js'
-import { counted, ids, lossText, numberText } from './words.js'
+import { counted, ids, leastLossText, lossText, numberText } from './words.js'
 
 export interface PlanTextOptions {
   /** Of the terminal; null: a pipe. */
@@ -144,6 +144,10 @@ export function planSummary(plan: RecoveryPlan): string[] {
   const left = leftOf(plan)
   const led = plan.skipped.length - left.length
   const lost = summedLoss(partitions)
+  const committed =
+    lost.allIn !== undefined && partitions.every(({ committedAtLeast }) => committedAtLeast === 0)
+      ? 'including any committed records'
+      : `of it committed at least ${committedText(partitions)}`
   const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && lost.atLeast === 0))
   const methods = codesText(partitions.map(({ method }) => ({ code: method })))
   const alarmed = partitions.filter(({ warnings }) => warnings.some(({ code }) => code === 'alarmedLeader'))
@@ -157,9 +161,7 @@ export function planSummary(plan: RecoveryPlan): string[] {
     `plan ${plan.planId} for ${plan.clusterId}: ${counted(partitions.length, 'partition')} planned, ${numberText(left.length)} awaiting your decision, ${numberText(led)} with a leader already`,
     ...(partitions.length === 0
       ? []
-      : [
-          `to elect: ${numberText(partitions.length)} (${methods}), lost at least ${lossText(lost)}, of it committed at least ${committedText(partitions)}`,
-        ]),
+      : [`to elect: ${numberText(partitions.length)} (${methods}), lost ${leastLossText(lost)}, ${committed}`]),
     ...(left.length === 0 ? [] : [`needs your decision: ${codesText(left)}`]),
     ...(unknown.length === 0 ? [] : [`${unknownLossText(unknown.map(({ evidence }) => evidence))}.`]),
     ...totalLossLines(partitions).map((line) => `WARNING: ${line}`),

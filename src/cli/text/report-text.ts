@@ -19,7 +19,7 @@ import { runLines } from './command-line.js'
 import { byTopic, codesText, groupedLines, isGrouped, listsEach, type Remark } from './grouping.js'
 import { noteReported } from './noted.js'
 import type { PlanTextOptions } from './plan-text.js'
-import { counted, lossText, numberText } from './words.js'
+import { counted, leastLossText, lossText, numberText } from './words.js'
 
 /** What became of each partition, then the sums. A loss is never a bare number where a replica was not read. */
 export function reportText(report: RecoveryReport, plan: RecoveryPlan, { width, all }: PlanTextOptions): string[] {
@@ -36,7 +36,7 @@ export function reportText(report: RecoveryReport, plan: RecoveryPlan, { width, 
     ...(sums === null
       ? []
       : [
-          `lost by the ${numberText(sums.elected)} elected: predicted at least ${lossText(sums.predicted)}${committedText(sums)}, measured ${measuredText(sums)}`,
+          `lost by the ${numberText(sums.elected)} elected: predicted ${leastLossText(sums.predicted)}${committedText(sums)}, measured ${measuredText(sums)}`,
         ]),
     `${summaryText(report)} in ${secondsText(report.durationMs)}`,
   ]

@@ -1,7 +1,7 @@
 import { bytesText as knownBytesText } from '../../text/bytes.js'
-import { count, counted, lossText } from '../../text/wording.js'
+import { count, counted, leastLossText, lossText } from '../../text/wording.js'
 
-export { counted, lossText }
+export { counted, leastLossText, lossText }
 
 /** `3,1,2`; `-` for none, `?` for not reported. */
 export function ids(list: readonly number[] | null): string {

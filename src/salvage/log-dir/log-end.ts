@@ -36,7 +36,9 @@ export function logEndOf(files: LogFiles, scan: SegmentScan | undefined, checkpo
   if (isCleanShutdown && recoveryPoint === end.offset && (further !== undefined || scan.tail !== 'damaged')) return end
   const at = lastRun?.end ?? 0
   if (further !== undefined) {
-    return unknown(`${segment.path} has no batch from byte ${at} on, but ${basename(further.file)} shows a longer log`)
+    return unknown(
+      `${segment.path} has no batch from byte ${at} on. ${basename(further.file)} shows that the log reached offset ${count(end.offset - 1)}; whether it went further is unknown`,
+    )
   }
   if (scan.tail === 'none') return end
   if (scan.tail === 'damaged' || isCleanShutdown) return unknown(scan.damageText(at))

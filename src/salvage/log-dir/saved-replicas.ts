@@ -10,6 +10,8 @@ import type { Damage } from './stored-segment.js'
 export interface CheckedReplica extends FoundReplica {
   /** Damage that held no wanted offset. The manifest lists the rest, unless another copy has made up for it. */
   readonly otherDamage: readonly Damage[]
+  /** Every wanted offset is saved, whatever other damage there is. */
+  readonly isWantedSaved: boolean
   readonly isSaved: boolean
 }
 
@@ -29,7 +31,8 @@ export function checkReplicas(
       const otherDamage = damage.filter(({ from, to }) => within(loss?.ranges ?? [], from, to + 1).length === 0)
       const isCompared = isResultKnown(elected) && unreadable.length === 0 && hasCurrent && !isEmpty
       const isWhole = loss === undefined || isAccountedFor(loss, holes.get(name) ?? [])
-      return { ...replica, otherDamage, isSaved: isCompared && isWhole && otherDamage.length === 0 }
+      const isWantedSaved = isCompared && isWhole
+      return { ...replica, otherDamage, isWantedSaved, isSaved: isWantedSaved && otherDamage.length === 0 }
     }),
   )
 }
