@@ -12,6 +12,8 @@ export class BrokerLink {
   readonly address: BrokerAddress
   readonly #settings: TransportSettings
   #opening: Promise<BrokerConnection> | null = null
+  /** The timeout of the request that began `#opening`, ms. */
+  #openingTimeoutMs = Number.POSITIVE_INFINITY
   /** When an answer last asked for a pause. Monotonic, ms. */
   #throttledAt = Number.NEGATIVE_INFINITY
   /** The same, once it is open. */
@@ -32,8 +34,17 @@ export class BrokerLink {
   async connection(timeoutMs: number): Promise<BrokerConnection> {
     const current = this.#opening
     if (current !== null) {
-      const connection = await current
-      if (connection.isOpen) return connection
+      // An attempt that a request with far less time began says nothing about the broker when it times out.
+      const isHasty = 2 * this.#openingTimeoutMs < Math.min(timeoutMs, CONNECT_TIMEOUT_MS)
+      const joinedAt = performance.now()
+      try {
+        const connection = await current
+        if (connection.isOpen) return connection
+      } catch (error) {
+        const isUnanswered = error instanceof TransportError && ['timeout', 'connection'].includes(error.failure)
+        if (!isHasty || !isUnanswered) throw error
+        return this.connection(Math.max(1, timeoutMs - (performance.now() - joinedAt)))
+      }
     }
     if (this.#opening === current) {
       const { signal } = this.#closed
@@ -46,6 +57,7 @@ export class BrokerLink {
         signal,
       )
       this.#opening = opening
+      this.#openingTimeoutMs = timeoutMs
       this.#opened = null
       opening.then(
         (connection) => {

@@ -4,11 +4,7 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { PartitionMap } from './partition-map.js'
 import type { MetadataRead } from './read-metadata.js'
-import {
-  /** The partitions that Metadata calls offline, each with the whole state from the last response that had it. */
-  type DescribedTopic,
-  describeManyTopics,
-} from './read-topic-partitions.js'
+import { type DescribedTopic, describeManyTopics } from './read-topic-partitions.js'
 import type { PartitionState, ReadProblem } from './snapshot.js'
 
 export interface ElrRead {
@@ -17,6 +13,7 @@ export interface ElrRead {
   readonly problems: readonly ReadProblem[]
 }
 
+/** The partitions that Metadata calls offline, each with the whole state from the last response that had it. */
 type Described = PartitionMap<PartitionState>
 
 /** ELR of the topics that have a partition without a leader: elsewhere nothing depends on it. */
