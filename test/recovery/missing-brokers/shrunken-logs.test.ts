@@ -89,7 +89,7 @@ test('a cut follower that leads is an alarm while an unread replica may still ha
   const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
   night.add('orders', 0, { 1: 0, 2: 90, 3: 80 }, { lastKnownElr: [1] })
   // With other records on its disk, only the memory shows that broker 2 was cut.
-  night.add('other', 0, { 2: 10 })
+  night.add('other', 0, { 2: 10 }, { leader: 2, isr: [2] })
   const read = readerOf(night)
   await read()
   night
