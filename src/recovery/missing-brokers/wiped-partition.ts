@@ -41,7 +41,7 @@ function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
   return isEmptyLog(log) || (first !== undefined && first.epoch >= seen.leaderEpoch)
 }
 
-/** Whether the records that were read are gone, whoever leads now, and no unread replica may still have them. */
+/** Whether the records that were read are gone, under any leader, and no unread replica may still have them. */
 export function areHoldersCut(
   seen: SeenEmptyPartition,
   evidence: PartitionEvidence | undefined,
@@ -57,7 +57,7 @@ export function areHoldersCut(
   })
 }
 
-/** Whether the known loss still stands. Records that turn up in a later outage can be lost anew. */
+/** Whether the known loss still stands. Records that turn up in a later outage can be lost again. */
 export function isLossKnown(seen: SeenEmptyPartition, evidence: PartitionEvidence | undefined): boolean {
   if (seen.lossKnownEpoch === undefined) return false
   if (evidence?.state.leader !== null || evidence.state.leaderEpoch < seen.lossKnownEpoch) return true
