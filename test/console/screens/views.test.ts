@@ -139,11 +139,11 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
         if (replica.log === null) expect(row).toContain('not read')
         else expect(row).toContain(` ${replica.log.logEndOffset.toLocaleString('en-US')} `)
       }
-      for (const { broker, by, loss, unread } of comparison.candidates) {
+      for (const { broker, by, loss, unread, empty } of comparison.candidates) {
         const row = body.find((line) => new RegExp(`^ [> ] ${broker}  \\((rank|by hand)\\)`).test(line))
         expect(row).toContain(by === 'rank' ? '(rank)' : '(by hand)')
-        expect(row?.endsWith(` ${lossText({ atLeast: loss.atLeast, open: loss.known === null })}`)).toBe(true)
-        if (unread.length > 0) expect(row).toMatch(/\+ \?$/)
+        expect(row?.endsWith(` ${lossText({ ...loss, open: loss.known === null })}`)).toBe(true)
+        if (unread.length > 0) expect(row).toMatch(empty ? / ALL$/ : /\+ \?$/)
         for (const other of unread) expect(row).toContain(`${other}: ?`)
       }
       for (const { broker, disk, text } of comparison.ifStarted) {
