@@ -35,7 +35,7 @@ it('what a live producer sent again is not produced from the disk of its old lea
   producer.stdout.on('data', (text) => {
     acknowledged += String(text)
   })
-  const send = (...values: string[]) => producer.stdin.write(`${values.join('\n')}\n`)
+  const send = (...values: string[]) => producer.stdin.write(`${values.join(' ')}\n`)
   const untilAcknowledged = (value: string) =>
     until(`${value} to be acknowledged`, () =>
       acknowledged.includes(value) ? { done: true } : { seen: acknowledged.trim() },
@@ -49,8 +49,8 @@ it('what a live producer sent again is not produced from the disk of its old lea
   await untilAcknowledged('m1')
   const disk = kafka.broker(1).logDirOf(TOPIC, 0)
   kafka.broker(2).freeze()
-  send('m2')
-  send('m3')
+  // One batch: a broker reads a connection's next request only after it has answered the last one.
+  send('m2', 'm3')
   const log = join(disk, `${TOPIC}-0`, `${'0'.repeat(20)}.log`)
   await until('broker 1 to hold m3', () => (readFileSync(log).includes('m3') ? { done: true } : { seen: 'nothing' }))
   await Promise.all([kafka.broker(1).kill(), kafka.broker(2).kill()])
