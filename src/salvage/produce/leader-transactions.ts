@@ -56,6 +56,8 @@ export class LeaderTransactions {
   /** Keys that a consumer sees. */
   readonly committedKeys = new KeyWrites()
   readonly openKeys = new KeyWrites()
+  /** Each key's write in the first aborted transaction that has it. */
+  readonly abortedKeys = new KeyWrites()
   /** Committed records that the leader has aborted. */
   readonly wronglyAborted = new PlaceSet()
   /** Aborted records that the leader has committed. */
@@ -155,7 +157,9 @@ export class LeaderTransactions {
     const open = this.open.get(producer)
     if (open === undefined) return
     this.open.delete(producer)
-    if (outcome !== 'aborted') {
+    if (outcome === 'aborted') {
+      this.abortedKeys.add([...open.keys.writes].filter(([key]) => !this.abortedKeys.has(key)))
+    } else {
       if (outcome === 'open') this.openKeys.add(open.keys.writes)
       else this.commit(open.keys.writes, false)
       for (const [attempts, place] of open.retries) attempts.onLeader.push(place)

@@ -133,6 +133,8 @@ export class RecordChoice {
     if (leader.openKeys.hasNewer(key, origin)) return 'keyInTransaction'
     if (unexplainedKeys.hasNewer(key, origin)) return 'keyAgeUnknown'
     if (this.chosenKeys.hasNewer(key, origin)) return 'keyPresent'
+    // A later tombstone would have removed the key's older records, aborted ones included.
+    if (leader.abortedKeys.has(key) && !leader.abortedKeys.hasNewer(key, origin)) return 'produce'
     // Tombstones wait, too: their copy would make a deleted key look present to the next run.
     return !leader.committedKeys.has(key) && this.mayHideTombstone(record, origin) ? 'keyMaybeDeleted' : 'produce'
   }

@@ -229,6 +229,15 @@ describe('deleted records', () => {
     expect(tableOf(incident.consumed)).toEqual(tombstones ? { b: '1' } : { b: '1', c: '1' })
   })
 
+  it('are ruled out for a key whose older record the leader has aborted and still holds', async () => {
+    const incident = new Incident({ isCompacted: true }).write('a=1', 1).end(1, true).write('a=2')
+    const found = await incident.save(incident.elect(1))
+    incident.abortAll()
+    incident.write('b=1').write('b=2').compact({ tombstones: true })
+    await incident.produce(found)
+    expect(tableOf(incident.consumed)).toEqual({ a: '2', b: '2' })
+  })
+
   it('stay deleted on request, too, where the cleaned tombstone was a saved one', async () => {
     const { incident, saved, found } = await twoFolders()
     await incident.produce(found)
