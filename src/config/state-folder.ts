@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { isAbsolute, join, resolve } from 'node:path'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { homeFolder } from '../folders/home-folder.js'
 import { makeFolder } from '../folders/make-folder.js'
 import { ConfigError, fileFailure } from './config-error.js'
@@ -33,6 +33,11 @@ export function stateFolders(env: Readonly<Record<string, string | undefined>> =
   }
   const { state, config } = systemFolders(env)
   return { journal: join(state, 'journal'), reports: join(state, 'reports'), profiles: config }
+}
+
+/** The path of an entry in the state folder, beside the journals and reports. @throws ConfigError as stateFolders */
+export function inStateFolder(name: 'drafts' | 'names.json' | 'salvage-index' | 'salvages' | 'seen'): string {
+  return join(dirname(stateFolders().journal), name)
 }
 
 /** Where programs keep such things on this system: the XDG folders, or their like. */

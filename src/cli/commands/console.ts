@@ -1,6 +1,5 @@
-import { dirname, join } from 'node:path'
 import { type Profile, Profiles } from '../../config/profiles.js'
-import { stateFolders } from '../../config/state-folder.js'
+import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import type { Place } from '../../console/model/console-data.js'
 import { commandLines } from '../../text/command-text.js'
 import type { ConnectionOptions } from '../options/connection.js'
@@ -99,8 +98,7 @@ function placeOf(
 
 function ownFolders(): ConsoleFolders {
   const { reports } = stateFolders()
-  const beside = (name: string) => join(dirname(reports), name)
-  return { drafts: beside('drafts'), reports, salvages: beside('salvages'), seen: seenFolder() }
+  return { drafts: inStateFolder('drafts'), reports, salvages: inStateFolder('salvages'), seen: seenFolder() }
 }
 
 async function terminalOf({ ascii }: ScreenOptions) {

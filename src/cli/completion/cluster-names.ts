@@ -1,11 +1,11 @@
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import { connectCluster } from '../../cluster/connect.js'
 import { sessionOptions } from '../../cluster/session-options.js'
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import { isTopicName } from '../../cluster/topic-name.js'
 import { endpointText } from '../../config/endpoint.js'
 import { resolveConnection } from '../../config/resolve-connection.js'
-import { stateFolders } from '../../config/state-folder.js'
+import { inStateFolder } from '../../config/state-folder.js'
 import { makeFolder } from '../../folders/make-folder.js'
 import { readIfThere, replaceFile } from '../../recovery/files/cluster-file.js'
 
@@ -30,7 +30,7 @@ const FRESH_MS = 30_000
  * @throws whatever is wrong with the options; null: unknown
  */
 export async function clusterNames(given: ReadonlyMap<string, readonly string[]>): Promise<ClusterNames | null> {
-  const file = join(dirname(stateFolders().journal), 'names.json')
+  const file = inStateFolder('names.json')
   const kept = await readNames(file)
   const last = (option: string) => given.get(option)?.at(-1)
   const [bootstrapServer, commandConfigFile, profile] = ['--bootstrap-server', '--command-config', '--profile'].map(

@@ -1,6 +1,5 @@
-import { dirname, join } from 'node:path'
 import type { TopicPartition } from '../../cluster/snapshot.js'
-import { stateFolders } from '../../config/state-folder.js'
+import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import {
   describeUnfinished,
   type FoundJournal,
@@ -48,7 +47,7 @@ export async function noteRemembered(
 }
 
 export function seenFolder(): string {
-  return join(dirname(stateFolders().journal), 'seen')
+  return inStateFolder('seen')
 }
 
 /** What `restore` has to look at, of all clusters. */

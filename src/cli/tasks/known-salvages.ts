@@ -1,14 +1,9 @@
-import { dirname, join } from 'node:path'
-import { stateFolders } from '../../config/state-folder.js'
+import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import { salvageFoldersOf } from '../../history/list-runs.js'
 import type { KnownSalvages } from '../../salvage/produce/history-folders.js'
 import { pathsIn, rememberedSalvages, rememberSalvage } from '../../salvage/produce/known-salvages.js'
 import { errorText } from '../../text/error-text.js'
 import type { Output } from '../process/output.js'
-
-function inStateFolder(name: string): string {
-  return join(dirname(stateFolders().reports), name)
-}
 
 /** The folders that this user has saved to or produced from: by an election, in the console, or with `salvage`. */
 export async function knownSalvages(clusterId: string): Promise<KnownSalvages> {
