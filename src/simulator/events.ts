@@ -66,12 +66,14 @@ export class Events {
 
   async #applyToLogs({
     failLogDir,
+    repairLogDir,
     replaceLogDir,
     removeLogDir,
     appendRecords,
     deleteRecords,
   }: ScenarioEvent): Promise<void> {
     if (failLogDir !== undefined) await this.#failLogDir(this.#broker(failLogDir.broker), failLogDir.path)
+    if (repairLogDir !== undefined) await this.#repairLogDir(this.#broker(repairLogDir.broker), repairLogDir.path)
     if (replaceLogDir !== undefined) {
       const { broker, path, electedAtOnce = false } = replaceLogDir
       await this.#renewLogDir(this.#broker(broker), path, { removed: false, electedAtOnce })
@@ -190,6 +192,16 @@ export class Events {
       this.#cluster.recordMetadata()
       this.#controller.directoryFailed(broker, path)
     })
+  }
+
+  /** Kafka uses a failed directory again only after a restart. A directory that has not failed needs none. */
+  async #repairLogDir(broker: SimulatedBroker, path: string): Promise<void> {
+    if (broker.isOnline(path)) return
+    const state = broker.state.current
+    await this.#stop(broker, true, 0)
+    broker.failedLogDirs.delete(path)
+    if (state === 'up') await this.#start(broker)
+    else if (state === 'fenced') await this.#fence(broker)
   }
 
   /**

@@ -10,6 +10,7 @@ import { BrokerServer } from './server/broker-server.js'
 import { Faults } from './server/faults.js'
 import { HOST } from './server/handlers/metadata.js'
 import { type OnRequest, RequestLog } from './server/request-log.js'
+import { writeDisk } from './write-disk.js'
 
 /** Kafka's default (unclean.leader.election.interval.ms). */
 const UNCLEAN_ELECTION_INTERVAL_MS = 300_000
@@ -35,6 +36,11 @@ export interface RunningSimulator {
   readonly ports: ReadonlyMap<number, number>
   /** Makes something happen now; resolved once ports and metadata are so. */
   apply(event: ScenarioEvent): Promise<void>
+  /**
+   * Writes a log directory, failed or not, into an empty or new folder, as Kafka stores it.
+   * @throws RangeError for an unknown broker or directory, or a folder with contents; the system's error
+   */
+  writeDisk(broker: number, logDir: string, into: string): Promise<void>
   /** One more fault from now on. */
   addFault(fault: ScenarioFault): void
   clearFaults(): void
@@ -142,6 +148,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       if (problems[0] !== undefined) return Promise.reject(new RangeError(problems[0]))
       return apply(happening)
     },
+    writeDisk: (broker, logDir, into) => last.then(() => writeDisk(cluster, broker, logDir, into)),
     addFault: (fault) => faults.add(fault),
     clearFaults: () => faults.clear(),
     inspect: () => inspect(cluster),

@@ -50,6 +50,8 @@ describe('words', () => {
   test('every action makes the event of a scenario file that it stands for', () => {
     const examples = {
       'fail-dir': [['1', '/data/a'], { failLogDir: { broker: 1, path: '/data/a' } }],
+      'repair-dir': [['1', '/data/a'], { repairLogDir: { broker: 1, path: '/data/a' } }],
+      'mount-dir': [['1', '/data/a', '/mnt'], { mountLogDir: { broker: 1, path: '/data/a', into: '/mnt' } }],
       'replace-dir': [['1', '/data/a'], { replaceLogDir: { broker: 1, path: '/data/a' } }],
       'remove-dir': [['1', '/data/a'], { removeLogDir: { broker: 1, path: '/data/a' } }],
       'stop-broker': [['2'], { brokerDown: 2 }],
@@ -97,6 +99,23 @@ describe('over the port', () => {
     expect(foo().logs.get(1)).toMatchObject({ logDir: '/data/a', logEndOffset: 107 })
     expect(await tell('kill-broker', '2')).toEqual({ done: true })
     expect(foo()).toMatchObject({ leader: 1 })
+  })
+
+  test('a repaired directory keeps its data, and is online after the next start', async () => {
+    const { simulator, tell, foo } = await controlled()
+    await tell('stop-broker', '2')
+    await tell('fail-dir', '1', '/data/b')
+    expect(foo().leader).toBe(-1)
+    expect(await tell('repair-dir', '1', '/data/b')).toEqual({ done: true })
+    expect(foo().leader).toBe(1)
+    expect(foo().logs.get(1)).toMatchObject({ logDir: '/data/b', logEndOffset: 100 })
+
+    await tell('fail-dir', '1', '/data/b')
+    await tell('stop-broker', '1')
+    await tell('repair-dir', '1', '/data/b')
+    expect(simulator.inspect().brokers.get(1)).toBe('down')
+    await tell('start-broker', '1')
+    expect(foo().leader).toBe(1)
   })
 
   test('what cannot be is told, and nothing happens', async () => {

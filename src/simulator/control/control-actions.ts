@@ -1,6 +1,7 @@
-/** What can be asked of a running simulator, as words; each is one event of a scenario file, now. Data alone: the help is made from it at every start. */
+/** What can be asked of a running simulator, as words; each but mount-dir is an event of a scenario file. Data alone: the help is made from it at every start. */
 export const CONTROL_ACTIONS = [
   { name: 'fail-dir', takes: ['BROKER', 'PATH'], does: 'fail the log directory while its broker runs' },
+  { name: 'repair-dir', takes: ['BROKER', 'PATH'], does: 'fix it and keep its data; the broker restarts if it is up' },
   {
     name: 'replace-dir',
     takes: ['BROKER', 'PATH'],
@@ -10,6 +11,11 @@ export const CONTROL_ACTIONS = [
     name: 'remove-dir',
     takes: ['BROKER', 'PATH'],
     does: 'take it out of log.dirs; the broker restarts if it is up',
+  },
+  {
+    name: 'mount-dir',
+    takes: ['BROKER', 'PATH', 'INTO'],
+    does: 'write its files into a new folder (an absolute path)',
   },
   { name: 'stop-broker', takes: ['BROKER'], does: 'stop it by a controlled shutdown (SIGTERM)' },
   { name: 'kill-broker', takes: ['BROKER'], does: 'kill it (SIGKILL); the controller notices at once' },

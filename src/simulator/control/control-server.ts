@@ -76,7 +76,11 @@ async function happen(simulator: RunningSimulator, line: string): Promise<Contro
   try {
     const request = controlRequest.safeParse(JSON.parse(line))
     if (!request.success) return { error: 'a request is a JSON list of words, as in ["fail-dir","1","/data/a"]' }
-    await simulator.apply(eventOfWords(request.data))
+    const event = eventOfWords(request.data)
+    if ('mountLogDir' in event) {
+      const { broker, path, into } = event.mountLogDir
+      await simulator.writeDisk(broker, path, into)
+    } else await simulator.apply(event)
     return { done: true }
   } catch (error) {
     if (error instanceof SyntaxError) return { error: 'a request is one line of JSON' }

@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path'
 import { eventSchema, type ScenarioEvent } from '../scenario/scenario-schema.js'
 import { describeIssue } from '../scenario.js'
 import { CONTROL_ACTIONS, type ControlActionName } from './control-actions.js'
@@ -7,6 +8,11 @@ export class ControlWordsError extends Error {
   override readonly name = 'ControlWordsError'
 }
 
+/** The one action that changes nothing in the cluster. */
+export interface Mount {
+  readonly mountLogDir: { readonly broker: number; readonly path: string; readonly into: string }
+}
+
 type Values = readonly string[]
 type Unchecked = Readonly<Record<string, unknown>>
 
@@ -14,8 +20,9 @@ const broker = (text = '') => number(text, 'a broker id')
 const directory = ([id, path]: Values) => ({ broker: broker(id), path })
 
 /** Unchecked: the schema of events does that. */
-const EVENTS: Readonly<Record<ControlActionName, (values: Values) => Unchecked>> = {
+const EVENTS: Readonly<Record<Exclude<ControlActionName, 'mount-dir'>, (values: Values) => Unchecked>> = {
   'fail-dir': (values) => ({ failLogDir: directory(values) }),
+  'repair-dir': (values) => ({ repairLogDir: directory(values) }),
   'replace-dir': (values) => ({ replaceLogDir: directory(values) }),
   'remove-dir': (values) => ({ removeLogDir: directory(values) }),
   'stop-broker': ([id]) => ({ brokerDown: broker(id) }),
@@ -37,7 +44,7 @@ const EVENTS: Readonly<Record<ControlActionName, (values: Values) => Unchecked>>
  * looked at.
  * @throws ControlWordsError
  */
-export function eventOfWords([name = '', ...values]: Values): ScenarioEvent {
+export function eventOfWords([name = '', ...values]: Values): ScenarioEvent | Mount {
   const action = CONTROL_ACTIONS.find((one) => one.name === name)
   if (action === undefined) {
     throw new ControlWordsError(
@@ -47,9 +54,16 @@ export function eventOfWords([name = '', ...values]: Values): ScenarioEvent {
   if (values.length !== action.takes.length) {
     throw new ControlWordsError(`${values.length} values for ${name}: write ${[name, ...action.takes].join(' ')}`)
   }
+  if (action.name === 'mount-dir') return mount(values)
   const parsed = eventSchema.safeParse(EVENTS[action.name](values))
   if (!parsed.success) throw new ControlWordsError(`${name}: ${describeIssue(parsed.error, 'the event')}`)
   return parsed.data
+}
+
+function mount([id, path = '', into = '']: Values): Mount {
+  // The simulator writes the files, and it may run in another working directory.
+  if (!isAbsolute(into)) throw new ControlWordsError(`mount-dir: ${JSON.stringify(into)} is not an absolute path`)
+  return { mountLogDir: { broker: broker(id), path, into } }
 }
 
 function number(text: string, what: string): number {

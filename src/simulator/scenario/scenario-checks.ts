@@ -287,7 +287,7 @@ export function checkEvent(
     const id = typeof named === 'object' ? named.broker : named
     if (id !== undefined && !brokers.has(id)) report(`${at}.${kind}`, `there is no broker ${id}`)
   }
-  for (const kind of ['failLogDir', 'replaceLogDir', 'removeLogDir'] as const) {
+  for (const kind of ['failLogDir', 'repairLogDir', 'replaceLogDir', 'removeLogDir'] as const) {
     const named = happening[kind]
     if (named === undefined) continue
     const broker = brokers.get(named.broker)

@@ -112,6 +112,8 @@ export const eventSchema = z.strictObject({
   /** Stops (cleanly, or by kill) and starts at once. */
   brokerRestart: brokerUp.optional(),
   failLogDir: directory.optional(),
+  /** The cause of the failure is fixed and the data kept. It is online after the next start; a running broker restarts. */
+  repairLogDir: directory.optional(),
   /**
    * An empty disk in its place; a broker that runs is restarted for it. If it was a partition's last leader, that partition is,
    * once the broker is up again, in an emptied leader; with `electedAtOnce` the controller had learned of the broker's new directory before it was unfenced, and leads at

@@ -1,0 +1,63 @@
+import { mkdir, readdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { makeFolder } from '../folders/make-folder.js'
+import type { SimulatedCluster } from './model/cluster.js'
+import type { SimulatedPartition } from './model/partition.js'
+import type { ReplicaLog } from './model/replica-log.js'
+import { storedBatches } from './model/stored-batches.js'
+
+interface Replica {
+  readonly partition: SimulatedPartition
+  readonly log: ReplicaLog
+}
+
+/**
+ * Writes a simulated log directory in Kafka's format: one segment for each replica, with the batches that Fetch gives.
+ * It writes no indexes, which Kafka rebuilds.
+ * @throws RangeError for an unknown broker or directory, or if `into` has contents; the system's error
+ */
+export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: string, into: string): Promise<void> {
+  const broker = cluster.brokers.get(id)
+  if (broker === undefined) throw new RangeError(`there is no broker ${id}`)
+  if (!broker.logDirs.includes(logDir)) throw new RangeError(`broker ${id} has no log directory ${logDir}`)
+  // Logs are immutable, so this list stays one moment's state while the files are written.
+  const replicas = cluster.partitionsOn(id).flatMap((partition): Replica[] => {
+    const log = partition.log(id)
+    return log?.logDir === logDir ? [{ partition, log }] : []
+  })
+  makeFolder(into)
+  if ((await readdir(into)).length > 0) throw new RangeError(`${into} is not empty`)
+
+  const identity = cluster.usesZookeeper ? `version=0\nbroker.id=${id}` : `version=1\nnode.id=${id}`
+  await writeFile(join(into, 'meta.properties'), `${identity}\ncluster.id=${cluster.clusterId}\n`)
+  const offsets = (offsetOf: (log: ReplicaLog) => number): string =>
+    checkpoint(replicas.map(({ partition, log }) => [partition.topic.name, partition.index, offsetOf(log)]))
+  await writeFile(
+    join(into, 'log-start-offset-checkpoint'),
+    offsets((log) => log.logStartOffset),
+  )
+  await writeFile(
+    join(into, 'replication-offset-checkpoint'),
+    offsets((log) => log.highWatermark),
+  )
+  for (const replica of replicas) await writeReplica(replica, into)
+}
+
+async function writeReplica({ partition, log }: Replica, into: string): Promise<void> {
+  const folder = join(into, `${partition.topic.name}-${partition.index}`)
+  await mkdir(folder)
+  await writeFile(join(folder, 'partition.metadata'), `version: 0\ntopic_id: ${partition.topic.id}`)
+  await writeFile(join(folder, 'leader-epoch-checkpoint'), checkpoint(log.epochs))
+  // A batch that the log start lies in is stored whole, so the segment may begin below the log start.
+  const [first] = storedBatches(partition, log, log.logStartOffset, log.logEndOffset)
+  const baseOffset = first === undefined ? log.logStartOffset : first.readBigInt64BE(0)
+  await writeFile(
+    join(folder, `${String(baseOffset).padStart(20, '0')}.log`),
+    storedBatches(partition, log, log.logStartOffset, log.logEndOffset),
+  )
+}
+
+/** Kafka's checkpoint format: a version, a count, and one line for each entry. */
+function checkpoint(entries: readonly (readonly (string | number)[])[]): string {
+  return `${[0, entries.length, ...entries.map((entry) => entry.join(' '))].join('\n')}\n`
+}
