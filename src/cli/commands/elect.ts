@@ -163,7 +163,7 @@ async function dryRun(
       ...termsText(terms),
       ...staleText(stale, plan.partitions.length),
       ...requestsText(requests, { all, acknowledged: isAcknowledged(terms) }),
-      ...steps.flatMap((step) => nextLines(options, step, output.columns)),
+      ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
     ])
   }
   const unchanged = changes.every(({ leader }) => leader !== null)
@@ -211,7 +211,7 @@ async function apply(
     all,
     nextSteps: (report) => [
       ...saved.lines,
-      ...afterElection(report, words).flatMap((step) => nextLines(options, step, output.columns)),
+      ...afterElection(report, words).flatMap((step) => nextLines(connected.connection, step, output.columns)),
     ],
     salvage: saved.report,
     consumers: consumers?.read ?? null,

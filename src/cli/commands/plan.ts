@@ -78,7 +78,7 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
         ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
         ...termsText(terms),
         ...(requests === null ? [] : requestsText(requests, { all, acknowledged: isAcknowledged(terms) })),
-        ...steps.flatMap((step) => nextLines(options, step, output.columns)),
+        ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
       ])
     }
     return exitOfPlanned(planned)

@@ -47,7 +47,7 @@ async function fromBrokers(context: CommandContext, path: string, options: Salva
     const incomplete = incompleteIn(taken)
     noteReported(output, incomplete, options.all === true)
     if (output.json) output.document(salvageToJson(taken))
-    else output.text(takenText(taken, options, output.columns))
+    else output.text(takenText(taken, connected.connection, output.columns))
     return incomplete.length === 0 ? EXIT.done : EXIT.failed
   })
 }

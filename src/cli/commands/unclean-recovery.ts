@@ -107,7 +107,7 @@ async function finish(
         ...adviceText(situation),
         ...planText(plan, texts),
         ...requestsText(requests, texts),
-        ...(situation.alarms.length > 0 ? nextLines(options, afterAlarm(), output.columns) : []),
+        ...(situation.alarms.length > 0 ? nextLines(connected.connection, afterAlarm(), output.columns) : []),
       ])
     }
     return exitOfPlanned(planned)
@@ -120,7 +120,7 @@ async function finish(
       all: texts.all,
       nextSteps: (report) => [
         ...saved.lines,
-        ...afterElection(report, null).flatMap((step) => nextLines(options, step, output.columns)),
+        ...afterElection(report, null).flatMap((step) => nextLines(connected.connection, step, output.columns)),
       ],
       salvage: saved.report,
       beside: replicas,
@@ -129,7 +129,7 @@ async function finish(
   noteAlarms(output, planned)
   noteReported(output, left, texts.all, !output.json && options.manualRecoveryOutputFile !== undefined)
   const file = options.manualRecoveryOutputFile
-  if (file !== undefined) await writeManualFile(context, file, plan, options)
+  if (file !== undefined) await writeManualFile(context, connected, file, plan, options)
   if (output.json) {
     const rest = file === undefined ? replicas : { plan: planToJson(plan), ...replicas }
     output.document({ ...reportToJson(withoutElection(plan, file)), ...rest })
@@ -148,6 +148,7 @@ function exitOfShowing({ skipped }: RecoveryPlan): number {
 
 async function writeManualFile(
   { output }: CommandContext,
+  { connection }: Connected,
   file: string,
   plan: RecoveryPlan,
   options: UncleanRecoveryOptions,
@@ -159,7 +160,7 @@ async function writeManualFile(
   await writeNewFile(file, designatedLeadersText(plan))
   output.note(`written: ${file}; Kafka's released kafka-leader-election ignores designatedLeader, so elect with:`)
   const words = electWords(file, plan.partitions, options)
-  for (const line of runLines(options, words, output.stderrColumns)) output.note(line)
+  for (const line of runLines(connection, words, output.stderrColumns)) output.note(line)
 }
 
 /** A report of a run that elects nothing: one outcome for each partition anyway. */

@@ -3,11 +3,12 @@ import type { Cluster } from '../../cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../cluster/connect.js'
 import { NoBrokerReachableError } from '../../cluster/connections.js'
 import { sessionOptions } from '../../cluster/session-options.js'
+import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import { endpointText } from '../../config/endpoint.js'
 import type { RepairCommands } from '../../config/profile-schema.js'
 import { resolveConnection } from '../../config/resolve-connection.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
-import type { ToolConnection } from '../../recovery/tool-connection.js'
+import { serversToAdd, type ToolConnection } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { type Journals, journalsIn, noteRemembered, noteUnfinishedJournals, seenEmptyIn } from './journals.js'
@@ -29,10 +30,15 @@ export interface Connected {
   readonly memory: SeenEmptyStorage
   /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
-  /** For Kafka's own tools. */
+  /** For printed commands of Kafka's own tools. Its servers are completed as those of `connection`. */
   readonly tools: ToolConnection
-  /** As given: for commands that can be copied. */
+  /**
+   * For printed commands of this program. Once a snapshot was read, --bootstrap-server also lists brokers that
+   * outlast the advised stops. Servers from a profile or a properties file stay there.
+   */
   readonly connection: ConnectionOptions
+  /** What reports call the cluster: the profile's name, else --bootstrap-server as given. Null: neither was given. */
+  readonly reportName: string | null
 }
 
 /** Connects as the options say, hands the cluster over, and disconnects whatever happens. */
@@ -79,25 +85,50 @@ export async function withCluster<T>(
   })
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs
   let withinMs = wholeReadMs - (performance.now() - startedAt)
+  const name = profile?.label ?? profile?.name ?? null
+  const given = settings.bootstrapServers.map(endpointText)
+  const redirected = new Set(settings.brokerEndpoints.keys())
+  let added: readonly string[] = []
+  const noting = <Reader extends Cluster>(reader: Reader): Reader => ({
+    ...reader,
+    async snapshot(parts): Promise<ClusterSnapshot> {
+      const snapshot = await reader.snapshot(parts)
+      added = serversToAdd(given, snapshot, redirected)
+      return snapshot
+    },
+  })
+  const { bootstrapServer } = options
   try {
     return await use({
-      cluster,
+      cluster: noting(cluster),
       forWholeRead() {
-        const bounded = cluster.within(withinMs)
+        const bounded = noting(cluster.within(withinMs))
         withinMs = wholeReadMs
         return bounded
       },
-      name: profile?.label ?? profile?.name ?? null,
+      name,
+      reportName: name ?? bootstrapServer ?? null,
       readOnly: settings.readOnly,
       requestTimeoutMs: settings.requestTimeoutMs,
       journals,
       memory: seenEmptyIn(servers, journalFolder),
       repairCommands: profile?.repair?.commands ?? null,
+      // Getters, because commands take these two objects before they read their snapshot.
       tools: {
-        servers: settings.bootstrapServers.map(endpointText).join(','),
+        get servers(): string {
+          return [...given, ...added].join(',')
+        },
         commandConfig: commandConfig === undefined ? null : resolve(commandConfig),
       },
-      connection: options,
+      connection:
+        bootstrapServer === undefined
+          ? options
+          : {
+              ...options,
+              get bootstrapServer(): string {
+                return [bootstrapServer, ...added].join(',')
+              },
+            },
     })
   } finally {
     await cluster.close()

@@ -102,7 +102,7 @@ export async function electAndReport(
     electWithProgress(context, connected, planned, options, salvage),
   )
   noteFailures(output, report, all, connected.connection)
-  const clusterName = connected.name ?? connected.connection.bootstrapServer ?? null
+  const clusterName = connected.reportName
   const kept = await keepReport(output, connected.memory, { clusterName, report, plan: planned.plan, salvage })
   const impact =
     consumers === null ? null : await impactAfterElection(connected.cluster, consumers, planned.plan.partitions, report)
