@@ -7,6 +7,7 @@ import type { TopicPartition } from '../../cluster/snapshot.js'
  * uncleanElection: unclean elections are on, and the controller may elect a replica that lacks what others hold (unclean-elections.ts).
  * allLogsEmpty: a broker is up and none of its logs has a record, though they were led before. wiped: records that were seen are
  * gone from every replica in sync. noQuorum: nothing can be elected. memoryFails: what was seen of emptied disks cannot be read or kept.
+ * declarationContradicted: the cluster shows something else than the operator has declared.
  */
 export type AlarmCode =
   | 'emptyLogLeads'
@@ -18,6 +19,7 @@ export type AlarmCode =
   | 'wiped'
   | 'noQuorum'
   | 'memoryFails'
+  | 'declarationContradicted'
 
 /** One alarm with everything that it is about. */
 export interface Alarm {
@@ -50,6 +52,7 @@ export function alarmSubject({ code, broker }: Pick<Alarm, 'code' | 'broker'>): 
     case 'shorterLogMayLead':
     case 'unreadLogMayLead':
     case 'allLogsEmpty':
+    case 'declarationContradicted':
       return 'several brokers'
   }
 }

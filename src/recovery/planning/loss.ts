@@ -44,7 +44,7 @@ function withoutRanges(broker: number, offsets: 0 | null): ReplicaLoss {
 }
 
 /** [from, end) of a log, split where its epoch changes. */
-function byEpoch(log: EpochHistory, from: number, end: number): LostRange[] {
+export function byEpoch(log: EpochHistory, from: number, end: number): LostRange[] {
   const ranges: LostRange[] = []
   const add = (epoch: number | null, start: number, stop: number) => {
     const first = Math.max(start, from)

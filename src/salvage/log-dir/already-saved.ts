@@ -1,11 +1,11 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { distinctOffsets } from '../../recovery/planning/loss.js'
 import type { Loss, LostRange } from '../../recovery/planning/plan.js'
+import { withoutRanges } from '../../recovery/planning/ranges.js'
 import { errorText } from '../../text/error-text.js'
 import type { SalvagedFile, SalvageManifest } from '../manifest.js'
 import { readManifest } from '../manifest-file.js'
 import { damageOf, savedPartitions } from '../reading/saved-partition.js'
-import { withoutRanges } from '../take/ranges.js'
 
 /**
  * The files of these partitions that can still be produced. All are read: a record that is left out because of them may have no other copy once the

@@ -1,8 +1,8 @@
 import { partitionName } from '../../cluster/snapshot.js'
 import type { LostRange } from '../../recovery/planning/plan.js'
+import { withoutRanges } from '../../recovery/planning/ranges.js'
 import type { EpochHistory } from '../../recovery/planning/truncation.js'
 import { PlaceSet, type Span } from '../reading/places.js'
-import { withoutRanges } from '../take/ranges.js'
 import { spansFrom } from './log-places.js'
 import type { SavedSource } from './saved-history.js'
 

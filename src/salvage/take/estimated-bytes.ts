@@ -1,6 +1,6 @@
 import { reportedLog } from '../../cluster/replica-log.js'
+import { offsetsIn } from '../../recovery/planning/ranges.js'
 import type { PartitionSalvage } from './partition-salvage.js'
-import { offsetsIn } from './ranges.js'
 
 /** About how much is to be read, by each log's size and the share of its offsets that is wanted; null: some size is unknown. */
 export function estimatedBytes(partitions: readonly Pick<PartitionSalvage, 'planned' | 'wanted'>[]): number | null {

@@ -1,6 +1,6 @@
 import type { RecordBatch } from '../../records/batch.js'
 import type { LostRange } from '../../recovery/planning/plan.js'
-import { within } from './ranges.js'
+import { within } from '../../recovery/planning/ranges.js'
 
 /** A replica holds other records than the plan's evidence says: whatever was concluded from that is wrong. */
 export class ContradictionError extends Error {

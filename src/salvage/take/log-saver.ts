@@ -1,11 +1,11 @@
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import type { RecordBatch } from '../../records/batch.js'
 import type { LostRange } from '../../recovery/planning/plan.js'
+import { within } from '../../recovery/planning/ranges.js'
 import { SegmentFile } from '../folder/segment-file.js'
 import type { SalvagedFile } from '../manifest.js'
 import { salvagedPath } from '../manifest-file.js'
 import { type CountedRecords, countedIn, NO_RECORDS, sumOf } from './counted-batches.js'
-import { within } from './ranges.js'
 import type { WantedLog } from './wanted-logs.js'
 
 /** Kafka's default segment.bytes. */

@@ -1,8 +1,8 @@
 import { partitionName } from '../../cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
+import { withoutRanges } from '../../recovery/planning/ranges.js'
 import type { MissingRecords, SalvagedFile } from '../manifest.js'
 import type { PartitionLoss } from './partition-salvage.js'
-import { withoutRanges } from './ranges.js'
 
 /**
  * What earlier takes into a folder were missing, without what this take accounts for.

@@ -1,5 +1,5 @@
 import type { LostRange, ReplicaLoss } from '../../recovery/planning/plan.js'
-import { offsetsIn, withoutRanges } from './ranges.js'
+import { offsetsIn, withoutRanges } from '../../recovery/planning/ranges.js'
 
 /** What is to be read from one replica of a partition. */
 export interface WantedLog {

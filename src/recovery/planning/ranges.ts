@@ -1,4 +1,4 @@
-import type { LostRange } from '../../recovery/planning/plan.js'
+import type { LostRange } from './plan.js'
 
 /** The parts of `ranges` that no range of `others` has with the same epoch, in order. */
 export function withoutRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
@@ -37,4 +37,20 @@ export function ascendingPart(ranges: readonly LostRange[]): LostRange[] {
 
 export function offsetsIn(ranges: readonly LostRange[]): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0)
+}
+
+/** The union of the ranges, in as few as possible, by epoch and then offset. */
+export function mergeRanges(ranges: readonly LostRange[]): LostRange[] {
+  const merged: LostRange[] = []
+  for (const range of [...ranges].sort((a, b) => (a.epoch ?? -1) - (b.epoch ?? -1) || a.from - b.from)) {
+    const last = merged.at(-1)
+    if (last === undefined || last.epoch !== range.epoch || last.to + 1 < range.from) merged.push(range)
+    else if (range.to > last.to) merged[merged.length - 1] = { ...last, to: range.to }
+  }
+  return merged
+}
+
+/** The parts of `ranges` that `others` has too. */
+export function commonRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
+  return withoutRanges(ranges, withoutRanges(ranges, others))
 }

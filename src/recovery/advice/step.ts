@@ -1,0 +1,116 @@
+import type { TopicPartition } from '../../cluster/snapshot.js'
+import type { Progress, StepSummary } from '../incident/record.js'
+import type { DiskState } from '../missing-brokers/declarations.js'
+import { ACKNOWLEDGED_CODES, type LostRange } from '../planning/plan.js'
+
+/** What a step can need acknowledged: the codes of an election, and those of the other steps. */
+export const STEP_CODES = [
+  ...ACKNOWLEDGED_CODES,
+  'readFailingBroker',
+  'unsavedDisk',
+  'repairDisk',
+  'recreateEmpty',
+  'fewerReplicas',
+  'wiped',
+] as const
+export type StepCode = (typeof STEP_CODES)[number]
+
+/** The offsets to save of one partition, by the replica that holds them. */
+export interface WantedRecords extends TopicPartition {
+  readonly replicas: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
+}
+
+/** A new assignment. */
+export interface Move extends TopicPartition {
+  readonly topicId: string | null
+  readonly from: readonly number[]
+  readonly to: readonly number[]
+}
+
+/** A log directory that is not as it was when the broker last ran. `path` null: all of the broker's directories. */
+export interface ChangedDisk {
+  readonly path: string | null
+  readonly disks: DiskState
+}
+
+/**
+ * down: what became of a broker that is down. directory: of a failed directory. returned: whether a running broker
+ * came back with its original data. mount: where this machine can read the disk.
+ */
+export type Question = 'down' | 'directory' | 'returned' | 'mount'
+
+/** mayLead: Kafka may elect its shorter log. leads: it serves a log that was emptied. repair: a directory has failed. */
+export type StopCause = 'mayLead' | 'leads' | 'repair'
+
+/** What a step does. Front ends show it and perform it, and decide nothing. */
+export type Action =
+  | { readonly kind: 'restoreQuorum' | 'fixRecord' | 'chooseLeader'; readonly problem: string }
+  | { readonly kind: 'restoreAssignments' | 'acknowledgeWiped' }
+  | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
+  | { readonly kind: 'restoreUnclean'; readonly settings: Progress['settings'] }
+  | { readonly kind: 'declare'; readonly broker: number; readonly question: Question; readonly logDir: string | null }
+  | {
+      readonly kind: 'stop'
+      readonly broker: number
+      readonly cause: StopCause
+      /** Brokers whose copies it endangers, and the offsets that they are known to hold. */
+      readonly endangered: { readonly brokers: readonly number[]; readonly offsets: number; readonly isEmpty: boolean }
+      /** The number of partitions that lose their leader until it returns. */
+      readonly goOffline: number
+    }
+  | {
+      readonly kind: 'start'
+      readonly broker: number
+      readonly changed: readonly ChangedDisk[]
+      readonly isFenced: boolean
+      /** The number of partitions that may get a leader, and of those that get a replica to elect. */
+      readonly recovers: number
+      readonly electable: number
+    }
+  | { readonly kind: 'inspect'; readonly broker: number; readonly mounts: readonly string[] }
+  | {
+      readonly kind: 'save'
+      /** The broker whose mounted directories are read. Null: running brokers are. */
+      readonly disk: { readonly broker: number; readonly mounts: readonly string[] } | null
+      readonly records: readonly WantedRecords[]
+      /** Offsets that are known to be cut. The rest of `records` is a precaution. */
+      readonly offsets: number
+      /** Brokers that are read although one of their directories has failed. */
+      readonly failingBrokers: readonly number[]
+    }
+  | { readonly kind: 'giveUp'; readonly broker: number }
+  | {
+      readonly kind: 'elect'
+      /** `leader` null: it is chosen once an earlier step has made the logs readable. */
+      readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
+    }
+  | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
+  | { readonly kind: 'wait'; readonly until: 'answers' | 'caughtUp' | 'minIsr'; readonly broker: number | null }
+  | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
+
+/** A step as a rule gives it, before it has an id and words. */
+export interface Draft {
+  readonly action: Action
+  readonly partitions: readonly TopicPartition[]
+  readonly accept?: readonly StepCode[]
+}
+
+/** A step that is still to be done. Those after the first are a forecast: each answer and each start can change them. */
+export interface Step extends StepSummary {
+  readonly kind: Action['kind']
+  readonly state: 'ready' | 'blocked'
+  readonly action: Action
+  readonly accept: readonly StepCode[]
+  /** The command that does it, without connection options. Null: the operator does it, or time does. */
+  readonly args: readonly string[] | null
+  /** The recovery can go on without it. */
+  readonly isOptional: boolean
+  /** Records can be lost at any moment until it is done. */
+  readonly isUrgent: boolean
+}
+
+export interface Advice {
+  readonly done: readonly StepSummary[]
+  /** In order. Empty: nothing is left to do. */
+  readonly steps: readonly Step[]
+}

@@ -1,0 +1,52 @@
+import type { ReplicaLog } from '../../cluster/replica-log.js'
+import type { PartitionState, TopicPartition } from '../../cluster/snapshot.js'
+import type { Declaration } from '../missing-brokers/declarations.js'
+import type { LostRange } from '../planning/plan.js'
+import type { Progress, StepResult, StepSummary } from './record.js'
+import type { ClusterView } from './view.js'
+
+export interface PartitionRanges extends TopicPartition {
+  readonly ranges: readonly LostRange[]
+}
+
+/** What a mounted disk holds of one partition. `log` null: it is damaged, and what it held is unknown. */
+export interface DiskLog {
+  readonly state: PartitionState
+  readonly log: ReplicaLog | null
+  /** False: the leader holds all of it, so there is nothing to keep track of. */
+  readonly matters: boolean
+}
+
+/** Everything that changes an incident record. */
+export type IncidentEvent = { readonly at: Date } & (
+  | {
+      readonly type: 'observed'
+      readonly view: ClusterView
+      /** The addresses at which the cluster was reached. */
+      readonly servers: readonly string[]
+    }
+  /** `next` null: no step is left. */
+  | { readonly type: 'advised'; readonly next: StepSummary | null }
+  /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */
+  | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
+  | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
+  | { readonly type: 'saved'; readonly folder: string; readonly partitions: readonly PartitionRanges[] }
+  | { readonly type: 'recordsGivenUp' | 'produced'; readonly partitions: readonly (PartitionRanges & Counted)[] }
+  | {
+      readonly type: 'diskRead'
+      readonly broker: number
+      readonly mounts: readonly string[]
+      readonly logs: readonly DiskLog[]
+    }
+  /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
+  | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  | { readonly type: 'diskGivenUp'; readonly broker: number }
+  /** Recorded before the setting is changed. */
+  | { readonly type: 'settingsChanged'; readonly settings: Progress['settings'] }
+  | { readonly type: 'settingsRestored'; readonly topics: readonly string[] }
+)
+
+interface Counted {
+  /** For `produced`: the records of the partition that are in the topic, by this run and earlier ones. */
+  readonly records?: number
+}

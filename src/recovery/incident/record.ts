@@ -1,0 +1,133 @@
+import type { ReplicaLog } from '../../cluster/replica-log.js'
+import type { Broker, PartitionState, TopicPartition } from '../../cluster/snapshot.js'
+import type { Remembered } from '../missing-brokers/remembered.js'
+import type { LostRange } from '../planning/plan.js'
+
+/**
+ * All that is known of an incident beyond the present state of the cluster. The parts are stored apart because every
+ * command reads the small one, and only the guided recovery reads the large one.
+ */
+export interface Incident {
+  /** Emptied logs, unsaved disks and declarations: the facts that decide alarms. */
+  readonly remembered: Remembered
+  readonly progress: Progress
+}
+
+/** The course of one incident, from its first step to its last. */
+export interface Progress {
+  /** The time at which it began, in ISO form. Null: there is no incident. */
+  readonly id: string | null
+  /** When no step was left. Null: some step is. */
+  readonly finishedAt: Date | null
+  /** `host:port` of the cluster, ascending: they identify it while no broker answers. */
+  readonly servers: readonly string[]
+  /** The brokers as they were last seen. */
+  readonly brokers: readonly Broker[]
+  readonly failedDirs: readonly FailedDir[]
+  /** By topic, then partition. */
+  readonly partitions: readonly WatchedPartition[]
+  /** What became of the disks of brokers that are still unavailable. */
+  readonly disks: readonly HandledDisk[]
+  /** Brokers that were unavailable and whose disks were never read: what they had not replicated is unknown. */
+  readonly unreadBrokers: readonly number[]
+  /** Brokers that the controller counts on and that do not report their logs. */
+  readonly silent: readonly { readonly broker: number; readonly since: Date }[]
+  /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
+  readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
+  /** The step that the operator was last asked to do on a broker's host. */
+  readonly asked: { readonly step: StepSummary; readonly at: Date } | null
+  /** Oldest first. */
+  readonly timeline: readonly TimelineEntry[]
+}
+
+export const NO_PROGRESS: Progress = {
+  id: null,
+  finishedAt: null,
+  servers: [],
+  brokers: [],
+  failedDirs: [],
+  partitions: [],
+  disks: [],
+  unreadBrokers: [],
+  silent: [],
+  settings: [],
+  asked: null,
+  timeline: [],
+}
+
+/** A log directory that was seen offline. A stopped broker reports neither the failure nor the contents. */
+export interface FailedDir {
+  readonly broker: number
+  readonly path: string
+  /** partitionName of the broker's offline replicas. With several failed directories, each lists all of them. */
+  readonly partitions: readonly string[]
+}
+
+export interface HandledDisk {
+  readonly broker: number
+  /** Mounted paths whose logs were read. */
+  readonly read: readonly string[]
+  /** The operator has given up what only this broker's disks hold. */
+  readonly isGivenUp: boolean
+}
+
+/** A replica's log as it was last read. */
+export interface SeenLog {
+  readonly log: ReplicaLog
+  /** The partition's leader epoch at that time. */
+  readonly leaderEpoch: number
+  /** broker: over the network, so it may have changed before the broker stopped. disk: from the stopped broker's disk. */
+  readonly source: 'broker' | 'disk'
+  /** Producers were seen writing to it. */
+  readonly isGrowing?: true
+  /** It lacks committed records that it held earlier. */
+  readonly hasShrunk?: true
+}
+
+/** A partition whose records may be cut in this incident. */
+export interface WatchedPartition extends TopicPartition {
+  /** As it was last seen. */
+  readonly state: PartitionState
+  /** Empty once every replica is in sync. */
+  readonly logs: readonly SeenLog[]
+  /** Every offset that any replica was seen with, by leader epoch. */
+  readonly held: readonly LostRange[]
+  /** Of `held`, what the log of the last leader that was read lacks. */
+  readonly cut: readonly LostRange[]
+  /** One entry for each salvage that holds records of it. `leaderEpoch`: the partition's, when it was saved. */
+  readonly saved: readonly {
+    readonly folder: string
+    readonly leaderEpoch: number
+    readonly ranges: readonly LostRange[]
+  }[]
+  /** Offsets that could not be saved, and that the operator has given up. */
+  readonly givenUp: readonly LostRange[]
+  /** Saved offsets that a finished run of produce has dealt with. */
+  readonly produced: readonly LostRange[]
+  /** The number of records that were produced again. */
+  readonly producedRecords: number
+  /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
+  readonly unknownOn: readonly number[]
+}
+
+/** What identifies and describes a step, also after it is done. */
+export interface StepSummary {
+  readonly id: string
+  readonly kind: string
+  readonly title: string
+  readonly reason: string
+  readonly broker: number | null
+  readonly partitions: readonly TopicPartition[]
+}
+
+/** begun: written before the step's first write, so that a killed run leaves a trace. */
+export const STEP_RESULTS = ['begun', 'done', 'failed', 'skipped'] as const
+export type StepResult = (typeof STEP_RESULTS)[number]
+
+export interface TimelineEntry {
+  readonly at: Date
+  /** One sentence for the account. */
+  readonly text: string
+  /** Null: something that was observed, and no step. */
+  readonly step: (StepSummary & { readonly result: StepResult }) | null
+}

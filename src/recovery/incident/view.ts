@@ -1,0 +1,26 @@
+import type { PartitionEvidence } from '../../cluster/replica-log.js'
+import type { ClusterSnapshot, TopicPartition } from '../../cluster/snapshot.js'
+import type { Alarm } from '../missing-brokers/alarm.js'
+import type { UnsureLeaders } from '../missing-brokers/led-by-emptied.js'
+import type { PlanningContext } from '../planning/planning-context.js'
+
+/** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
+export interface ClusterView {
+  readonly snapshot: ClusterSnapshot
+  /** False: no broker answers, and the snapshot is what the incident record remembers, with every broker down. */
+  readonly isLive: boolean
+  /** By partitionName: the logs of all offline partitions, and of the watched or suspect ones that have a leader. */
+  readonly logs: ReadonlyMap<string, PartitionEvidence>
+  readonly alarms: readonly Alarm[]
+  /** Leaders of which it is unknown whether their logs were emptied. */
+  readonly doubts: readonly UnsureLeaders[]
+  readonly planning: PlanningContext
+  /** The targets of pending reassignments, by partitionName. */
+  readonly moveTargets: ReadonlyMap<string, readonly number[]>
+  /** Partitions that an interrupted election left reordered. */
+  readonly ordersLeft: readonly TopicPartition[]
+  /** An interrupted election has left a journal, and no other election may begin. */
+  readonly hasUnfinishedJournal: boolean
+  /** Salvage folders of the record that this machine cannot open: their records count as not saved. */
+  readonly missingFolders: ReadonlySet<string>
+}
