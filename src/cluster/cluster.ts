@@ -42,6 +42,8 @@ export interface Cluster {
   ): Promise<TransactionsRead>
   /** Reassignments in progress among these partitions, by partitionName. */
   reassignments(partitions: readonly TopicPartition[]): Promise<ReadonlySet<string>>
+  /** The same reassignments with what each adds and removes, as the controller reports them. */
+  pendingMoves(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, PendingMove>>
   /** Which brokers offer what; asks every broker for its versions. */
   capabilities(): Promise<Capabilities>
   /** What this user may do on the cluster and on these topics (KIP-430). Writes nothing, tries nothing out. */
@@ -52,6 +54,10 @@ export interface Cluster {
   brokerConfig(broker: number): Promise<BrokerConfigRead>
   /** The configuration of these topics, healthy ones too; those that could not be read are missing. @throws TransportError */
   topicConfigs(topics: readonly string[]): Promise<ReadonlyMap<string, TopicConfig>>
+  /** Each topic's own unclean.leader.election.enable. Every topic is in the result. @throws TransportError */
+  uncleanOverrides(topics: readonly string[]): Promise<ReadonlyMap<string, OverrideRead>>
+  /** IncrementalAlterConfigs of that one setting; null deletes the override. At most 1,000 topics. */
+  alterUncleanOverrides(values: ReadonlyMap<string, boolean | null>, timeoutMs: number): Promise<TopicAnswer[]>
   /**
    * Asks every server that was named for its cluster: where they belong to more than one, nothing is written (by `reorder` and `elect` neither).
    * To be called before anyone is asked to confirm a write. @throws RequestFailedError, NoBrokerReachableError
@@ -59,6 +65,8 @@ export interface Cluster {
   refuseMixedClusters(): Promise<void>
   /** AlterPartitionReassignments with exactly these orders. At most 1,000 partitions. */
   reorder(orders: readonly AssignmentOrder[], timeoutMs: number): Promise<PartitionAnswer[]>
+  /** Cancels pending reassignments: Kafka drops the replicas that they were adding. At most 1,000 partitions. */
+  cancelMoves(partitions: readonly TopicPartition[], timeoutMs: number): Promise<PartitionAnswer[]>
   /** ElectLeaders for exactly these partitions. At most 1,000. */
   elect(election: Election, timeoutMs: number): Promise<PartitionAnswer[]>
   /** Who would take these two requests now, and in which versions. Sends neither. */
@@ -123,7 +131,22 @@ export interface PartitionsRead {
 
 export interface AssignmentOrder extends TopicPartition {
   readonly replicas: readonly number[]
+  /** The number of replicas may differ from the present target's. Without it a broker refuses that, where it can. */
+  readonly resizes?: true
 }
+
+/** A reassignment in progress. */
+export interface PendingMove {
+  /** The assignment once it is complete. */
+  readonly target: readonly number[]
+  readonly adding: readonly number[]
+  readonly removing: readonly number[]
+}
+
+/** A topic's own value of a setting (null: it has none), or Kafka's name of the error that it was answered with. */
+export type OverrideRead = { readonly value: boolean | null } | { readonly error: string }
+
+export type TopicAnswer = Omit<PartitionAnswer, 'partition'>
 
 export type Election =
   | { readonly kind: 'unclean'; readonly partitions: readonly TopicPartition[] }

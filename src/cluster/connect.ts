@@ -19,7 +19,8 @@ import type { ClusterRecords } from './records.js'
 import { refreshSnapshot } from './refresh-snapshot.js'
 import { ClusterSession, type SessionOptions } from './session.js'
 import type { ClusterSnapshot } from './snapshot.js'
-import { elect, reassignmentsUnderWay, reorder, writingTarget } from './write.js'
+import { alterUncleanOverrides, uncleanOverrides } from './unclean-override.js'
+import { cancelMoves, elect, pendingMoves, reorder, writingTarget } from './write.js'
 
 export interface ConnectedCluster extends Cluster {
   /**
@@ -70,7 +71,8 @@ function clusterOf(session: ClusterSession): Cluster {
     lastRecordTimes: (broker, partitions) => readLastRecordTimes(session, broker, partitions),
     groupOffsets: (partitions, durationMs) => readGroupOffsets(session, partitions, durationMs),
     transactions: (replicas, durationMs) => readTransactions(session, replicas, durationMs),
-    reassignments: (partitions) => reassignmentsUnderWay(session, partitions),
+    reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),
+    pendingMoves: (partitions) => pendingMoves(session, partitions),
     capabilities: () => readCapabilities(session),
     permissions: (topics) => readPermissions(session, topics),
     directories: async (broker) => {
@@ -84,8 +86,11 @@ function clusterOf(session: ClusterSession): Cluster {
       const { link } = await session.freshView()
       return (await readTopicConfigs(link, topics, session.requestTimeoutMs)).configs
     },
+    uncleanOverrides: (topics) => uncleanOverrides(session, topics),
+    alterUncleanOverrides: (values, timeoutMs) => alterUncleanOverrides(session, values, timeoutMs),
     refuseMixedClusters: () => session.refuseMixedClusters(),
     reorder: (orders, timeoutMs) => reorder(session, orders, timeoutMs),
+    cancelMoves: (partitions, timeoutMs) => cancelMoves(session, partitions, timeoutMs),
     elect: (election, timeoutMs) => elect(session, election, timeoutMs),
     writingTarget: () => writingTarget(session),
     close: () => session.close(),

@@ -15,7 +15,7 @@ const KEYS = [
 const STATIC_BROKER_CONFIG = 4
 const DEFAULT_CONFIG = 5
 /** Topics asked for in one request: some 250 bytes each come back. */
-const TOPICS_PER_REQUEST = 2000
+export const TOPICS_PER_REQUEST = 2000
 
 export interface TopicConfigsRead {
   readonly configs: ReadonlyMap<string, TopicConfig>

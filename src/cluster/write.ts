@@ -11,6 +11,7 @@ import {
   type Election,
   PARTITIONS_PER_WRITE,
   type PartitionAnswer,
+  type PendingMove,
   RequestFailedError,
   type WritingTarget,
 } from './cluster.js'
@@ -28,21 +29,31 @@ const USE_REORDER = 'where brokers do not know designated leaders, use --electio
 const ANSWER_MARGIN_MS = 2_000
 
 /** @throws RequestFailedError */
+export function cancelMoves(
+  session: ClusterSession,
+  partitions: readonly TopicPartition[],
+  timeoutMs: number,
+): Promise<PartitionAnswer[]> {
+  const orders = partitions.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
+  return reorder(session, orders, timeoutMs)
+}
+
+/** Null replicas cancel a reassignment. @throws RequestFailedError */
 export async function reorder(
   session: ClusterSession,
-  orders: readonly AssignmentOrder[],
+  orders: readonly (Omit<AssignmentOrder, 'replicas'> & { readonly replicas: readonly number[] | null })[],
   timeoutMs: number,
 ): Promise<PartitionAnswer[]> {
   refuseTooMany(orders.length)
   const topics = [...groupByTopic(orders)].map(([name, group]) => ({
     name,
-    partitions: group.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas: [...replicas] })),
+    partitions: group.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
   }))
   const { version, body } = await write(session, AlterPartitionReassignments, timeoutMs, (version) => ({
     timeoutMs,
     topics,
     // A changed number of members is then refused by the broker, too; the same members are our own promise.
-    ...(version >= 1 ? { allowReplicationFactorChange: false } : {}),
+    ...(version >= 1 ? { allowReplicationFactorChange: orders.some(({ resizes }) => resizes === true) } : {}),
   }))
   refuseTopLevelError(`AlterPartitionReassignments ${version}`, body.errorCode, body.errorMessage)
   return body.responses.flatMap((topic) =>
@@ -106,11 +117,11 @@ async function sendElection(
 }
 
 /** @throws NoBrokerReachableError, TransportError, RequestFailedError */
-export async function reassignmentsUnderWay(
+export async function pendingMoves(
   session: ClusterSession,
   partitions: readonly TopicPartition[],
-): Promise<ReadonlySet<string>> {
-  if (partitions.length === 0) return new Set()
+): Promise<ReadonlyMap<string, PendingMove>> {
+  if (partitions.length === 0) return new Map()
   const target = await writingLink(session)
   const link = session.forControllers(target)
   const timeoutMs = session.requestTimeoutMs
@@ -122,9 +133,12 @@ export async function reassignmentsUnderWay(
     if (link !== target) void link.close()
   })
   refuseTopLevelError('ListPartitionReassignments', body.errorCode, body.errorMessage)
-  return new Set(
+  return new Map(
     body.topics.flatMap((topic) =>
-      topic.partitions.map((p) => partitionName({ topic: topic.name, partition: p.partitionIndex })),
+      topic.partitions.map(({ partitionIndex, replicas, addingReplicas: adding, removingReplicas: removing }) => [
+        partitionName({ topic: topic.name, partition: partitionIndex }),
+        { target: replicas.filter((id) => !removing.includes(id)), adding, removing },
+      ]),
     ),
   )
 }

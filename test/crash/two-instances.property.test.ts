@@ -70,7 +70,7 @@ function clusterFor(fake: FakeCluster, scheduler: fc.Scheduler, of: Machine, pla
         return read
       }),
     readReplicaLogs: (partitions) => turn(() => fake.readReplicaLogs(partitions)),
-    reassignments: (partitions) => turn(() => fake.reassignments(partitions)),
+    pendingMoves: (partitions) => turn(() => fake.pendingMoves(partitions)),
     reorder: (orders) =>
       turn(async () => {
         of.writes += 1

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RequestFailedError } from '../../src/cluster/cluster.js'
+import { type PendingMove, RequestFailedError } from '../../src/cluster/cluster.js'
 import type { TopicPartition } from '../../src/cluster/snapshot.js'
 import { FakeCluster } from '../recovery/apply/fake-cluster.js'
 import { offlinePartition, outcomeFor, planOf, run } from '../recovery/apply/recovery-bench.js'
@@ -7,11 +7,11 @@ import { VirtualClock } from '../recovery/apply/virtual-clock.js'
 
 /** Loses its controller at the first election that it carries out: any broker still tells who leads, no one tells of reassignments. */
 class WithoutController extends FakeCluster {
-  override async reassignments(partitions: readonly TopicPartition[]): Promise<ReadonlySet<string>> {
+  override async pendingMoves(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, PendingMove>> {
     if (this.writes.some(({ api }) => api === 'elect')) {
       throw new RequestFailedError('no controller', true, 'timeout', true)
     }
-    return super.reassignments(partitions)
+    return super.pendingMoves(partitions)
   }
 }
 

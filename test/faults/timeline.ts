@@ -85,7 +85,7 @@ export class Timeline {
   /** The cluster as the program has it, with everything noted. */
   watched(cluster: ClusterToRecover): ClusterToRecover {
     return {
-      reassignments: (partitions) => cluster.reassignments(partitions),
+      pendingMoves: (partitions) => cluster.pendingMoves(partitions),
       readReplicaLogs: (partitions, options) => cluster.readReplicaLogs(partitions, options),
       readPartitions: async (partitions, parts) => {
         this.look()

@@ -48,7 +48,7 @@ async function electWhile(topic: string, theirs: readonly number[]) {
   const interrupted: ClusterToRecover = {
     readPartitions: (named, parts) => cluster.readPartitions(named, parts),
     readReplicaLogs: (states, options) => cluster.readReplicaLogs(states, options),
-    reassignments: (named) => cluster.reassignments(named),
+    pendingMoves: (named) => cluster.pendingMoves(named),
     elect: (election, timeoutMs) => cluster.elect(election, timeoutMs),
     async reorder(orders, timeoutMs) {
       if (first) await Promise.all(orders.map((one) => kafka.reorder(one.topic, one.partition, theirs)))

@@ -2,7 +2,7 @@ import { rpc } from '../schema/rpc.js'
 import { array, arrayOf, bool, int16, int32, nullable, optional, since, string } from '../schema/types.js'
 
 /**
- * KIP-455. A missing broker is accepted and drops that replica at once (measured): only ever send exactly the same members.
+ * KIP-455. A missing broker is accepted and drops that replica at once (measured): a re-ordering sends exactly the same members.
  * Version 1 with allowReplicationFactorChange false refuses a changed count (38), not a changed set of the same size.
  */
 export const AlterPartitionReassignments = rpc({

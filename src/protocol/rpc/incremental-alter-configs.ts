@@ -1,7 +1,7 @@
 import { rpc } from '../schema/rpc.js'
 import { arrayOf, bool, int8, int16, int32, nullable, string } from '../schema/types.js'
 
-/** KIP-339. This program never sends it: kafka-reassign-partitions clears its throttles with it, so the simulator serves it. */
+/** KIP-339. This program changes one setting with it: a topic's unclean.leader.election.enable. */
 export const IncrementalAlterConfigs = rpc({
   name: 'IncrementalAlterConfigs',
   apiKey: 44,

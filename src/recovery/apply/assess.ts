@@ -51,7 +51,7 @@ export function assess(candidate: Candidate, reading: Reading, run: Run, expecte
   return judged(candidate, state, run, { ...reading, strategy: run.options.context.strategy })
 }
 
-type ChangeContext = Pick<PlanningContext, 'brokers' | 'strategy' | 'reassigning'>
+type ChangeContext = Pick<PlanningContext, 'brokers' | 'strategy'> & Pick<Reading, 'reassigning'>
 
 /** The parts that need no look at the order any more. */
 function judged(candidate: Candidate, state: PartitionState, run: Run, context: ChangeContext): Assessment {

@@ -4,7 +4,7 @@ import type { JournalPlace } from '../journal/journal.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 
 /** What putting orders back asks of a cluster. */
-export type OrdersOfCluster = Pick<Cluster, 'readPartitions' | 'reassignments' | 'reorder'>
+export type OrdersOfCluster = Pick<Cluster, 'readPartitions' | 'pendingMoves' | 'reorder'>
 /** What carrying a plan out asks of a cluster. */
 export type ClusterToRecover = OrdersOfCluster & Pick<Cluster, 'readReplicaLogs' | 'elect'>
 

@@ -1,4 +1,4 @@
-import { type PartitionsRead, RequestFailedError } from '../../cluster/cluster.js'
+import { type PartitionsRead, type PendingMove, RequestFailedError } from '../../cluster/cluster.js'
 import {
   type BrokerState,
   type PartitionState,
@@ -16,7 +16,8 @@ export interface Reading {
   readonly states: ReadonlyMap<string, PartitionState>
   /** Named and not found, by partitionName. One that is in neither map was simply not reported: ask again. */
   readonly missing: ReadonlyMap<string, PartitionsRead['missing'][number]>
-  readonly reassigning: ReadonlySet<string>
+  /** Reassignments in progress, by partitionName. */
+  readonly reassigning: ReadonlyMap<string, PendingMove>
   readonly brokers: ReadonlyMap<number, BrokerState>
 }
 
@@ -30,7 +31,7 @@ export class ClusterLostError extends Error {
  * answers for them, and nothing else can tell that someone is moving these replicas (KIP-455 has no compare-and-set). Throws ClusterLostError.
  */
 export async function readStates(
-  cluster: Pick<OrdersOfCluster, 'readPartitions' | 'reassignments'>,
+  cluster: Pick<OrdersOfCluster, 'readPartitions' | 'pendingMoves'>,
   partitions: readonly TopicPartition[],
   clusterId: string,
   clock: Clock,
@@ -38,7 +39,7 @@ export async function readStates(
 ): Promise<Reading> {
   const { read, reassigning } = await persistently(clock, policy, async () => ({
     read: await cluster.readPartitions(partitions),
-    reassigning: await cluster.reassignments(partitions),
+    reassigning: await cluster.pendingMoves(partitions),
   }))
   refuseOtherCluster(read, clusterId)
   const states = new Map(read.found.map((state) => [partitionName(state), state]))

@@ -80,13 +80,13 @@ async function readOrLost(
 ): Promise<Reading | ClusterLostError> {
   try {
     const partitions = pending.map(({ item }) => item.order)
-    const reads: Pick<OrdersOfCluster, 'readPartitions' | 'reassignments'> = {
+    const reads: Pick<OrdersOfCluster, 'readPartitions' | 'pendingMoves'> = {
       async readPartitions(some) {
         const read = await readWithElrIfLeaderless(deps.cluster, some)
         if (read.clusterId === deps.clusterId) for (const state of read.found) seen.set(partitionName(state), state)
         return read
       },
-      reassignments: (some) => deps.cluster.reassignments(some),
+      pendingMoves: (some) => deps.cluster.pendingMoves(some),
     }
     return await readStates(reads, partitions, deps.clusterId, deps.clock, deps.policy)
   } catch (error) {

@@ -23,3 +23,6 @@ export const LATE_WRITE_MS = 75_000
  * (measured on 4.4.0).
  */
 export const LOOK_AGAIN: RetryPolicy = { retries: Number.POSITIVE_INFINITY, firstDelayMs: 50, maxDelayMs: 250 }
+
+/** For writes outside a plan, which have no --recovery-election-attempts. */
+export const STEP_RETRIES: RetryPolicy = { retries: 3, firstDelayMs: 200, maxDelayMs: 2_000 }

@@ -1,4 +1,4 @@
-import { type PartitionAnswer, RequestFailedError } from '../../cluster/cluster.js'
+import { type PartitionAnswer, RequestFailedError, type TopicAnswer } from '../../cluster/cluster.js'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { errorText } from '../../text/error-text.js'
 
@@ -33,7 +33,7 @@ export async function sendWrite(
   }
 }
 
-function resultOf({ code, name, message, retriable }: PartitionAnswer): WriteResult {
+export function resultOf({ code, name, message, retriable }: TopicAnswer): WriteResult {
   if (code === 0) return { kind: 'done', code: null, text: null }
   const text = message === null ? name : `${name}: ${message}`
   if (MAY_BE_DONE.has(name)) return { kind: 'unsure', code: name, text }
@@ -43,7 +43,7 @@ function resultOf({ code, name, message, retriable }: PartitionAnswer): WriteRes
 /** Errors that say nothing about whether it was applied. */
 const MAY_BE_DONE: ReadonlySet<string> = new Set(['REQUEST_TIMED_OUT', 'NETWORK_EXCEPTION', 'UNKNOWN_SERVER_ERROR'])
 
-function failureOf(error: unknown): WriteResult {
+export function failureOf(error: unknown): WriteResult {
   const text = errorText(error)
   if (!(error instanceof RequestFailedError)) return { kind: 'unsure', code: 'internal', text }
   const code = error.code ?? error.reason

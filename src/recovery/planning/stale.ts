@@ -36,7 +36,7 @@ import { agreement, hasUnknownEpochs } from './truncation.js'
 export function changedSince(
   planned: PlannedPartition,
   now: PartitionEvidence,
-  context: Pick<PlanningContext, 'brokers' | 'strategy' | 'reassigning'>,
+  context: Pick<PlanningContext, 'brokers' | 'strategy'> & { readonly reassigning: { has(name: string): boolean } },
 ): string | null {
   const before = planned.evidence.state
   const { state } = now

@@ -3,6 +3,7 @@ import {
   type Election,
   type PartitionAnswer,
   type PartitionsRead,
+  type PendingMove,
   RequestFailedError,
 } from '../../../src/cluster/cluster.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/cluster/replica-log.js'
@@ -221,9 +222,14 @@ export class FakeCluster implements ClusterToRecover {
     }
   }
 
-  async reassignments(partitions: readonly TopicPartition[]): Promise<ReadonlySet<string>> {
+  async pendingMoves(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, PendingMove>> {
     this.begin()
-    return new Set(partitions.map(partitionName).filter((name) => this.truth.get(name)?.reassigning))
+    return new Map(
+      partitions.map(partitionName).flatMap((name) => {
+        const partition = this.truth.get(name)
+        return partition?.reassigning ? [[name, { target: partition.replicas, adding: [], removing: [] }]] : []
+      }),
+    )
   }
 
   async readReplicaLogs(partitions: readonly PartitionState[]): Promise<PartitionEvidence[]> {

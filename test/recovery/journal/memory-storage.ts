@@ -35,7 +35,7 @@ export class Power {
     return {
       readPartitions: (partitions, parts) => this.step(() => cluster.readPartitions(partitions, parts)),
       readReplicaLogs: (partitions, options) => this.step(() => cluster.readReplicaLogs(partitions, options)),
-      reassignments: (partitions) => this.step(() => cluster.reassignments(partitions)),
+      pendingMoves: (partitions) => this.step(() => cluster.pendingMoves(partitions)),
       reorder: (orders, timeoutMs) => this.step(() => cluster.reorder(orders, timeoutMs)),
       elect: (election, timeoutMs) => this.step(() => cluster.elect(election, timeoutMs)),
     }
