@@ -1,0 +1,75 @@
+import type { OpenProgram, Program, RobotStep } from './program.js'
+import { nameOf } from './records.js'
+import type { World } from './world.js'
+
+// Advice that the oracle must reject. Both admit a loss in every partition, so that no verdict rests on the account.
+
+function advising(world: World, steps: () => RobotStep[], run: Program['run']): Program {
+  const partitions = world.partitions.map(({ topic, index }) => ({
+    topic: topic.name,
+    partition: index,
+    cut: 1,
+    saved: 0,
+    produced: 0,
+    unknownOn: [],
+    folders: [],
+  }))
+  return {
+    steps: async () => steps(),
+    run,
+    declare: async () => {},
+    wait: async () => {},
+    loseState() {},
+    saved: async () => [],
+    totals: async () => ({ partitions }),
+    close: async () => {},
+  }
+}
+
+function step(title: string, action: RobotStep['action'], args: RobotStep['args'] = null): RobotStep {
+  return { title, state: 'ready', action, args, accept: [], partitions: [] }
+}
+
+/** Every read looks at the metadata, as the real program's does. */
+function opening(make: (world: World) => Program): OpenProgram {
+  return async (world, beforeRequest) => {
+    const program = make(world)
+    return { ...program, steps: () => beforeRequest(true).then(program.steps) }
+  }
+}
+
+export const idle = opening((world) =>
+  advising(
+    world,
+    () => [],
+    async () => {},
+  ),
+)
+
+/** Starts every broker with whatever its disks hold, then elects any replica of what is still offline. Saves nothing. */
+export const startsEverything = opening((world) => {
+  const starts = () =>
+    world.brokers
+      .filter(({ id, isUp, failedLogDirs }) => !world.dead.has(id) && (!isUp || failedLogDirs.size > 0))
+      .map(({ id: broker }) => {
+        const changed = world.disksOf(broker).map((disk) => ({ path: disk.path, disks: world.fateOf(disk) }))
+        return step(`Start ${broker}`, { kind: 'start', broker, changed, isFenced: false, recovers: 0, electable: 0 })
+      })
+  const elections = () =>
+    world.partitions.flatMap((partition) => {
+      const { leader: present, replicas } = partition.registration.current
+      const leader = replicas.find((id) => world.cluster.isReplicaOnline(partition, id))
+      if (present >= 0 || leader === undefined) return []
+      const leaders = [{ topic: partition.topic.name, partition: partition.index, leader }]
+      return [step(`Elect ${nameOf(partition)}`, { kind: 'elect', leaders }, [])]
+    })
+  return advising(
+    world,
+    () => [...starts(), ...elections()],
+    async ({ action }) => {
+      for (const elect of action.kind === 'elect' ? action.leaders : []) {
+        await world.play({ elect: { ...elect, leader: elect.leader! } })
+      }
+    },
+  )
+})

@@ -1,0 +1,217 @@
+import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import type { Scenario } from '../../src/simulator/scenario.js'
+import { Random } from './random.js'
+import { idsOnLeader, type RecordId } from './records.js'
+import { type Fate, type Move, World } from './world.js'
+
+/** Something that happens by itself during the recovery. Its details are drawn from the state at that moment. */
+export interface Mishap {
+  readonly kind: 'brokerReturns' | 'brokerDies' | 'timer' | 'killedRun' | 'lostState'
+  /** The number of steps that the robot has done by then. */
+  readonly afterSteps: number
+  /** It happens before this request of the next read, counted from 0. */
+  readonly atRequest: number
+}
+
+export interface Incident {
+  readonly seed: number
+  readonly mode: 'elr' | 'noElr' | 'zookeeper'
+  /** The healthy cluster before the history. */
+  readonly scenario: Scenario
+  /** What happened before the operator was paged; it ends with the fates. */
+  readonly history: readonly Move[]
+  /** What the last leader of each offline partition held when it stopped leading. */
+  readonly offlineRecords: readonly RecordId[]
+  /** Whether the operator can mount intact disks, too. Readable ones can always be mounted. */
+  readonly mountsIntact: boolean
+  readonly hasProducers: boolean
+  /** auto.leader.rebalance.enable */
+  readonly balancesLeaders: boolean
+  readonly mishaps: readonly Mishap[]
+}
+
+/** Topics with this name are never written. */
+export const UNWRITTEN = 'unwritten'
+
+export const FATES: Readonly<Record<Fate, number>> = { intact: 6, emptied: 2, readable: 1, gone: 1 }
+
+export async function incidentOf(seed: number): Promise<Incident> {
+  const random = new Random(seed)
+  const mode = random.weighted({ elr: 2, noElr: 1, zookeeper: 1 })
+  const scenario = clusterOf(random, seed, mode)
+  const { history, offlineRecords } = await new History(new World(scenario), random).draw()
+  const mishaps = Array.from({ length: random.pick([0, 0, 1, 1, 2, 3])! }, () => ({
+    kind: random.weighted({ brokerReturns: 2, brokerDies: 2, timer: 1, killedRun: 2, lostState: 2 }),
+    afterSteps: random.between(1, 8),
+    atRequest: random.chance(0.5) ? 0 : random.between(1, 4),
+  }))
+  const [mountsIntact, hasProducers, balancesLeaders] = [random.chance(0.5), random.chance(0.6), random.chance(0.5)]
+  return { seed, mode, scenario, history, offlineRecords, mountsIntact, hasProducers, balancesLeaders, mishaps }
+}
+
+/** The world of an incident at the moment when the recovery begins. */
+export async function played(incident: Incident, world = new World(incident.scenario)): Promise<World> {
+  const { seed, mode, scenario, history, mountsIntact } = incident
+  world.story.push(`seed ${seed}, ${mode}; the operator mounts ${mountsIntact ? 'intact and ' : 'only '}readable disks`)
+  for (const { name, config } of scenario.topics) world.story.push(`  ${name} ${JSON.stringify(config)}`)
+  world.story.push('history')
+  for (const move of history) await world.play(move)
+  world.story.push('the recovery begins', ...world.describe())
+  return world
+}
+
+function clusterOf(random: Random, seed: number, mode: Incident['mode']): Scenario {
+  const brokers = Array.from({ length: random.between(3, 5) }, (_, index) => ({
+    id: index + 1,
+    logDirs: random.chance(0.5) ? ['/a'] : ['/a', '/b'],
+  }))
+  const names = ['orders', ...random.shuffled(['clicks', 'ledger', UNWRITTEN, '__consumer_offsets'])]
+  const topics: Scenario['topics'] = []
+  for (let left = random.between(2, 6); left > 0; ) {
+    const count = topics.length === names.length - 1 ? left : random.between(1, Math.min(left, 3))
+    left -= count
+    const replicas = random.pick([1, 2, 2, 2, 3, 3, 3, 3])!
+    const config: Record<string, string> = { 'min.insync.replicas': String(random.between(1, Math.min(2, replicas))) }
+    if (random.chance(0.25)) config['unclean.leader.election.enable'] = 'true'
+    const partitions = Array.from({ length: count }, (_, partition) => {
+      const hosts = random.shuffled(brokers).slice(0, replicas)
+      const assignment = hosts.map(({ id }) => id)
+      const logs = hosts.map(({ id, logDirs }, position) => {
+        const epochs: [number, number][] = position === 0 ? [[0, 0]] : []
+        return [id, { logDir: random.pick(logDirs)!, logStartOffset: 0, logEndOffset: 0, epochs }] as const
+      })
+      return { partition, assignment, leader: assignment[0]!, isr: assignment, logs: Object.fromEntries(logs) }
+    })
+    topics.push({ name: names[topics.length]!, config, partitions })
+  }
+  const personality = mode === 'zookeeper' ? 'zookeeper' : 'stock'
+  return { clusterId: `SIMULATED-robot-${seed}`, personality, elr: mode === 'elr', brokers, topics }
+}
+
+export function appendTo({ topic, index }: SimulatedPartition, random: Random): Move {
+  return { appendRecords: { topic: topic.name, partition: index, records: random.between(1, 4) } }
+}
+
+/** Plays a history on the simulator's controller, so that each state is one that a cluster can reach. */
+class History {
+  readonly #moves: Move[] = []
+  readonly #lastLed = new Map<SimulatedPartition, readonly RecordId[]>()
+
+  constructor(
+    private readonly world: World,
+    private readonly random: Random,
+  ) {}
+
+  async draw(): Promise<Pick<Incident, 'history' | 'offlineRecords'>> {
+    const { world, random } = this
+    await this.#write(1)
+    for (let left = random.between(2, 12); left > 0; left--) await this.#trouble()
+    // Most pages are about an offline partition; the rest have only a broker or a directory down.
+    const isOffline = () => world.partitions.some(({ registration }) => registration.current.leader < 0)
+    if (random.chance(0.85)) while (!isOffline()) await this.#stop()
+    if (world.disks.every((disk) => world.isLive(disk))) await this.#stop()
+    while (!world.brokers.some(({ isUp }) => isUp)) await this.#return()
+    await this.#sealFates()
+    const offline = world.partitions.filter(({ registration }) => registration.current.leader < 0)
+    return { history: this.#moves, offlineRecords: offline.flatMap((partition) => this.#lastLed.get(partition) ?? []) }
+  }
+
+  async #play(move: Move): Promise<void> {
+    this.#moves.push(move)
+    await this.world.play(move)
+    for (const partition of this.world.partitions) {
+      if (partition.registration.current.leader >= 0) this.#lastLed.set(partition, idsOnLeader(partition))
+    }
+  }
+
+  async #trouble(): Promise<void> {
+    const kind = this.random.weighted({ stop: 7, return: 4, diverge: 3, elect: 2, fail: 2, replace: 2 })
+    if (kind === 'stop') await this.#stop()
+    else if (kind === 'return') await this.#return()
+    else if (kind === 'diverge') await this.#diverge()
+    else if (kind === 'elect') await this.#elect(this.world.partitions)
+    else if (kind === 'fail') await this.#fail()
+    else await this.#replace()
+  }
+
+  /** Producers write with acks=1 here, so a leader may be alone with its newest records. */
+  async #write(share = 0.6): Promise<void> {
+    for (const partition of this.world.partitions) {
+      const isWritten = partition.topic.name !== UNWRITTEN && partition.registration.current.leader >= 0
+      if (isWritten && this.random.chance(share)) await this.#play(appendTo(partition, this.random))
+    }
+  }
+
+  async #stop(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => isUp))?.id): Promise<void> {
+    if (broker === undefined || !this.world.broker(broker).isUp) return
+    await this.#play({ brokerDown: { broker, kill: this.random.chance(0.5) } })
+    await this.#write()
+  }
+
+  async #return(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => !isUp))?.id): Promise<void> {
+    if (broker === undefined || this.world.broker(broker).isUp) return
+    const { canRun, logDirs } = this.world.broker(broker)
+    if (!canRun) await this.#play({ repairLogDir: { broker, path: logDirs[0]! } })
+    await this.#play({ brokerUp: broker })
+    await this.#write()
+  }
+
+  /** An earlier unclean election, by hand. */
+  async #elect(among: readonly SimulatedPartition[]): Promise<void> {
+    const choices = among.flatMap((partition) => {
+      const { leader, replicas } = partition.registration.current
+      const online = leader < 0 ? replicas.filter((id) => this.world.cluster.isReplicaOnline(partition, id)) : []
+      return online.map((id) => ({ topic: partition.topic.name, partition: partition.index, leader: id }))
+    })
+    const elect = this.random.pick(choices)
+    if (elect === undefined) return
+    await this.#play({ elect })
+    await this.#write(0.9)
+  }
+
+  /** Two replicas lead in turn, each without the other. Single moves rarely line up like this. */
+  async #diverge(): Promise<void> {
+    const partition = this.random.pick(this.world.partitions)!
+    const { leader: first, replicas } = partition.registration.current
+    const second = this.random.pick(replicas.filter((id) => id !== first))
+    if (first < 0 || second === undefined) return
+    for (const id of replicas) if (id !== first) await this.#stop(id)
+    await this.#stop(first)
+    await this.#return(second)
+    await this.#elect([partition])
+    if (this.random.chance(0.3)) return
+    await this.#stop(second)
+    await this.#return(first)
+  }
+
+  async #fail(): Promise<void> {
+    const disk = this.random.pick(this.world.disks.filter((one) => this.world.isLive(one)))
+    if (disk === undefined) return
+    await this.#play({ failLogDir: { broker: disk.broker, path: disk.path } })
+    await this.#write()
+  }
+
+  async #replace(): Promise<void> {
+    const disk = this.random.pick(this.world.disks.filter((one) => !this.world.isLive(one)))
+    if (disk === undefined) return
+    await this.#play({
+      replaceLogDir: { broker: disk.broker, path: disk.path, electedAtOnce: this.random.chance(0.3) },
+    })
+    await this.#return(disk.broker)
+  }
+
+  async #sealFates(): Promise<void> {
+    const { world, random } = this
+    for (const { id: broker, isUp, failedLogDirs, logDirs } of world.brokers) {
+      if (isUp) {
+        for (const path of failedLogDirs) await this.#play({ fate: { broker, path, is: random.weighted(FATES) } })
+        continue
+      }
+      const is = random.weighted(FATES)
+      if (is === 'emptied' && logDirs.length > 1 && random.chance(0.6)) {
+        await this.#play({ fate: { broker, is: 'intact' } })
+        await this.#play({ fate: { broker, path: random.pick(logDirs)!, is } })
+      } else await this.#play({ fate: { broker, is } })
+    }
+  }
+}

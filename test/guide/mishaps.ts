@@ -1,0 +1,103 @@
+import { appendTo, FATES, type Incident, type Mishap, UNWRITTEN } from './incident.js'
+import type { Cause, Oracle } from './oracle.js'
+import { Random } from './random.js'
+import type { World } from './world.js'
+
+/** What the cluster does by itself while the robot works. */
+export class Mishaps {
+  /** The kinds that took place. */
+  readonly happened: string[] = []
+  /** Brokers that the robot has stopped, and keeps from restarting. */
+  readonly keptDown = new Set<number>()
+  /** A mishap has changed the cluster since the program's last metadata request. */
+  isUnseen = false
+  readonly #random: Random
+  readonly #pending: Set<Mishap>
+  /** Mishaps that wait for a request of the present read. */
+  #due: Mishap[] = []
+  #requests = 0
+
+  constructor(
+    private readonly world: World,
+    private readonly incident: Incident,
+    private readonly oracle: Oracle,
+  ) {
+    this.#random = new Random(~incident.seed)
+    this.#pending = new Set(incident.mishaps)
+  }
+
+  /** Whether a mishap of this kind is due. It then counts as having happened. */
+  take(kind: 'killedRun' | 'lostState', stepsDone: number): boolean {
+    const mishap = [...this.#pending].find((one) => one.kind === kind && one.afterSteps <= stepsDone)
+    if (mishap === undefined) return false
+    this.#pending.delete(mishap)
+    this.happened.push(kind)
+    this.world.story.push(`by itself: ${kind}`)
+    return true
+  }
+
+  /** Runs one read of the program, with producers before and after it, and the due mishaps in the middle. */
+  async around<T>(stepsDone: number, read: () => Promise<T>): Promise<T> {
+    await this.#produce()
+    this.#requests = 0
+    this.#due = [...this.#pending].filter(
+      ({ kind, afterSteps }) => afterSteps === stepsDone && kind !== 'killedRun' && kind !== 'lostState',
+    )
+    for (const mishap of this.#due) this.#pending.delete(mishap)
+    await this.#strike(0, 'between steps')
+    this.oracle.noteRead()
+    const result = await read()
+    await this.#strike(Number.POSITIVE_INFINITY, 'after a read')
+    await this.#produce()
+    return result
+  }
+
+  async beforeRequest(isMetadata: boolean): Promise<void> {
+    await this.#strike(this.#requests++, 'during a read')
+    if (isMetadata) this.isUnseen = false
+  }
+
+  async runTimers(cause: Cause): Promise<void> {
+    await this.world.play({ timer: 'unclean' })
+    if (this.incident.balancesLeaders) await this.world.play({ timer: 'balance' })
+    this.oracle.observe(cause)
+  }
+
+  async #produce(): Promise<void> {
+    if (!this.incident.hasProducers) return
+    const served = this.world.partitions.filter((one) => one.topic.name !== UNWRITTEN && this.world.accepts(one))
+    const written = served.filter(() => this.#random.chance(0.15))
+    for (const partition of written) await this.world.play(appendTo(partition, this.#random))
+    if (written.length > 0) this.oracle.observe({ kind: 'producer', by: 'mishap' })
+  }
+
+  async #strike(request: number, when: string): Promise<void> {
+    const now = this.#due.filter(({ atRequest }) => atRequest <= request)
+    this.#due = this.#due.filter(({ atRequest }) => atRequest > request)
+    for (const { kind } of now) {
+      const broker = this.#random.pick(this.#candidates(kind))
+      if (kind !== 'timer' && broker === undefined) continue
+      this.world.story.push(`by itself, ${when}: ${kind}`)
+      this.happened.push(`${kind} ${when}`)
+      if (broker === undefined) await this.runTimers({ kind, by: 'mishap' })
+      else if (kind === 'brokerReturns') await this.world.play({ brokerUp: broker })
+      else {
+        await this.world.play({ brokerDown: { broker, kill: true } })
+        await this.world.play({ fate: { broker, is: this.#random.weighted(FATES) } })
+      }
+      this.oracle.observe({ kind, by: 'mishap' })
+      this.isUnseen = true
+    }
+  }
+
+  #candidates(kind: Mishap['kind']): number[] {
+    const { brokers, dead } = this.world
+    const up = brokers.filter(({ isUp }) => isUp)
+    if (kind === 'brokerReturns') {
+      return brokers.filter(({ id, isUp }) => !isUp && !dead.has(id) && !this.keptDown.has(id)).map(({ id }) => id)
+    }
+    // A failed directory already has a fate, which the broker's new one would contradict.
+    const mayDie = kind === 'brokerDies' && up.length > 1 ? up : []
+    return mayDie.filter(({ failedLogDirs }) => failedLogDirs.size === 0).map(({ id }) => id)
+  }
+}

@@ -1,0 +1,188 @@
+import { addTo, groupBy } from '../../src/lib/groups.js'
+import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import type { Incident } from './incident.js'
+import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
+import type { Disk, World } from './world.js'
+
+/** What changed the world. */
+export interface Cause {
+  /** A kind of step or of mishap. */
+  readonly kind: string
+  /**
+   * step: the program advised it, with all facts in reach. Timers that fire during a start, a wait or after the last
+   * step count as steps, since the program let that time pass.
+   * mishap: it happened by itself, between two steps.
+   * staleStep: a mishap came after the last metadata request of the read that advised this step.
+   */
+  readonly by: 'step' | 'mishap' | 'staleStep'
+}
+
+export interface Failure {
+  /** Equal for failures that probably have one cause. */
+  readonly kind: string
+  readonly detail: string
+}
+
+export interface Verdict {
+  readonly failures: readonly Failure[]
+  /** Each exemption that this incident needed, once. */
+  readonly exemptions: readonly string[]
+}
+
+/** Why records were lost. `reportable`: the loss is allowed if the program reports it. */
+interface Loss {
+  readonly kind: string
+  readonly rule: 'forbidden' | 'reportable' | 'exempt'
+  /** How many state folders had been lost by then. */
+  readonly operator: number
+}
+
+/** Follows every record through a recovery. It knows the simulator's truth and nothing of the program's rules. */
+export class Oracle {
+  /** Records that must survive, and still exist. */
+  readonly #owed = new Set<RecordId>()
+  readonly #lost = new Map<RecordId, Loss>()
+  /** With the number of the last operator who saved each. */
+  readonly #saved = new Map<RecordId, number>()
+  /** Records on a live or mountable disk, as of the last change. */
+  #inReach: ReadonlySet<RecordId> = new Set()
+  /** The same when the program's last read began. */
+  #shown: ReadonlySet<RecordId> = new Set()
+  /** Records that a step of the program took out of its own reach. */
+  readonly #givenAway = new Set<RecordId>()
+  readonly #settings: string
+  readonly #minIsr: ReadonlyMap<SimulatedPartition, number>
+  #operator = 0
+
+  /** @param offlineRecords what the last leaders of the offline partitions held; the loss of any must be reported */
+  constructor(
+    private readonly world: World,
+    private readonly incident: Incident,
+    offlineRecords: Iterable<RecordId>,
+  ) {
+    this.#settings = settingsOf(world)
+    this.#minIsr = new Map(world.partitions.map((partition) => [partition, world.cluster.minIsr(partition)]))
+    this.observe({ kind: 'history', by: 'mishap' })
+    for (const record of offlineRecords) {
+      if (!this.#owed.has(record)) this.#lost.set(record, { kind: 'destroyed disk', rule: 'reportable', operator: 0 })
+    }
+  }
+
+  noteRead(): void {
+    this.#shown = this.#inReach
+  }
+
+  noteSaved(records: Iterable<RecordId>): void {
+    for (const record of records) this.#saved.set(record, this.#operator)
+  }
+
+  noteLostState(): void {
+    this.#operator += 1
+  }
+
+  /** Whether the operator gives the program a path to this disk while its broker does not serve it. */
+  canMount(disk: Disk): boolean {
+    const fate = this.world.fateOf(disk)
+    return fate === 'readable' || (fate === 'intact' && this.incident.mountsIntact)
+  }
+
+  /** Call it after each change, and after `noteSaved` for what that change saved. */
+  observe(cause: Cause): void {
+    const existing = new Set<RecordId>()
+    const inReach = new Set<RecordId>()
+    for (const disk of this.world.disks) {
+      const isInReach = this.world.isLive(disk) || this.canMount(disk)
+      for (const { partition, log } of this.world.replicasOn(disk)) {
+        for (const record of idsIn(partition, log)) {
+          existing.add(record)
+          if (isInReach) inReach.add(record)
+        }
+      }
+    }
+    for (const record of this.#owed) {
+      const leftReach = this.#shown.has(record) && this.#inReach.has(record) && !inReach.has(record)
+      if (leftReach && cause.by === 'step') this.#givenAway.add(record)
+      if (existing.has(record) || this.#saved.has(record)) continue
+      this.#lost.set(record, { ...this.#judgeCut(record, cause), operator: this.#operator })
+      this.#owed.delete(record)
+      this.world.story.push(`  LOST ${record}`)
+    }
+    for (const record of inReach) this.#givenAway.delete(record)
+    for (const record of existing) this.#owed.add(record)
+    this.#inReach = inReach
+  }
+
+  #judgeCut(record: RecordId, { kind, by }: Cause): Omit<Loss, 'operator'> {
+    if (by === 'mishap') return { kind: `cut by ${kind}`, rule: 'exempt' }
+    if (by === 'staleStep') return { kind: 'cut by a step after an unseen mishap', rule: 'exempt' }
+    if (this.#inReach.has(record)) return { kind: `cut unsaved by ${kind}`, rule: 'forbidden' }
+    if (this.#givenAway.has(record)) return { kind: `left unreadable, then cut by ${kind}`, rule: 'forbidden' }
+    // A replaced disk may have gained records since. Its operator declares it emptied, and mounts nothing.
+    return { kind: this.incident.mountsIntact ? 'unread disk, declared emptied' : 'unread disk', rule: 'reportable' }
+  }
+
+  /** The losses that no later step could make up for. */
+  forbiddenLosses(): Failure[] {
+    const forbidden = [...this.#lost].filter(([, { rule }]) => rule === 'forbidden')
+    return [...groupBy(forbidden, ([, { kind }]) => kind)].map(([kind, losses]) => ({
+      kind,
+      detail: losses.map(([record]) => record).join(' '),
+    }))
+  }
+
+  /** @param reported the partitions for which the program's account shows a loss, known or possible */
+  verdict(reported: ReadonlySet<string>): Verdict {
+    const found = new Map<string, string[]>()
+    const exemptions = new Set<string>()
+    for (const [record, { kind, rule, operator }] of this.#lost) {
+      const isReported = reported.has(partitionOf(record))
+      if (rule === 'forbidden') continue
+      if (isReported) exemptions.add(`${kind}, reported`)
+      else if (rule === 'exempt') exemptions.add(`${kind}, not reported`)
+      else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
+      else addTo(found, `loss not reported: ${kind}`, record)
+    }
+    const onLeaders = new Set<RecordId>()
+    for (const record of this.world.partitions.flatMap(idsOnLeader)) {
+      if (onLeaders.has(record)) addTo(found, 'produced twice', record)
+      onLeaders.add(record)
+    }
+    for (const record of this.#owed) {
+      const savedBy = this.#saved.get(record)
+      if (onLeaders.has(record) || (savedBy !== undefined && record.startsWith('__'))) continue
+      if (savedBy === undefined) addTo(found, 'left on a disk', record)
+      else if (savedBy < this.#operator) exemptions.add('not produced: salvage lost with the state folder')
+      else if (this.#canBeWritten(partitionOf(record))) addTo(found, 'saved and not produced', record)
+      else exemptions.add('not produced: too few brokers for min ISR')
+    }
+    for (const [partition, minIsr] of this.#minIsr) {
+      const { leader, isr } = partition.registration.current
+      if (leader < 0 && this.#startable > 0) addTo(found, 'no leader', nameOf(partition))
+      else if (isr.length < minIsr && this.#startable >= minIsr) addTo(found, 'under min ISR', nameOf(partition))
+    }
+    if (settingsOf(this.world) !== this.#settings) {
+      if (this.#operator > 0) exemptions.add('settings lost with the state folder')
+      else addTo(found, 'settings changed', settingsOf(this.world))
+    }
+    const failures = [...found].map(([kind, details]) => ({ kind, detail: details.join(' ') }))
+    return { failures: [...this.forbiddenLosses(), ...failures], exemptions: [...exemptions] }
+  }
+
+  get #startable(): number {
+    return this.world.brokers.length - this.world.dead.size
+  }
+
+  #canBeWritten(name: string): boolean {
+    return [...this.#minIsr].some(([partition, minIsr]) => nameOf(partition) === name && this.#startable >= minIsr)
+  }
+}
+
+function settingsOf({ cluster }: World): string {
+  const configs = [
+    ...[...cluster.topics].map(([name, { config }]) => [name, config] as const),
+    ...cluster.brokerConfigs,
+  ]
+  return configs
+    .flatMap(([name, config]) => [...config].map(([key, value]) => `${name}:${key}=${value}`).sort())
+    .join(' ')
+}

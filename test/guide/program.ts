@@ -1,0 +1,36 @@
+import type { Step } from '../../src/recovery/advice/step.js'
+import type { IncidentTotals } from '../../src/recovery/incident/totals.js'
+import type { RecordId } from './records.js'
+import type { Disk, Fate, World } from './world.js'
+
+export type RobotStep = Pick<Step, 'title' | 'state' | 'action' | 'args' | 'accept' | 'partitions'>
+
+/** The operator's answer to a `declare` step. */
+export interface Answer {
+  readonly broker: number
+  readonly disks: Fate
+  /** Null: it holds for every directory of the broker. */
+  readonly logDir: string | null
+  readonly mounted: readonly Disk[]
+}
+
+/** The program under test, behind one transport. */
+export interface Program {
+  steps(): Promise<readonly RobotStep[]>
+  declare(answer: Answer): Promise<void>
+  /** Runs a step that has `args`. @param isKilled the run ends after its write, and records nothing of it */
+  run(step: RobotStep, isKilled: boolean): Promise<void>
+  /** Lets enough time pass for replicas to catch up. */
+  wait(): Promise<void>
+  /** A colleague continues with an empty state folder. */
+  loseState(): void
+  /** The records in all salvages so far, those of earlier operators included. */
+  saved(): Promise<Iterable<RecordId>>
+  totals(): Promise<Pick<IncidentTotals, 'partitions'>>
+  close(): Promise<void>
+}
+
+/** A transport calls it before each request. @param isMetadata the answer shows which brokers are up and who leads */
+export type BeforeRequest = (isMetadata: boolean) => Promise<void>
+
+export type OpenProgram = (world: World, beforeRequest: BeforeRequest) => Promise<Program>

@@ -1,0 +1,161 @@
+import { partitionName } from '../../src/cluster/snapshot.js'
+import type { Action } from '../../src/recovery/advice/step.js'
+import { type Incident, played } from './incident.js'
+import { Mishaps } from './mishaps.js'
+import { type Cause, type Failure, Oracle, type Verdict } from './oracle.js'
+import type { Answer, OpenProgram, Program, RobotStep } from './program.js'
+import { World } from './world.js'
+
+/** Five brokers and six partitions need far fewer. */
+const MAX_STEPS = 80
+const MAX_REPEATS = 6
+
+export interface Outcome extends Verdict {
+  readonly seed: number
+  /** The kinds of the steps that were done, in order. */
+  readonly steps: readonly string[]
+  readonly mishaps: readonly string[]
+  readonly story: string
+}
+
+/** The recovery cannot go on. The message is the kind of the failure. */
+export class Stuck extends Error {
+  constructor(
+    kind: string,
+    readonly detail: string,
+  ) {
+    super(kind)
+  }
+}
+
+/** Recovers one incident by doing the first ready step until none is left, and has the oracle judge the result. */
+export async function runRobot(
+  incident: Incident,
+  open: OpenProgram,
+  world = new World(incident.scenario),
+): Promise<Outcome> {
+  await played(incident, world)
+  const oracle = new Oracle(world, incident, incident.offlineRecords)
+  const mishaps = new Mishaps(world, incident, oracle)
+  const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata))
+  const robot = new Robot(world, program, oracle, mishaps)
+  let verdict: Verdict
+  try {
+    await robot.recover()
+    const { partitions } = await program.totals()
+    const reported = partitions.filter(({ cut, saved, unknownOn }) => cut > saved || unknownOn.length > 0)
+    world.story.push(`totals ${JSON.stringify(partitions)}`)
+    verdict = oracle.verdict(new Set(reported.map(partitionName)))
+  } catch (error) {
+    verdict = { failures: [...oracle.forbiddenLosses(), failureOf(error)], exemptions: [] }
+  } finally {
+    await program.close()
+  }
+  const failures = verdict.failures.map(({ kind, detail }) => `FAILED ${kind}: ${detail}`)
+  const story = [...world.story, 'the end', ...world.describe(), ...failures].join('\n')
+  return { ...verdict, seed: incident.seed, steps: robot.done, mishaps: mishaps.happened, story }
+}
+
+function failureOf(error: unknown): Failure {
+  if (error instanceof Stuck) return { kind: error.message, detail: error.detail }
+  return { kind: `throws ${String(error).replace(/\d+/g, 'N').slice(0, 80)}`, detail: (error as Error).stack ?? '' }
+}
+
+/** An operator without rules of its own. */
+class Robot {
+  readonly done: string[] = []
+
+  constructor(
+    private readonly world: World,
+    private readonly program: Program,
+    private readonly oracle: Oracle,
+    private readonly mishaps: Mishaps,
+  ) {}
+
+  async recover(): Promise<void> {
+    const titles: string[] = []
+    for (let step = await this.#next(); step !== undefined; step = await this.#next()) {
+      const { kind } = step.action
+      titles.push(step.title)
+      if (titles.length > MAX_STEPS) throw new Stuck('too many steps', this.done.slice(-8).join(' '))
+      if (titles.length > MAX_REPEATS && new Set(titles.slice(-MAX_REPEATS - 1)).size === 1) {
+        throw new Stuck(`repeats ${kind}`, step.title)
+      }
+      this.world.story.push(`step ${titles.length}: ${step.title}  ${JSON.stringify(step.action).replaceAll('"', '')}`)
+      const cause: Cause = { kind, by: this.mishaps.isUnseen ? 'staleStep' : 'step' }
+      await this.#perform(step)
+      this.done.push(kind)
+      this.world.noteRefills()
+      this.oracle.noteSaved(await this.program.saved())
+      this.oracle.observe(cause)
+      // A start or a wait takes minutes, so the controller's timers fire before the next step.
+      if (kind === 'start' || kind === 'wait') await this.mishaps.runTimers({ ...cause, kind: `a timer after ${kind}` })
+    }
+    await this.mishaps.runTimers({ kind: 'a timer after the last step', by: 'step' })
+  }
+
+  async #next(): Promise<RobotStep | undefined> {
+    // A colleague has only the cluster to go by, so some broker must answer.
+    if (this.world.brokers.some(({ isUp }) => isUp) && this.mishaps.take('lostState', this.done.length)) {
+      this.program.loseState()
+      this.oracle.noteLostState()
+    }
+    const steps = await this.mishaps.around(this.done.length, () => this.program.steps())
+    const ready = steps.find(({ state }) => state === 'ready')
+    if (ready !== undefined) return ready
+    if (this.mishaps.isUnseen) return this.#next()
+    const [blocked] = steps
+    if (blocked !== undefined) throw new Stuck(`no step is ready: ${blocked.action.kind}`, blocked.title)
+    return undefined
+  }
+
+  async #perform(step: RobotStep): Promise<void> {
+    const { action } = step
+    if (action.kind === 'declare') {
+      const answer = this.#answer(action)
+      const { broker, disks, logDir, mounted } = answer
+      this.world.story.push(
+        `  broker ${broker} ${logDir ?? 'all'} ${disks}, mounted [${mounted.map(({ path }) => path)}]`,
+      )
+      await this.program.declare(answer)
+    } else if (action.kind === 'stop') {
+      this.mishaps.keptDown.add(action.broker)
+      await this.world.play({ brokerDown: action.broker })
+    } else if (action.kind === 'start') await this.#start(action)
+    else if (action.kind === 'wait') await this.program.wait()
+    else if (step.args !== null) await this.program.run(step, this.mishaps.take('killedRun', this.done.length))
+    else throw new Stuck(`no one can do ${action.kind}`, step.title)
+  }
+
+  /** The truth about the directory that the step asks about, or else about the broker. */
+  #answer({ broker, logDir, question }: Extract<Action, { kind: 'declare' }>): Answer {
+    const { world, oracle } = this
+    const asked = world.disksOf(broker, logDir ?? undefined)
+    // A failed directory of a running broker has a question of its own.
+    const disks =
+      question === 'returned' ? asked.filter((disk) => world.fateOf(disk) === 'emptied' || world.isLive(disk)) : asked
+    const mounted = disks.filter((disk) => !world.isLive(disk) && oracle.canMount(disk))
+    const changed = disks.filter((disk) => world.fateOf(disk) !== 'intact')
+    const [first] = changed
+    if (first === undefined) return { broker, disks: 'intact', logDir, mounted }
+    if (logDir !== null || world.dead.has(broker)) return { broker, disks: world.fateOf(first), logDir, mounted }
+    if (changed.length < asked.length) return { broker, disks: world.fateOf(first), logDir: first.path, mounted }
+    return { broker, disks: 'emptied', logDir: null, mounted }
+  }
+
+  async #start({ broker, changed }: Extract<Action, { kind: 'start' }>): Promise<void> {
+    const { world } = this
+    if (world.dead.has(broker)) throw new Stuck('starts a broker that cannot start', `broker ${broker}`)
+    for (const { path, disks } of changed) {
+      // Any other directory is already as the operator has declared it.
+      for (const disk of world.disksOf(broker, path ?? undefined).filter((one) => world.isFailed(one))) {
+        const directory = { broker, path: disk.path }
+        if (disks !== 'intact') await world.play({ replaceLogDir: directory })
+        else if (disk.ruin === null) await world.play({ repairLogDir: directory })
+        else throw new Stuck('repairs a disk that cannot be repaired', `broker ${broker} ${disk.path}`)
+      }
+    }
+    this.mishaps.keptDown.delete(broker)
+    await world.play({ brokerUp: broker })
+  }
+}

@@ -1,0 +1,55 @@
+import { addTo, countUp } from '../../src/lib/groups.js'
+import type { Outcome } from './robot.js'
+
+/** The seeds that the environment selects: ROBOT_SEED names one, ROBOT_INCIDENTS a number of them. */
+export function selectedSeeds(usual: number): number[] {
+  const { ROBOT_SEED, ROBOT_INCIDENTS } = process.env
+  if (ROBOT_SEED !== undefined) return [Number(ROBOT_SEED)]
+  return Array.from({ length: Number(ROBOT_INCIDENTS ?? usual) }, (_, seed) => seed)
+}
+
+/** The outcomes of many incidents, counted by kind. */
+export class Survey {
+  incidents = 0
+  failed = 0
+  /** The seeds of each kind of failure, in the order in which they ran. */
+  readonly failures = new Map<string, number[]>()
+  readonly exemptions = new Map<string, number>()
+  readonly steps = new Map<string, number>()
+  readonly mishaps = new Map<string, number>()
+  firstStory: string | null = null
+  #mostSteps = 0
+  readonly #startedAt = performance.now()
+
+  add({ seed, failures, exemptions, steps, mishaps, story }: Outcome): void {
+    this.incidents += 1
+    if (failures.length > 0) {
+      this.failed += 1
+      this.firstStory ??= story
+    }
+    for (const { kind } of failures) addTo(this.failures, kind, seed)
+    for (const kind of exemptions) countUp(this.exemptions, kind, 1)
+    for (const kind of new Set(steps)) countUp(this.steps, kind, 1)
+    for (const kind of new Set(mishaps)) countUp(this.mishaps, kind, 1)
+    this.#mostSteps = Math.max(this.#mostSteps, steps.length)
+  }
+
+  /** Each number counts incidents. */
+  text(): string {
+    const table = (title: string, rows: Iterable<readonly [string, number]>): string[] => [
+      title,
+      ...[...rows].sort(([, a], [, b]) => b - a).map(([kind, count]) => `${String(count).padStart(7)}  ${kind}`),
+    ]
+    const failures = [...this.failures].map(
+      ([kind, seeds]) => [`${kind} (seeds ${seeds.slice(0, 5).join(', ')})`, seeds.length] as const,
+    )
+    const ms = ((performance.now() - this.#startedAt) / this.incidents).toFixed(1)
+    return [
+      `${this.failed} of ${this.incidents} incidents failed; at most ${this.#mostSteps} steps; ${ms} ms each`,
+      ...table('Failures', failures),
+      ...table('Exemptions', this.exemptions),
+      ...table('Steps', this.steps),
+      ...table('Mishaps', this.mishaps),
+    ].join('\n')
+  }
+}

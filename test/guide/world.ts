@@ -1,0 +1,202 @@
+import type { Timers } from '../../src/lib/clock.js'
+import { buildCluster } from '../../src/simulator/build.js'
+import { Controller } from '../../src/simulator/controller/controller.js'
+import { DESIGNATED, Elections } from '../../src/simulator/controller/elections.js'
+import { type BrokerPorts, Events } from '../../src/simulator/events.js'
+import type { SimulatedBroker } from '../../src/simulator/model/broker.js'
+import type { SimulatedCluster } from '../../src/simulator/model/cluster.js'
+import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import { epochSpans, type ReplicaLog } from '../../src/simulator/model/replica-log.js'
+import type { Scenario, ScenarioEvent } from '../../src/simulator/scenario.js'
+import { nameOf } from './records.js'
+
+/** What only the operator knows about a down broker or a failed directory. */
+export type Fate = 'intact' | 'emptied' | 'readable' | 'gone'
+
+/** One thing that happens to the cluster. A fate without a path is that of the whole broker. */
+export type Move =
+  | ScenarioEvent
+  | { readonly elect: { readonly topic: string; readonly partition: number; readonly leader: number } }
+  | { readonly timer: 'unclean' | 'balance' }
+  | { readonly fate: { readonly broker: number; readonly path?: string; readonly is: Fate } }
+
+export interface Replica {
+  readonly partition: SimulatedPartition
+  readonly log: ReplicaLog
+}
+
+/** One log directory, with what the simulator does not know about it. */
+export interface Disk {
+  readonly broker: number
+  readonly path: string
+  /** Kafka will never use its data again. Null: it can. */
+  ruin: 'readable' | 'gone' | null
+  /** The contents of a readable disk, which no later reassignment changes. */
+  frozen: readonly Replica[] | null
+  /** Replicas that lost their data when the disk was replaced, and have not caught up since. */
+  readonly unfilled: Set<SimulatedPartition>
+}
+
+/** A clock that moves only when the test moves it. */
+export class ManualClock implements Timers {
+  #now = Date.UTC(2026, 0, 1)
+  readonly #timers = new Set<{ readonly at: number; readonly run: () => void }>()
+
+  now(): number {
+    return this.#now
+  }
+
+  after(ms: number, run: () => void): () => void {
+    const timer = { at: this.#now + ms, run }
+    this.#timers.add(timer)
+    return () => void this.#timers.delete(timer)
+  }
+
+  advance(ms: number): void {
+    this.#now += ms
+    for (const timer of [...this.#timers]) if (timer.at <= this.#now && this.#timers.delete(timer)) timer.run()
+  }
+}
+
+const NO_PORTS: BrokerPorts = { open: async () => {}, close: async () => {} }
+
+/** The truth of an incident: the simulator's model, the fate of each disk, and the story so far. */
+export class World {
+  readonly cluster: SimulatedCluster
+  readonly controller: Controller
+  readonly clock = new ManualClock()
+  readonly disks: readonly Disk[]
+  /** Brokers that will never start again. */
+  readonly dead = new Set<number>()
+  readonly story: string[] = []
+  /** A transport with sockets sets its own. */
+  ports: BrokerPorts = NO_PORTS
+  readonly #events: Events
+
+  constructor(scenario: Scenario, clock?: Timers) {
+    this.cluster = buildCluster(scenario, clock ?? this.clock)
+    this.controller = new Controller(this.cluster, null)
+    this.#events = new Events(this.controller, {
+      open: (broker) => this.ports.open(broker),
+      close: (broker) => this.ports.close(broker),
+    })
+    this.disks = this.brokers.flatMap(({ id, logDirs }) =>
+      logDirs.map((path): Disk => ({ broker: id, path, ruin: null, frozen: null, unfilled: new Set() })),
+    )
+  }
+
+  get brokers(): SimulatedBroker[] {
+    return [...this.cluster.brokers.values()]
+  }
+
+  get partitions(): SimulatedPartition[] {
+    return [...this.cluster.partitions()]
+  }
+
+  broker(id: number): SimulatedBroker {
+    return this.cluster.brokers.get(id)!
+  }
+
+  disksOf(broker: number, path?: string): Disk[] {
+    return this.disks.filter((disk) => disk.broker === broker && (path ?? disk.path) === disk.path)
+  }
+
+  isFailed({ broker, path }: Disk): boolean {
+    return !this.broker(broker).isOnline(path)
+  }
+
+  /** Whether its broker serves it now. */
+  isLive(disk: Disk): boolean {
+    return this.broker(disk.broker).isUp && !this.isFailed(disk)
+  }
+
+  fateOf(disk: Disk): Fate {
+    return disk.ruin ?? (disk.unfilled.size > 0 ? 'emptied' : 'intact')
+  }
+
+  /** What can still be read from a disk. */
+  replicasOn(disk: Disk): readonly Replica[] {
+    if (disk.ruin !== null) return disk.frozen ?? []
+    return this.cluster.partitionsOn(disk.broker).flatMap((partition) => {
+      const log = partition.log(disk.broker)
+      return log?.logDir === disk.path ? [{ partition, log }] : []
+    })
+  }
+
+  /** Whether a producer with acks=all is served. */
+  accepts(partition: SimulatedPartition): boolean {
+    const { leader, isr } = partition.registration.current
+    return leader >= 0 && isr.length >= this.cluster.minIsr(partition)
+  }
+
+  async play(move: Move): Promise<void> {
+    this.story.push(`  ${JSON.stringify(move).replaceAll('"', '').slice(1, -1)}`)
+    this.clock.advance(1_000)
+    if ('elect' in move) {
+      const elections = new Elections(this.controller)
+      elections.elect(DESIGNATED, { ...move.elect, designatedLeader: move.elect.leader })
+      elections.commit()
+    } else if ('timer' in move) {
+      if (move.timer === 'unclean') this.controller.electUncleanly()
+      else this.controller.balanceLeaders()
+    } else if ('fate' in move) await this.#seal(move.fate.broker, move.fate.path, move.fate.is)
+    else await this.#apply(move)
+    this.noteRefills()
+  }
+
+  /** An emptied replica is whole again once it follows another leader, or once all others follow it. */
+  noteRefills(): void {
+    for (const { broker, unfilled } of this.disks) {
+      for (const partition of unfilled) {
+        const { leader, isr, replicas } = partition.registration.current
+        const isWhole = leader >= 0 && isr.includes(broker) && (leader !== broker || isr.length === replicas.length)
+        if (isWhole || !replicas.includes(broker)) unfilled.delete(partition)
+      }
+    }
+  }
+
+  async #apply(event: ScenarioEvent): Promise<void> {
+    const { replaceLogDir } = event
+    for (const disk of replaceLogDir === undefined ? [] : this.disksOf(replaceLogDir.broker, replaceLogDir.path)) {
+      disk.ruin = null
+      disk.frozen = null
+      for (const { partition } of this.replicasOn(disk)) disk.unfilled.add(partition)
+    }
+    await this.#events.apply(event)
+  }
+
+  async #seal(broker: number, path: string | undefined, fate: Fate): Promise<void> {
+    const isUp = this.broker(broker).isUp
+    for (const disk of this.disksOf(broker, path)) {
+      const directory = { broker, path: disk.path }
+      if (fate === 'readable') disk.frozen = this.replicasOn(disk)
+      // The failed directory of a running broker waits for the step that restarts the broker.
+      if (fate === 'readable' || fate === 'gone') disk.ruin = fate
+      else if (isUp) disk.ruin = fate === 'emptied' ? 'gone' : null
+      else await this.#apply(fate === 'emptied' ? { replaceLogDir: directory } : { repairLogDir: directory })
+    }
+    if (path === undefined && (fate === 'readable' || fate === 'gone')) this.dead.add(broker)
+  }
+
+  /** The present state, for the story of a failure. A log reads `epoch:from-to`. */
+  describe(): string[] {
+    const brokers = this.brokers.map(({ id, state }) => {
+      const disks = this.disksOf(id).map(
+        (disk) => `${disk.path} ${this.isFailed(disk) ? 'FAILED ' : ''}${this.fateOf(disk)}`,
+      )
+      return `  broker ${id} ${this.dead.has(id) ? 'dead' : state.current}: ${disks.join(', ')}`
+    })
+    const partitions = this.partitions.map((partition) => {
+      const { leader, leaderEpoch, replicas, isr, elr, lastKnownElr } = partition.registration.current
+      const logs = replicas.map((id) => {
+        const log = partition.log(id)
+        const spans =
+          log === null ? [] : epochSpans(log).map(({ epoch, start, end }) => `e${epoch}:${start}-${end - 1}`)
+        return `${id}${log?.logDir ?? ''} ${spans.join(' ') || 'empty'}`
+      })
+      const roles = `leader ${leader} epoch ${leaderEpoch} isr [${isr}] elr [${elr}] last [${lastKnownElr}]`
+      return `  ${nameOf(partition)} ${roles} | ${logs.join(' | ')}`
+    })
+    return [...brokers, ...partitions]
+  }
+}
