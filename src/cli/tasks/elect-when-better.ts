@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { partitionName } from '../../cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { lostLogs } from '../../recovery/diagnosis/decision-groups.js'
+import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { type PlannedRecovery, planRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import {
   DANGEROUS_TO_WAIT,
@@ -10,6 +11,7 @@ import {
   isDangerousToWait,
   untilBetterAnswers,
 } from '../../recovery/use-cases/wait-for-better.js'
+import type { SalvageReport } from '../../salvage/events.js'
 import { brokerList, offsetsText } from '../../text/wording.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
@@ -17,17 +19,19 @@ import { refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, InterruptedError } from '../process/exit.js'
 import { alarmText } from '../text/advice-text.js'
+import { nextLines } from '../text/command-line.js'
 import { namesText } from '../text/grouping.js'
 import { counted } from '../text/words.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
 import { planningOptions } from './plan.js'
+import { saveBeforeWait } from './save-before.js'
 
 type Options = RecoveryOptions & SalvageBeforeOption & { readonly yes?: boolean }
 
 /**
  * Elects what need not wait, then waits for missing replicas that probably hold more, at most `waitMs`. Partitions whose replicas answer are planned again and
- * elected at once; the rest after that time, as without waiting.
+ * elected at once; the rest after that time, as without waiting. What a returning broker may cut is saved before all of it.
  * @param electOnce confirms, elects and reports; returns the exit code
  * @param waitMs ms
  */
@@ -39,32 +43,67 @@ export async function electWhenBetter<Given extends Options>(
   waitMs: number,
   electOnce: (planned: PlannedRecovery, options: Given) => Promise<number>,
 ): Promise<number> {
-  const { output, interruption } = context
-  const startedAt = performance.now()
-  const passed = () => performance.now() - startedAt
+  const { output } = context
   const begun = holdForBetter(first.plan, lostLogs(first.situation.seenEmpty))
-  let { held } = begun
-  if (held.length === 0) return electOnce(first, options)
+  if (begun.held.length === 0) return electOnce(first, options)
   await refuseElection(first, connected, options)
-  const refuseToWait = ({ situation }: PlannedRecovery, rest: string): never => {
-    for (const line of alarmText(situation.alarms)) output.note(line)
-    throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}${rest}`)
-  }
   if (isDangerousToWait(first.situation.alarms)) {
-    refuseToWait(first, ', then elect without --wait-for-better; nothing was sent')
+    refuseToWait(context, first, ', then elect without --wait-for-better; nothing was sent')
   }
   // Not after ten minutes.
   if (options.yes !== true) refuseWithoutTerminal(context)
 
+  const until = performance.now() + waitMs
+  const saved = await saveBeforeWait(context, connected, first.plan, begun.held, options)
+  try {
+    return await electInTurn(context, connected, first, options, { ...begun, until, saved }, electOnce)
+  } finally {
+    // Also after a signal or an alarm: a broker may have returned by then.
+    if (saved?.partitions.some(({ bytes }) => bytes > 0) === true) {
+      const why = `once its partitions have leaders, produce what was cut of the records in ${saved.folder}`
+      const step = { why, words: ['salvage', 'produce', saved.folder] }
+      if (output.json) for (const line of nextLines(connected.connection, step, output.stderrColumns)) output.note(line)
+      else output.text(nextLines(connected.connection, step, output.columns))
+    }
+  }
+}
+
+interface Wait extends ReturnType<typeof holdForBetter> {
+  /** When the waiting ends, by performance.now(). */
+  readonly until: number
+  /** What was saved for the wait; null: nothing. */
+  readonly saved: SalvageReport | null
+}
+
+function refuseToWait({ output }: CommandContext, { situation }: PlannedRecovery, rest: string): never {
+  for (const line of alarmText(situation.alarms)) output.note(line)
+  throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}${rest}`)
+}
+
+async function electInTurn<Given extends Options>(
+  context: CommandContext,
+  connected: Connected,
+  first: PlannedRecovery,
+  options: Given,
+  wait: Wait,
+  electOnce: (planned: PlannedRecovery, options: Given) => Promise<number>,
+): Promise<number> {
+  const { output, interruption } = context
+  let { held } = wait
   let elections = 0
   let exit: number = EXIT.done
+  // The folder of the wait belongs to the first plan, whose elections read nothing twice there.
+  const savingFor = ({ planId }: RecoveryPlan): Given => {
+    if (wait.saved === null) return savingApart(options, elections)
+    return planId === first.plan.planId ? options : savingApart(options, Math.max(2, elections))
+  }
   const elect = async (planned: PlannedRecovery) => {
     const { partitions, skipped } = planned.plan
     if (partitions.length + skipped.length === 0) return
     elections += 1
-    exit = Math.max(exit, await electOnce(planned, savingApart(options, elections)))
+    exit = Math.max(exit, await electOnce(planned, savingFor(planned.plan)))
   }
-  await elect({ ...first, plan: begun.now })
+  await elect({ ...first, plan: wait.now })
   // By rank: what was chosen by hand was chosen without the replica that may return.
   const look = () =>
     planRecovery(
@@ -79,7 +118,7 @@ export async function electWhenBetter<Given extends Options>(
       },
     )
   while (held.length > 0) {
-    const left = waitMs - passed()
+    const left = wait.until - performance.now()
     output.note(waitingText(held, left))
     interruption.deferTo(null)
     const answer = await interruption
@@ -88,7 +127,7 @@ export async function electWhenBetter<Given extends Options>(
         if (!(error instanceof InterruptedError)) throw error
         throw new CliError(error.exit, `${error.message} while waiting: not elected: ${heldText(held)}`)
       })
-    if (answer.kind === 'danger') return refuseToWait(answer.planned, `; not elected: ${heldText(held)}`)
+    if (answer.kind === 'danger') return refuseToWait(context, answer.planned, `; not elected: ${heldText(held)}`)
     if (answer.kind === 'timeOver') {
       if (answer.planned === null) {
         throw new CliError(EXIT.unreachable, `the cluster did not answer while waiting; not elected: ${heldText(held)}`)

@@ -1,16 +1,25 @@
 import { acceptText } from '../../recovery/confirm/election-policy.js'
+import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
+import type { HeldPartition } from '../../recovery/use-cases/wait-for-better.js'
 import type { SalvageReport } from '../../salvage/events.js'
+import { salvageTotals } from '../../salvage/report.js'
 import { saveBeforeElection } from '../../salvage/save-before-election.js'
+import { cutByReturn } from '../../salvage/take/cut-by-return.js'
+import { counted, offsetsText } from '../../text/wording.js'
+import type { AllOption } from '../options/connection.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import { confirmPart } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, InterruptedError } from '../process/exit.js'
-import { takenText } from '../text/taken-text.js'
+import { namesText } from '../text/grouping.js'
+import { noteReported } from '../text/noted.js'
+import { incompleteIn, readAnywayLines, takenText } from '../text/taken-text.js'
 import { askedLines } from '../text/terms-text.js'
 import { refuseWhatBegan } from './confirm-election.js'
 import type { Connected } from './connected.js'
+import { noteSalvage } from './known-salvages.js'
 import { saveWithProgress } from './take-salvage.js'
 
 /** An election with its salvage, if one was asked for. */
@@ -65,6 +74,37 @@ export async function saveBefore(
         ? options
         : { ...options, timeLimitMs: Math.max(1, options.timeLimitMs - report.durationMs) },
   }
+}
+
+/**
+ * Saves what the awaited brokers may cut when they return: Kafka then elects by itself, and nothing can be saved any more.
+ * @returns null: nothing is at risk, or --salvage was not given
+ */
+export async function saveBeforeWait(
+  context: CommandContext,
+  connected: Connected,
+  { clusterId, planId, skipped }: RecoveryPlan,
+  held: readonly HeldPartition[],
+  options: RecoveryOptions & SalvageBeforeOption & AllOption,
+): Promise<SalvageReport | null> {
+  const { output } = context
+  const partitions = cutByReturn(held, skipped)
+  if (partitions.length === 0) return null
+  if (options.salvage === undefined) {
+    const offsets = offsetsText(partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
+    output.note(
+      `warning: a returning broker may cut up to ${offsets} of ${namesText(partitions, false, 3)}. They are NOT saved: --salvage DIR saves them.`,
+    )
+    return null
+  }
+  const toSave = { clusterId, planId, partitions }
+  const report = await beforeElection(saveWithProgress(context, connected, toSave, options.salvage, options))
+  await noteSalvage(output, clusterId, report.folder)
+  const { records } = salvageTotals(report)
+  output.note(`Saved ${counted(records, 'record')} that a returning broker may cut in ${report.folder}`)
+  noteReported(output, incompleteIn(report), options.all === true)
+  for (const line of readAnywayLines(report)) output.note(line)
+  return report
 }
 
 /** A signal that stops this work is reported with what matters most then. */

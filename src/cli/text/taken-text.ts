@@ -25,11 +25,7 @@ export function takenText(
       ? []
       : [`${offsetsText(totals.saved - totals.records)} without a record: markers of transactions, or compacted`]),
     ...(notRead.length === 0 ? [] : [unreadText(notRead)]),
-    ...(failingBrokers.length === 0
-      ? []
-      : [
-          `to read ${brokerList(failingBrokers)} anyway, which may take further log directories offline, add ${readAnywayWords(failingBrokers).join(' ')}`,
-        ]),
+    ...readAnywayLines({ failingBrokers }),
     // A salvage of nothing but a COMMIT marker still brings its transaction back.
     ...(totals.bytes === 0 || toProduce.length === 0
       ? []
@@ -44,6 +40,14 @@ export function takenText(
             width,
           ),
         ]),
+  ]
+}
+
+/** How to read the brokers that were left out because of a failed log directory. Empty: none was. */
+export function readAnywayLines({ failingBrokers }: Pick<SalvageReport, 'failingBrokers'>): string[] {
+  if (failingBrokers.length === 0) return []
+  return [
+    `to read ${brokerList(failingBrokers)} anyway, which may take further log directories offline, add ${readAnywayWords(failingBrokers).join(' ')}`,
   ]
 }
 
