@@ -1,8 +1,10 @@
 import { z } from 'zod'
+import type { Stored } from '../recovery/files/node-cluster-store.js'
 import type { SeenCluster, SeenDirectory, SeenReplica } from './seen-placements.js'
-import { NOTHING_SEEN } from './seen-placements.js'
 
 /** What was seen of one cluster's directories, as a file of ours. Replicas stand below their topic: there may be many. */
+
+export const PLACEMENTS_FORMAT = 1
 
 const number = z.int().min(0).nullable()
 const replicas = z.array(
@@ -15,7 +17,7 @@ const replicas = z.array(
 )
 const at = z.iso.datetime()
 const contents = z.object({
-  placementsVersion: z.literal(1),
+  placementsVersion: z.literal(PLACEMENTS_FORMAT),
   clusterId: z.string(),
   brokers: z.array(
     z.object({
@@ -51,7 +53,7 @@ export function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Gen
     logDirs: [...one.logDirs],
     processRoles: [...one.processRoles],
   }))
-  const head = JSON.stringify({ placementsVersion: 1, clusterId, brokers })
+  const head = JSON.stringify({ placementsVersion: PLACEMENTS_FORMAT, clusterId, brokers })
   yield `${head.slice(0, -1)},"directories":[`
   let between = ''
   for (const { broker, path, seenAt, replicas: held, lost, room } of seen.directories) {
@@ -70,30 +72,30 @@ export function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Gen
   yield ']}\n'
 }
 
-/** Reads it back. What cannot be understood, or is of another cluster, counts as nothing seen. */
-export function seenPlacementsOf(bytes: Uint8Array, clusterId: string): SeenCluster {
-  const reading = seenPlacementsIn(bytes, clusterId)
+/** Reads it back. Null: it cannot be understood, or is of another cluster. */
+export function seenPlacementsOf(bytes: Uint8Array, clusterId: string): SeenCluster | null {
+  const reading = seenPlacementsIn(bytes)
   for (;;) {
     const step = reading.next()
-    if (step.done === true) return step.value
+    if (step.done === true) return step.value?.clusterId === clusterId ? step.value.value : null
   }
 }
 
 /** The same in steps, a directory each. */
-export function* seenPlacementsIn(bytes: Uint8Array, clusterId: string): Generator<void, SeenCluster> {
+export function* seenPlacementsIn(bytes: Uint8Array): Generator<void, Stored<SeenCluster> | null> {
   let value: unknown
   try {
     value = JSON.parse(new TextDecoder().decode(bytes))
   } catch {
-    return NOTHING_SEEN
+    return null
   }
   const parsed = contents.safeParse(value)
-  if (!parsed.success || parsed.data.clusterId !== clusterId) return NOTHING_SEEN
+  if (!parsed.success) return null
   const directories: SeenDirectory[] = []
   for (const one of parsed.data.directories) {
     yield
     const read = directory.safeParse(one)
-    if (!read.success) return NOTHING_SEEN
+    if (!read.success) return null
     const { broker, path, seenAt, replicas: held, lost, room } = read.data
     directories.push({
       broker,
@@ -104,7 +106,8 @@ export function* seenPlacementsIn(bytes: Uint8Array, clusterId: string): Generat
       ...(room === undefined ? {} : { room }),
     })
   }
-  return { brokers: parsed.data.brokers.map((one) => ({ ...one, seenAt: new Date(one.seenAt) })), directories }
+  const brokers = parsed.data.brokers.map((one) => ({ ...one, seenAt: new Date(one.seenAt) }))
+  return { clusterId: parsed.data.clusterId, value: { brokers, directories } }
 }
 
 function byTopic(list: readonly SeenReplica[]): z.input<typeof replicas> {

@@ -1,4 +1,5 @@
 import { type ClusterSnapshot, type PartitionState, partitionName, type TopicPartition } from '../cluster/snapshot.js'
+import type { ClusterStore } from '../recovery/files/cluster-store.js'
 
 /**
  * What was seen of log directories while they could be asked. A failed directory reports no replicas, and once its broker is stopped nothing shows which it had (measured on 4.4.0): so it is noted before. A hint from the past, never a proof of what is now.
@@ -52,12 +53,7 @@ export interface LostReplicas {
 }
 
 /** Keeps it between runs, for each cluster. A port. */
-export interface SeenPlacementsStorage {
-  /** Nothing for what cannot be understood; rejects for what the system says. */
-  load(clusterId: string): Promise<SeenCluster>
-  /** Replaces what was there, whole or not at all. */
-  save(clusterId: string, seen: SeenCluster): Promise<void>
-}
+export type SeenPlacementsStorage = ClusterStore<SeenCluster>
 
 export const NOTHING_SEEN: SeenCluster = { brokers: [], directories: [] }
 

@@ -113,12 +113,12 @@ test('started in spite of the alarm, the others are cut: reported with what they
     ],
   })
   const seenAt = new Date('2026-03-01T02:03:04Z')
-  await memory.save('SIMULATED-wiped-night', {
+  await memory.update('SIMULATED-wiped-night', () => ({
     servers: [],
     seenEmpty: [{ broker: 1, seenAt, partitions: [empty('p', 0), empty('p', 2)], elected: [] }],
     wiped: [],
     unreadDisks: [],
-  })
+  }))
   for (const { topic, partition, logs } of contentsOf(simulator)) {
     if (topic === 'q' || partition % 2 === 0) expect(logs.map(({ logEndOffset }) => logEndOffset)).toEqual([0, 0, 0])
   }

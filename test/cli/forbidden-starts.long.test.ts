@@ -3,15 +3,12 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { statusToJson } from '../../src/cli/json/status-json.js'
 import { partitionName } from '../../src/cluster/snapshot.js'
-import {
-  NOTHING_REMEMBERED,
-  type Remembered,
-  type SeenEmptyStorage,
-} from '../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED, type Remembered } from '../../src/recovery/missing-brokers/remembered.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import { readStatus } from '../../src/recovery/use-cases/read-status.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { memoryStore } from '../memory-store.js'
 import { OPTIONS } from '../recovery/live/watched-night.js'
 import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
 
@@ -27,16 +24,6 @@ function advisedStarts(text: string): number[] {
     .replace(/\s+/g, ' ')
     .matchAll(/(?<!not )\b(?:re)?start (?:brokers? )?(\d+(?:(?:, | and )\d+)*)/gi)
   return [...new Set([...phrases].flatMap(([, ids = '']) => ids.split(/\D+/).map(Number)))].sort()
-}
-
-function memoryWith(first: Remembered): SeenEmptyStorage {
-  let kept = first
-  return {
-    load: async () => kept,
-    save: async (_cluster, remembered) => {
-      kept = remembered
-    },
-  }
 }
 
 test('no command advises the start of a broker that was seen empty, until that is safe', async () => {
@@ -80,7 +67,7 @@ test('no command advises the start of a broker that was seen empty, until that i
 })
 
 test('no screen advises the start of a broker that was seen empty', async () => {
-  const memory = memoryWith(NOTHING_REMEMBERED)
+  const memory = memoryStore<Remembered>(NOTHING_REMEMBERED)
   await dataOf(night, [], memory)
   const data = await dataOf(night, [{ brokerDown: 6 }], memory)
   const drawn = new DrawnConsole(data, { columns: 200, rows: 60 })
@@ -102,7 +89,10 @@ test('plan and status --json say to save an unread disk before its broker starts
   const partitions = snapshot.partitions
     .filter(({ leader, replicas }) => leader !== null && replicas.includes(2))
     .map((state) => ({ ...state, leaderEpoch: state.leaderEpoch - 1 }))
-  const memory = memoryWith({ ...NOTHING_REMEMBERED, unreadDisks: [{ broker: 2, report: null, partitions }] })
+  const memory = memoryStore<Remembered>({
+    ...NOTHING_REMEMBERED,
+    unreadDisks: [{ broker: 2, report: null, partitions }],
+  })
 
   const { start } = statusToJson(await readStatus(cluster, 10_000, memory), null, [])
   expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])

@@ -37,14 +37,14 @@ test.each([
   ['that is only down', { state: 'down' }, /^Nothing to repair: /m],
 ])('a broker %s, and whose disk an election left unread: it is saved before any start', async (_, broker, last) => {
   const clusterId = `SIMULATED-unread-${broker.state}`
-  await seenEmptyIn([]).save(clusterId, {
+  await seenEmptyIn([]).update(clusterId, () => ({
     servers: [],
     seenEmpty: [],
     wiped: [],
     unreadDisks: [
       { broker: 1, report: '/r.json', partitions: [{ topic: 'orders', topicId: null, partition: 0, leaderEpoch: 5 }] },
     ],
-  })
+  }))
   const cluster = (first: object) => ({
     clusterId,
     brokers: [

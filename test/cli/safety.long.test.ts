@@ -107,7 +107,7 @@ test('an emptied directory that was noted before the partitions were made: what 
   const noted = { broker: 1, path: '/d', seenAt: new Date(0), lost: null }
   const other = { topic: 'other', topicId: null, partition: 2, sizeBytes: 1, logEndOffset: null }
   const placements = nodeSeenPlacementsStorage(folder.path('home/seen'))
-  await placements.save(clusterId, { brokers: [], directories: [{ ...noted, replicas: [other] }] })
+  await placements.update(clusterId, () => ({ brokers: [], directories: [{ ...noted, replicas: [other] }] }))
   const { seenEmpty, readAt } = documentOf(await recovery('status', '--json', ...server))
   expect(seenEmpty).toEqual([])
   await simulator.apply({ brokerDown: 1 })

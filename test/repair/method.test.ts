@@ -193,7 +193,7 @@ describe('a directory that failed', () => {
   test('has its last room remembered, in the file too, once it is failed', () => {
     const full = logDir({ holds: [[1, 90]], totalBytes: 100, usableBytes: 1 })
     let seen = noteSeen(NOTHING_SEEN, snapshotOf({ partitions: [served], logDirs: [full], at: 10 }))
-    seen = seenPlacementsOf(new TextEncoder().encode(seenPlacementsText('c', seen)), 'c')
+    seen = seenPlacementsOf(new TextEncoder().encode(seenPlacementsText('c', seen)), 'c')!
     seen = noteSeen(seen, snapshotOf({ partitions: [served], logDirs: [failed()], at: 20 }))
     expect(findSeen(seen, 1, '/data/b')).toMatchObject({ room: { totalBytes: 100, usableBytes: 1 } })
   })

@@ -178,39 +178,37 @@ describe('the file', () => {
     fc.assert(
       fc.property(seenClusters, (seen) => {
         const bytes = new TextEncoder().encode(seenPlacementsText('c', seen))
-        expect(plain(seenPlacementsOf(bytes, 'c'))).toEqual(plain(seen))
-        expect(seenPlacementsOf(bytes, 'c').brokers).toEqual(seen.brokers)
-        expect(seenPlacementsOf(bytes, 'another')).toEqual(NOTHING_SEEN)
+        expect(plain(seenPlacementsOf(bytes, 'c')!)).toEqual(plain(seen))
+        expect(seenPlacementsOf(bytes, 'c')?.brokers).toEqual(seen.brokers)
+        expect(seenPlacementsOf(bytes, 'another')).toBeNull()
       }),
     )
   })
 
-  test('is for its owner alone; a damaged one counts as nothing seen', async () => {
+  test('is for its owner alone', async () => {
     const storage = nodeSeenPlacementsStorage(join(folder, 'seen'))
     expect(await storage.load('c')).toEqual(NOTHING_SEEN)
     const seen = noteSeen(NOTHING_SEEN, broken)
-    await storage.save('c', seen)
+    await storage.update('c', () => seen)
     expect(await storage.load('c')).toEqual(seen)
     const [name] = await readdir(join(folder, 'seen'))
     expect((await stat(join(folder, 'seen', name!))).mode & 0o777).toBe(0o600)
     expect((await stat(join(folder, 'seen'))).mode & 0o777).toBe(0o700)
-    await writeFile(join(folder, 'seen', name!), '{"placementsVersion":1,')
-    expect(await storage.load('c')).toEqual(NOTHING_SEEN)
   })
 
-  test.each(['{"placementsVersion":1,', '{"placementsVersion":2,"clusterId":"c"}', '\u0000'])(
-    '%j: one that cannot be understood is put aside, not written over',
-    async (text) => {
-      const place = await mkdtemp(join(folder, 'aside-'))
-      const storage = nodeSeenPlacementsStorage(place)
-      const seen = noteSeen(NOTHING_SEEN, broken)
-      await storage.save('c', seen)
-      const [name = ''] = await readdir(place)
-      await writeFile(join(place, name), text)
-      expect(await storage.load('c')).toEqual(NOTHING_SEEN)
-      await storage.save('c', seen)
-      expect(await readFile(join(place, `${name}.unreadable`), 'utf8')).toBe(text)
-      expect(await nodeSeenPlacementsStorage(place).load('c')).toEqual(seen)
-    },
-  )
+  test.each([
+    ['{"placementsVersion":1,', 'is damaged'],
+    ['{"placementsVersion":2,"clusterId":"c"}', 'has format 2, which needs a newer kafka-recovery'],
+    ['\u0000', 'is damaged'],
+  ])('%j: one that cannot be understood is reported, not written over', async (text, problem) => {
+    const place = await mkdtemp(join(folder, 'aside-'))
+    const storage = nodeSeenPlacementsStorage(place)
+    const seen = noteSeen(NOTHING_SEEN, broken)
+    await storage.update('c', () => seen)
+    const [name = ''] = await readdir(place)
+    await writeFile(join(place, name), text)
+    await expect(storage.load('c')).rejects.toThrow(`${name} ${problem}`)
+    await expect(storage.update('c', () => seen)).rejects.toThrow(`${name} ${problem}`)
+    expect(await readFile(join(place, name), 'utf8')).toBe(text)
+  })
 })

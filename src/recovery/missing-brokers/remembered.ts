@@ -1,5 +1,6 @@
 import { type ClusterSnapshot, partitionName, sameTopic } from '../../cluster/snapshot.js'
 import { errorText } from '../../text/error-text.js'
+import type { ClusterStore } from '../files/cluster-store.js'
 import type { LogsOfReading } from './held-logs.js'
 import { type SeenEmpty, sameSeen } from './seen-empty.js'
 import { seenEmptyNow } from './seen-empty-now.js'
@@ -26,12 +27,7 @@ export interface Remembered {
 export const NOTHING_REMEMBERED: Remembered = { servers: [], seenEmpty: [], wiped: [], unreadDisks: [] }
 
 /** Keeps it between runs, for each cluster. A port. */
-export interface SeenEmptyStorage {
-  /** Rejects with one line for what cannot be understood, and for what the system says. */
-  load(clusterId: string): Promise<Remembered>
-  /** Replaces what was there, whole or not at all; nothing to remember removes it. */
-  save(clusterId: string, remembered: Remembered): Promise<void>
-}
+export type SeenEmptyStorage = ClusterStore<Remembered>
 
 /** What is kept about a cluster. A memory that cannot be read is not the same as none: a broker that was stopped with emptied disks may be in it. */
 export async function recall(memory: SeenEmptyStorage | null, clusterId: string): Promise<Remembered> {
@@ -68,40 +64,51 @@ export async function remember(
   snapshot: Pick<ClusterSnapshot, 'clusterId' | 'partitions' | 'topicConfigs' | 'readAt' | 'brokers'>,
   logs: LogsOfReading,
 ): Promise<Remembered> {
-  const kept = await recall(memory, snapshot.clusterId)
+  const unsaved = (now: Remembered, trouble?: string): Remembered =>
+    isNothing(now) && trouble === undefined
+      ? now
+      : { ...now, unsaved: true, ...(trouble === undefined ? {} : { trouble }) }
+  const withoutFile = (): Remembered => withReading(NOTHING_REMEMBERED, last, true, shown, snapshot, logs)
+  if (memory === null) return unsaved(withoutFile())
+  let now = null as Remembered | null
+  try {
+    await memory.update(snapshot.clusterId, (kept) => {
+      now = withReading(kept, last, last.unsaved === true, shown, snapshot, logs)
+      const same = sameRemembered(kept, now) && (isNothing(now) || kept.servers.join() === now.servers.join())
+      return same ? kept : now
+    })
+    return now ?? NOTHING_REMEMBERED
+  } catch (error) {
+    if (now !== null) return unsaved(now, notKept(error))
+    const seen = withoutFile()
+    return isNothing(seen) ? { ...seen, trouble: unreadable(error) } : unsaved(seen, unreadable(error))
+  }
+}
+
+/**
+ * The stored value with one reading added. `notInFile`: the findings in `last` were never stored. Otherwise those
+ * that the file lacks were acknowledged by another run, and must not come back.
+ */
+function withReading(
+  kept: Remembered,
+  last: Remembered,
+  notInFile: boolean,
+  shown: ShownEmpty,
+  snapshot: Parameters<typeof remember>[3],
+  logs: LogsOfReading,
+): Remembered {
   // What was kept is the newer of the two.
   const before = [...last.seenEmpty, ...kept.seenEmpty]
   const { seenEmpty, wiped: fresh } = seenEmptyNow(before, shown, snapshot, logs, snapshot.readAt)
-  // What another run acknowledged is gone from the file, and must not come back from this one.
-  const notInFile = memory === null || kept.trouble !== undefined || last.unsaved === true
   const wiped = stillThere([...(notInFile ? last.wiped : []), ...kept.wiped, ...fresh], snapshot)
   const unreadDisks = stillUnread(
     notInFile ? withNewer(last.unreadDisks, kept.unreadDisks) : kept.unreadDisks,
     snapshot,
   )
-  if (isNothing({ seenEmpty, wiped, unreadDisks }) && isNothing(kept)) {
-    return kept.trouble === undefined ? NOTHING_REMEMBERED : kept
-  }
+  const now = { ...kept, seenEmpty, wiped, unreadDisks }
+  if (isNothing(now)) return NOTHING_REMEMBERED
   const addresses = snapshot.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
-  const now: Remembered = {
-    servers: [...new Set([...kept.servers, ...addresses])].sort(),
-    seenEmpty,
-    wiped,
-    unreadDisks,
-  }
-  if (memory === null) return { ...now, unsaved: true }
-  // Not overwritten: it may hold what is not known here.
-  if (kept.trouble !== undefined) return { ...now, unsaved: true, trouble: kept.trouble }
-  const same =
-    sameSeen(kept.seenEmpty, seenEmpty) &&
-    kept.wiped.length === wiped.length &&
-    sameDisks(kept.unreadDisks, unreadDisks) &&
-    kept.servers.join() === now.servers.join()
-  if (same) return now
-  return memory.save(snapshot.clusterId, now).then(
-    () => now,
-    (error: unknown) => ({ ...now, unsaved: true, trouble: notKept(error) }),
-  )
+  return { ...now, servers: [...new Set([...kept.servers, ...addresses])].sort() }
 }
 
 /** More than there are consequences of consequences. */
@@ -156,7 +163,10 @@ export async function acknowledgeWiped(
   memory: SeenEmptyStorage,
   clusterId: string,
 ): Promise<readonly WipedPartition[]> {
-  const kept = await memory.load(clusterId)
-  if (kept.wiped.length > 0) await memory.save(clusterId, { ...kept, wiped: [] })
-  return kept.wiped
+  let known: readonly WipedPartition[] = []
+  await memory.update(clusterId, (kept) => {
+    known = kept.wiped
+    return known.length === 0 ? kept : { ...kept, wiped: [] }
+  })
+  return known
 }

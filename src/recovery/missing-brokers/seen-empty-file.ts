@@ -3,6 +3,9 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
 import type { Remembered } from './remembered.js'
 
+/** Files of the first releases have no format number and count as format 1. */
+export const SEEN_EMPTY_FORMAT = 1
+
 const date = z.iso.datetime().transform((at) => new Date(at))
 const unsure = z.literal(true).exactOptional()
 const held = z.array(z.object({ broker: z.number(), logEndOffset: z.number() })).default([])
@@ -33,6 +36,7 @@ const unread = z.object({
 })
 /** What is missing was not written by older versions: it is unknown. */
 const contents = z.object({
+  format: z.literal(SEEN_EMPTY_FORMAT).optional(),
   clusterId: z.string(),
   servers: z.array(z.string()).default([]),
   seenEmpty: z.array(emptied).default([]),
@@ -42,7 +46,7 @@ const contents = z.object({
 
 /** What is remembered about one cluster, as a file of ours. */
 export function rememberedText(clusterId: string, { servers, seenEmpty, wiped, unreadDisks }: Remembered): string {
-  return `${JSON.stringify({ clusterId, servers, seenEmpty, wiped, unreadDisks })}\n`
+  return `${JSON.stringify({ format: SEEN_EMPTY_FORMAT, clusterId, servers, seenEmpty, wiped, unreadDisks })}\n`
 }
 
 /** Reads it back. Null: it cannot be understood, be it in one entry: half of it would look like all. */
@@ -53,7 +57,7 @@ export function rememberedOf(
   try {
     const parsed = contents.safeParse(readStrictJson(bytes, path).value)
     if (!parsed.success) return null
-    const { clusterId, ...remembered } = parsed.data
+    const { format: _, clusterId, ...remembered } = parsed.data
     return { clusterId, remembered }
   } catch (error) {
     if (error instanceof InputFileError) return null

@@ -70,13 +70,14 @@ async function noteChosenLosses(memory: SeenEmptyStorage, plan: RecoveryPlan, re
     const lossKnownEpoch = epochs.get(partitionName(seen))
     return lossKnownEpoch === undefined ? seen : { ...seen, lossKnownEpoch }
   }
-  const kept = await memory.load(plan.clusterId)
-  const seenEmpty = kept.seenEmpty.map((seen) => ({
-    ...seen,
-    partitions: seen.partitions.map(mark),
-    elected: seen.elected.map(mark),
-  }))
-  await memory.save(plan.clusterId, { ...kept, seenEmpty })
+  await memory.update(plan.clusterId, (kept) => {
+    const seenEmpty = kept.seenEmpty.map((seen) => ({
+      ...seen,
+      partitions: seen.partitions.map(mark),
+      elected: seen.elected.map(mark),
+    }))
+    return seenEmpty.length === 0 ? kept : { ...kept, seenEmpty }
+  })
 }
 
 /**
@@ -159,11 +160,11 @@ export async function acknowledgeUnread(
   clusterId: string,
   broker: number,
 ): Promise<readonly UnreadDisk[]> {
-  const kept = await memory.load(clusterId)
-  const known = kept.unreadDisks.filter((one) => one.broker === broker)
-  if (known.length > 0) {
-    await memory.save(clusterId, { ...kept, unreadDisks: kept.unreadDisks.filter((one) => one.broker !== broker) })
-  }
+  let known: readonly UnreadDisk[] = []
+  await memory.update(clusterId, (kept) => {
+    known = kept.unreadDisks.filter((one) => one.broker === broker)
+    return known.length === 0 ? kept : { ...kept, unreadDisks: kept.unreadDisks.filter((one) => one.broker !== broker) }
+  })
   return known
 }
 
@@ -180,11 +181,12 @@ async function changeDisks(
 ): Promise<KeptDisks> {
   let disks: readonly UnreadDisk[] | null = null
   try {
-    const kept = await memory.load(clusterId)
-    disks = find(replicasWithNothing(kept.seenEmpty), kept.unreadDisks)
-    const all = merge(kept.unreadDisks, disks)
-    if (kept.unreadDisks.length + all.length > 0) await memory.save(clusterId, { ...kept, unreadDisks: all })
-    return { disks, problem: null }
+    await memory.update(clusterId, (kept) => {
+      disks = find(replicasWithNothing(kept.seenEmpty), kept.unreadDisks)
+      const all = merge(kept.unreadDisks, disks)
+      return kept.unreadDisks.length + all.length === 0 ? kept : { ...kept, unreadDisks: all }
+    })
+    return { disks: disks ?? [], problem: null }
   } catch (error) {
     const problem = `which disks an election left unread cannot be kept: ${errorText(error)}`
     return { disks: disks ?? find(() => false, []), problem }

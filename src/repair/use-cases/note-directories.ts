@@ -33,6 +33,9 @@ export interface DirectoryNotes {
 /** Which replicas lie where changes slowly: asked again after this. ms */
 const ROUTINE_MS = 300_000
 
+/** Adds one broker's answer to what was seen. */
+type Note = (seen: SeenCluster) => SeenCluster
+
 interface Asked {
   readonly at: number
   /** Its directories and how they stood. */
@@ -137,26 +140,33 @@ class RunningNotes implements DirectoryNotes {
     const { snapshot } = this.watcher.current()
     if (snapshot === null) return
     const { clusterId } = snapshot
-    let seen = await this.storage.load(clusterId).catch((error: unknown) => {
+    const before = await this.storage.load(clusterId).catch((error: unknown) => {
       this.#problem = `what was seen of the log directories before cannot be read: ${errorText(error)}`
       return NOTHING_SEEN
     })
-    if (this.#noted === null) this.#publish(seen)
+    if (this.#noted === null) this.#publish(before)
+    const notes: Note[] = []
+    let seen = before
     for (;;) {
       const [broker] = this.#due()
       if (broker === undefined || this.#stopped) break
-      seen = await this.#askBroker(broker, seen)
+      const note = await this.#askBroker(broker)
+      notes.push(note)
+      seen = note(seen)
       // Keys and frames come in between.
       await new Promise((resolve) => setImmediate(resolve))
     }
     this.#problem = null
-    await this.storage.save(clusterId, seen).catch((error: unknown) => {
+    // Asking takes seconds. If another process wrote meanwhile, the answers are added to what it stored.
+    const change: Note = (kept) => (kept === before ? seen : notes.reduce((sum, note) => note(sum), kept))
+    seen = await this.storage.update(clusterId, change).catch((error: unknown) => {
       this.#problem = `what was seen of the log directories cannot be kept: ${errorText(error)}`
+      return seen
     })
     this.#publish(seen)
   }
 
-  async #askBroker(broker: number, seen: SeenCluster): Promise<SeenCluster> {
+  async #askBroker(broker: number): Promise<Note> {
     const before = this.watcher.current()
     const state = before.snapshot === null ? undefined : directoriesOf(before.snapshot).get(broker)?.states
     // Whatever comes of it: not again before something changes, or it is time.
@@ -167,16 +177,17 @@ class RunningNotes implements DirectoryNotes {
     ])
     if (config?.kind === 'read') this.#configured.add(broker)
     const { snapshot } = this.watcher.current()
-    if (snapshot === null || read?.kind !== 'read') return seen
-    return noteSeen(
-      seen,
-      {
-        ...snapshot,
-        logDirs: read.logDirs,
-        partitions: snapshot.partitions.filter(({ replicas }) => replicas.includes(broker)),
-      },
-      config?.kind === 'read' ? { brokers: [{ broker, seenAt: snapshot.readAt, ...config.config }] } : {},
-    )
+    if (snapshot === null || read?.kind !== 'read') return (seen) => seen
+    return (seen) =>
+      noteSeen(
+        seen,
+        {
+          ...snapshot,
+          logDirs: read.logDirs,
+          partitions: snapshot.partitions.filter(({ replicas }) => replicas.includes(broker)),
+        },
+        config?.kind === 'read' ? { brokers: [{ broker, seenAt: snapshot.readAt, ...config.config }] } : {},
+      )
   }
 
   #publish(seen: SeenCluster): void {

@@ -48,10 +48,10 @@ export async function noteFailures(
   const failed = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
   if (failed.length === 0 && snapshot.brokers.every(({ state }) => state === 'up')) return { seen: [], problem: null }
   try {
-    const before = await storage.load(snapshot.clusterId)
-    const isNew = failed.some(({ broker, path }) => (findSeen(before, broker, path)?.lost ?? null) === null)
-    const now = isNew ? noteSeen(before, snapshot) : before
-    if (isNew) await storage.save(snapshot.clusterId, now)
+    const now = await storage.update(snapshot.clusterId, (kept) => {
+      const isNew = failed.some(({ broker, path }) => (findSeen(kept, broker, path)?.lost ?? null) === null)
+      return isNew ? noteSeen(kept, snapshot) : kept
+    })
     return { seen: seenFailures(snapshot, now, seenEmpty), problem: null }
   } catch (error) {
     return { seen: [], problem: `what was seen of the directories cannot be read or kept: ${errorText(error)}` }

@@ -28,8 +28,12 @@ export async function readLogDirs(cluster: Cluster, placements: SeenPlacementsSt
     ...dir,
     held: dir.path === null ? null : heldPartitions(dir.broker, dir.path, snapshot, seen),
   }))
-  await placements.save(snapshot.clusterId, noteSeen(seen, snapshot)).catch((error: unknown) => {
-    problems.push(`what was seen of the log directories cannot be kept: ${errorText(error)}`)
-  })
+  await placements
+    .update(snapshot.clusterId, (kept) => noteSeen(kept, snapshot))
+    .catch((error: unknown) => {
+      // A file that cannot be read was reported above.
+      if (problems.length === 0)
+        problems.push(`what was seen of the log directories cannot be kept: ${errorText(error)}`)
+    })
   return { snapshot, directories, problems }
 }

@@ -105,9 +105,7 @@ export async function readRepair(
   const wiped = shrunk.filter((one) => !chosen.has(partitionName(one)))
   const progress = returnProgress(broker, path, snapshot, held, evidences, options.previous ?? null, writtenOff)
   const brokerState = found.state
-  // Logs take seconds to be read: what someone else noted meanwhile stays.
-  const latest = await options.placements.load(snapshot.clusterId).catch(() => before)
-  const notedBefore = findSeen(latest, broker, path) ?? findSeen(before, broker, path)
+  let notedBefore = findSeen(before, broker, path)
   const mayBeEmptied = [...seenEmpty, ...alarms].some((one) => one.broker === broker)
   // Its other directories, too: one start brings all of them back. Most often none, and then what they hold is not worked out.
   const emptiedPaths = new Set(
@@ -117,13 +115,17 @@ export async function readRepair(
   const firstSeen = remembered.find((one) => one.broker === broker)?.seenAt ?? snapshot.readAt
   const seenEmptiedAt = emptied ? firstSeen : null
   const phase = phaseOf({ broker, brokerState, standing: directory.standing, held, alarms, wiped, progress, emptied })
-  const after = noteSeen(latest, options.otherBrokers === false ? onlyOf(broker, snapshot) : snapshot, {
-    logEnds: logEndsOf(broker, evidences),
-    brokers: reported.kind === 'read' && config !== null ? [config] : [],
-    // From now on the log counts that was elected.
-    writtenOff: new Set([...writtenOff, ...chosen]),
-  })
-  await options.placements.save(snapshot.clusterId, after).catch((error: unknown) => {
+  // Logs take seconds to be read: what someone else noted meanwhile stays.
+  const note = (latest: SeenCluster): SeenCluster => {
+    notedBefore = findSeen(latest, broker, path) ?? notedBefore
+    return noteSeen(latest, options.otherBrokers === false ? onlyOf(broker, snapshot) : snapshot, {
+      logEnds: logEndsOf(broker, evidences),
+      brokers: reported.kind === 'read' && config !== null ? [config] : [],
+      // From now on the log counts that was elected.
+      writtenOff: new Set([...writtenOff, ...chosen]),
+    })
+  }
+  await options.placements.update(snapshot.clusterId, note).catch((error: unknown) => {
     problems.push(
       `what was seen of the directories cannot be kept: ${errorText(error)}. Once broker ${broker} is stopped, which partitions were in ${path} can no longer be determined: set KAFKA_RECOVERY_HOME to a folder that can be written, or save this output`,
     )

@@ -6,6 +6,7 @@ import { packageVersion } from '../../folders/package-version.js'
 import { syncFolder } from '../../folders/sync-folder.js'
 import { chunks } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { lockFolder } from '../../recovery/files/folder-lock.js'
 import type { ProcessTable } from '../../recovery/journal/process-table.js'
 import { bytesText } from '../../text/bytes.js'
 import { errorText } from '../../text/error-text.js'
@@ -13,7 +14,6 @@ import type { MissingRecords, SalvagedFile, SalvageManifest } from '../manifest.
 import { MANIFEST_NAME, readManifest, writeManifest } from '../manifest-file.js'
 import { cannotBegin, folderFault, SalvageFolderError } from './folder-error.js'
 import { keptFiles, removeOld } from './kept-files.js'
-import { lockFolder } from './take-lock.js'
 
 /** What of this machine saving into a folder depends on. */
 export interface FolderPorts {

@@ -6,12 +6,13 @@ import type { ConsoleData, RepairState } from '../../../src/console/model/consol
 import { chooseNextMethod } from '../../../src/console/repairing/choose-method.js'
 import { createRepairKeeper } from '../../../src/console/repairing/repair-keeper.js'
 import { REPAIR_SCREEN, repairKey, repairParams } from '../../../src/console/repairing/repair-state.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import { nodeRunRecords } from '../../../src/repair/run-records.js'
 import { runRefusal } from '../../../src/repair/run-refusal.js'
-import { NOTHING_SEEN, type SeenCluster } from '../../../src/repair/seen-placements.js'
+import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryStore } from '../../memory-store.js'
 import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 
 // Proves, on the demo's emptied leader, read as the console reads it: from the alarm to the return the method does not change unless the operator
@@ -20,8 +21,8 @@ import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 const target = { broker: 1, path: '/data/a' }
 let simulator: RunningSimulator
 let data: ConsoleData
-let seen: SeenCluster = NOTHING_SEEN
-let remembered: Remembered = NOTHING_REMEMBERED
+const placements = memoryStore(NOTHING_SEEN)
+const memory = memoryStore(NOTHING_REMEMBERED)
 const notices: string[] = []
 /** What the operator answers; null: escape. */
 let answer: string | null = null
@@ -82,18 +83,8 @@ async function look() {
   const cluster = await connect(true)
   const keeper = createRepairKeeper({
     cluster,
-    placements: {
-      load: async () => seen,
-      save: async (_, next) => {
-        seen = next
-      },
-    },
-    memory: {
-      load: async () => remembered,
-      save: async (_, next) => {
-        remembered = next
-      },
-    },
+    placements,
+    memory,
     records: nodeRunRecords('/nowhere/at/all'),
     requestTimeoutMs: 2_000,
     refreshMs: 100,
@@ -158,7 +149,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   await writing.close()
   // What the alarm noted is no danger since the election; that its disk is not the old one is known.
   const elected = await look()
-  expect(remembered.seenEmpty).toMatchObject([{ broker: 1, partitions: [] }])
+  expect(memory.kept.seenEmpty).toMatchObject([{ broker: 1, partitions: [] }])
   expect(elected).toMatchObject({
     method: 'replace',
     reading: { phase: 'away', seenEmptiedAt: at },

@@ -4,10 +4,11 @@ import { openEarlierRun, openEarlierRuns } from '../../../src/console/applying/e
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
 import { keepRun } from '../../../src/history/keep-run.js'
-import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED, type Remembered } from '../../../src/recovery/missing-brokers/remembered.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { elected, reportsFolder } from '../../history/elected.js'
 import { journalsAfter } from '../../history/journals.js'
+import { memoryStore } from '../../memory-store.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 const folder = reportsFolder()
@@ -44,10 +45,7 @@ it('lists what was elected on this machine, and opens the report of one, also of
     partitions: [{ topic: 't', partition: 0, topicId: null, leaderEpoch: 4 }],
   }
   const other = { ...left, broker: 7, report: '/another.json' }
-  const memory = {
-    load: async () => ({ ...NOTHING_REMEMBERED, unreadDisks: [left, other] }),
-    save: async () => {},
-  }
+  const memory = memoryStore<Remembered>({ ...NOTHING_REMEMBERED, unreadDisks: [left, other] })
   await openEarlierRun(control, { memory }, run)
   const report = frame()
   // As `history show`: what is still to be saved, of this election alone.

@@ -3,8 +3,9 @@ import type { ClusterSnapshot } from '../../../src/cluster/snapshot.js'
 import { plainText } from '../../../src/console/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { healthLines } from '../../../src/console/screens/partitions/health-lines.js'
-import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED, type Remembered } from '../../../src/recovery/missing-brokers/remembered.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
+import { memoryStore } from '../../memory-store.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 // A cluster without offline partitions shows how it stands, in numbers that follow from what was read, and no groups of nothing.
@@ -66,7 +67,7 @@ describe('a healthy cluster', () => {
   ])('names a disk that an election left unread, before its broker starts, at %ix%i', async (columns, rows) => {
     const partitions = [{ topic: 'orders', topicId: null, partition: 0, leaderEpoch: -1 }]
     const remembered = { ...NOTHING_REMEMBERED, unreadDisks: [{ broker: 3, report: '/reports/one.json', partitions }] }
-    const data = await dataOf(calm([3]), [], { load: async () => remembered, save: async () => {} })
+    const data = await dataOf(calm([3]), [], memoryStore<Remembered>(remembered))
     const text = new DrawnConsole(data, { columns, rows }).frame().body.join(' ').replace(/\s+/g, ' ')
     expect(text).toContain('Before broker 3 starts again, mount its disk and save what only it holds')
     expect(text).toContain('salvage take --log-dir MOUNTED_DIR --report /reports/one.json --output NEW_DIR')

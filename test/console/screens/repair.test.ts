@@ -15,10 +15,11 @@ import {
   repairParams,
 } from '../../../src/console/repairing/repair-state.js'
 import { nodeRunRecords } from '../../../src/repair/run-records.js'
-import { NOTHING_SEEN, type SeenCluster } from '../../../src/repair/seen-placements.js'
+import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepairSteps, stepsOf } from '../../../src/repair/use-cases/read-repair-steps.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryStore } from '../../memory-store.js'
 import { emptiedLeaderNight } from '../../terminal/harness/emptied-leader-night.js'
 import { DrawnConsole, dataOf, type Frame } from './shown-scenario.js'
 
@@ -46,7 +47,7 @@ async function readPhases(): Promise<void> {
     // So slow that it never gets there by itself.
     const simulator = await startSimulator({ ...scenario, catchUpOffsetsPerSecond: 1_000 })
     let cluster: ConnectedCluster | null = null
-    let seen: SeenCluster = NOTHING_SEEN
+    const placements = memoryStore(NOTHING_SEEN)
     try {
       for (const [phase, happen] of phases) {
         await happen(simulator)
@@ -62,12 +63,7 @@ async function readPhases(): Promise<void> {
         const repair = await readRepairSteps(cluster, target, {
           durationMs: 10_000,
           writtenOff: new Set(),
-          placements: {
-            load: async () => seen,
-            save: async (_id, next) => {
-              seen = next
-            },
-          },
+          placements,
           records: nodeRunRecords('/nowhere/at/all'),
           method,
           otherBrokers: false,

@@ -24,8 +24,10 @@ export class Memory implements SeenPlacementsStorage {
     return this.#seen
   }
 
-  async save(_clusterId: string, seen: SeenCluster): Promise<void> {
+  async update(_clusterId: string, change: (kept: SeenCluster) => SeenCluster): Promise<SeenCluster> {
+    const seen = change(this.#seen)
     if (!this.frozen) this.#seen = seen
+    return seen
   }
 }
 

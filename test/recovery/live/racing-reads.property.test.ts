@@ -9,6 +9,7 @@ import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
 import { readStatus } from '../../../src/recovery/use-cases/read-status.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryStore } from '../../memory-store.js'
 import { RUNS } from '../../runs.js'
 import { OPTIONS } from './watched-night.js'
 
@@ -49,24 +50,19 @@ async function inNight<Result>(play: (night: Night) => Promise<Result>): Promise
     requestTimeoutMs: 10_000,
     replicaLogInfoApiKey: null,
   })
-  let kept = NOTHING_REMEMBERED
+  const memory = memoryStore(NOTHING_REMEMBERED)
   try {
     return await play({
       simulator,
       cluster,
-      memory: {
-        load: async () => kept,
-        save: async (_, remembered) => {
-          kept = remembered
-        },
-      },
+      memory,
       async race(request, read) {
         requestsLeft = request
         const result = await read()
         return started === null ? null : { result }
       },
       expectWipeRemembered: (label) =>
-        expect(kept.wiped, label).toMatchObject([{ ...LEDGER, broker: 6, held: expect.arrayContaining(held) }]),
+        expect(memory.kept.wiped, label).toMatchObject([{ ...LEDGER, broker: 6, held: expect.arrayContaining(held) }]),
     })
   } finally {
     await cluster.close()

@@ -2,12 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/cluster/snapshot.js'
 import { emptyDraft } from '../../../src/recovery/drafts/draft.js'
 import { planSelection } from '../../../src/recovery/drafts/selection-plan.js'
-import {
-  NOTHING_REMEMBERED,
-  type Remembered,
-  type SeenEmptyStorage,
-} from '../../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import type { LiveDiagnosis } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import { memoryStore } from '../../memory-store.js'
 import { settled, WatchedNight } from './watched-night.js'
 
 // A broker that was emptied and then stopped, as its alarm says, carries its warning on: in the groups, the start advice and the plan, in the
@@ -23,13 +20,6 @@ function emptied() {
 function stop(night: WatchedNight) {
   night.brokers.set(1, 'down')
   night.alter('a-0', { offlineReplicas: [1, 9] })
-}
-
-function memoryIn(kept: Map<string, Remembered>): SeenEmptyStorage {
-  return {
-    load: async (clusterId) => kept.get(clusterId) ?? NOTHING_REMEMBERED,
-    save: async (clusterId, seen) => void kept.set(clusterId, seen),
-  }
 }
 
 async function shown(night: WatchedNight, live: LiveDiagnosis) {
@@ -51,7 +41,7 @@ describe.each([
 ])('a live diagnosis %s', (_, another) => {
   it('warns of a broker that was emptied, after it was stopped', async () => {
     const night = emptied()
-    const memory = memoryIn(new Map())
+    const memory = memoryStore(NOTHING_REMEMBERED)
     let live = night.diagnose({ memory })
     const standing = await shown(night, live)
     expect(standing.alarms.map(({ code, broker }) => [code, broker])).toEqual([['emptyLogMayLead', 1]])
@@ -93,21 +83,21 @@ describe.each([
       ],
     ] as const) {
       const night = emptied()
-      const kept = new Map<string, Remembered>()
-      let live = night.diagnose({ memory: memoryIn(kept) })
+      const memory = memoryStore(NOTHING_REMEMBERED)
+      let live = night.diagnose({ memory })
       await shown(night, live)
       stop(night)
       await shown(night, live)
-      expect(kept.get('night')?.seenEmpty).toHaveLength(1)
+      expect(memory.kept.seenEmpty).toHaveLength(1)
       if (another) {
         live.stop()
-        live = night.diagnose({ memory: memoryIn(kept) })
+        live = night.diagnose({ memory })
       }
       end(night)
       const after = await shown(night, live)
       expect(after.seenEmpty).toEqual([])
       // What was elected is no danger any more: kept for the repair of its disk.
-      expect(kept.get('night')?.seenEmpty).toEqual(isElected ? [expect.objectContaining({ partitions: [] })] : [])
+      expect(memory.kept.seenEmpty).toEqual(isElected ? [expect.objectContaining({ partitions: [] })] : [])
       live.stop()
     }
   })

@@ -2,11 +2,7 @@ import { PartitionMap } from '../../../src/cluster/partition-map.js'
 import type { LogStart, PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../src/cluster/snapshot.js'
 import { epochTimers, type Timers } from '../../../src/lib/clock.js'
-import {
-  NOTHING_REMEMBERED,
-  type Remembered,
-  type SeenEmptyStorage,
-} from '../../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
 import { readSituation, type SituationCluster } from '../../../src/recovery/use-cases/read-situation.js'
 import { buildCluster } from '../../../src/simulator/build.js'
@@ -16,6 +12,7 @@ import { Events } from '../../../src/simulator/events.js'
 import { inspect } from '../../../src/simulator/inspect.js'
 import { epochOfLogStart, type ReplicaLog } from '../../../src/simulator/model/replica-log.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
+import { memoryStore } from '../../memory-store.js'
 import { scenarioOf } from '../../simulator/client.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'
 
@@ -26,7 +23,6 @@ export class PlayedNight {
   readonly cluster: ReturnType<typeof buildCluster>
   readonly controller: Controller
   readonly #events: Events
-  #kept: Remembered = NOTHING_REMEMBERED
   readonly done: string[] = []
 
   constructor(parts: Parameters<typeof scenarioOf>[0]) {
@@ -131,12 +127,7 @@ export class PlayedNight {
     return { state, replicas, readAt: new Date(0) }
   }
 
-  readonly memory: SeenEmptyStorage = {
-    load: async () => this.#kept,
-    save: async (_, remembered) => {
-      this.#kept = remembered
-    },
-  }
+  readonly memory = memoryStore(NOTHING_REMEMBERED)
 
   readonly #reader: SituationCluster = {
     readReplicaLogs: async (partitions) => partitions.map((state) => this.evidenceOf(state)),

@@ -17,6 +17,7 @@ import {
 import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../../../src/recovery/missing-brokers/seen-empty.js'
 import { seenEmptyNow } from '../../../src/recovery/missing-brokers/seen-empty-now.js'
 import { seenPartition } from '../../../src/recovery/missing-brokers/seen-partition.js'
+import { memoryStore } from '../../memory-store.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'
 
 const state = (more: Partial<PartitionState> = {}): PartitionState => ({
@@ -266,22 +267,10 @@ describe('records that were seen, and are gone', () => {
 
 describe('a memory of one cluster', () => {
   const reading = (part: Partial<PartitionState> = {}) => ({ ...READING, partitions: [state(part)] })
-  const inMemory = (kept: Remembered) => {
-    const memory = {
-      kept,
-      writes: 0,
-      load: async () => memory.kept,
-      save: async (_: string, next: Remembered) => {
-        memory.kept = next
-        memory.writes += 1
-      },
-    }
-    return memory
-  }
   const sync = state({ leader: 2, isr: [2, 1] })
 
   it('knows what it saw itself, also where that cannot be kept on a full disk', async () => {
-    const full = { load: async () => NOTHING_REMEMBERED, save: () => Promise.reject(new Error('ENOSPC')) }
+    const full = memoryStore(NOTHING_REMEMBERED, new Error('ENOSPC'))
     const empty = logs(state(), [log(1), OLD])
     const seen = await remember(full, NOTHING_REMEMBERED, { alarms: [ALARM], doubtful: [] }, reading(), empty)
     expect(seen.seenEmpty).toHaveLength(1)
@@ -306,7 +295,7 @@ describe('a memory of one cluster', () => {
       ...SEEN,
       partitions: [1, 0].map((partition) => ({ ...EMPTY, partition, leaderEpoch: 8 })),
     }
-    const memory = inMemory({ ...NOTHING_REMEMBERED, seenEmpty: [newer] })
+    const memory = memoryStore<Remembered>({ ...NOTHING_REMEMBERED, seenEmpty: [newer] })
     let last: Remembered = { ...NOTHING_REMEMBERED, seenEmpty: [SEEN] }
     const partitions = [0, 1].map((partition) => state({ partition, leaderEpoch: 8 }))
     for (let look = 0; look < 5; look += 1) {
@@ -319,7 +308,7 @@ describe('a memory of one cluster', () => {
   })
 
   it('reports wiped partitions until they are acknowledged, by whichever program, or are gone', async () => {
-    const memory = inMemory({ ...NOTHING_REMEMBERED, seenEmpty: [SEEN] })
+    const memory = memoryStore<Remembered>({ ...NOTHING_REMEMBERED, seenEmpty: [SEEN] })
     const gone = logs(sync, [log(1, [6, 0]), log(2, [6, 0])])
     const first = await remember(memory, NOTHING_REMEMBERED, NOTHING_SHOWN, reading(sync), gone)
     expect(first).toMatchObject({ seenEmpty: [], wiped: [{ partition: 0, held: HELD }] })
@@ -327,7 +316,7 @@ describe('a memory of one cluster', () => {
     expect(await acknowledgeWiped(memory, 'a')).toHaveLength(1)
     expect((await remember(memory, first, NOTHING_SHOWN, reading(sync), gone)).wiped).toEqual([])
 
-    const other = inMemory(first)
+    const other = memoryStore<Remembered>(first)
     expect((await remember(other, first, NOTHING_SHOWN, { ...reading(), partitions: [] }, NO_LOGS)).wiped).toEqual([])
   })
 })
@@ -350,20 +339,20 @@ describe('on disk', () => {
   it('outlives the program, for its owner alone, one file for each cluster', async () => {
     const storage = nodeSeenEmptyStorage(join(folder, 'seen'))
     expect(await storage.load('a')).toEqual(NOTHING_REMEMBERED)
-    await storage.save('a', KEPT)
+    await storage.update('a', () => KEPT)
     expect(await nodeSeenEmptyStorage(join(folder, 'seen')).load('a')).toEqual(KEPT)
-    await storage.save('a', { ...KEPT, seenEmpty: [ELECTED] })
+    await storage.update('a', () => ({ ...KEPT, seenEmpty: [ELECTED] }))
     expect((await storage.load('a')).seenEmpty).toEqual([ELECTED])
     expect(await storage.load('b')).toEqual(NOTHING_REMEMBERED)
     const [name = ''] = await readdir(join(folder, 'seen'))
     expect((await stat(join(folder, 'seen', name))).mode & 0o777).toBe(0o600)
-    await storage.save('a', NOTHING_REMEMBERED)
+    await storage.update('a', () => NOTHING_REMEMBERED)
     expect(await readdir(join(folder, 'seen'))).toEqual([])
   })
 
   it('is found by any server at which the cluster was reached', async () => {
-    await nodeSeenEmptyStorage(folder, ['bastion:9092']).save('a', KEPT)
-    await nodeSeenEmptyStorage(folder).save('b', { ...KEPT, servers: ['c:1'] })
+    await nodeSeenEmptyStorage(folder, ['bastion:9092']).update('a', () => KEPT)
+    await nodeSeenEmptyStorage(folder).update('b', () => ({ ...KEPT, servers: ['c:1'] }))
     for (const server of ['bastion:9092', 'b1:1']) {
       expect(await rememberedAt(folder, [server, 'other:1'])).toMatchObject([{ clusterId: 'a' }])
     }
@@ -373,7 +362,7 @@ describe('on disk', () => {
 
   it('reads files of older versions: what they do not have is unknown', async () => {
     const storage = nodeSeenEmptyStorage(folder)
-    await storage.save('a', KEPT)
+    await storage.update('a', () => KEPT)
     const [name = ''] = await readdir(folder)
     const old = { topic: 'ledger', topicId: 'id', partition: 0, leaderEpoch: 5 }
     const entry = { broker: 1, seenAt: new Date(1000).toISOString(), partitions: [old], elected: [] }
@@ -396,7 +385,7 @@ describe('on disk', () => {
     '{"clusterId":"a","seenEmpty":[],"wiped":[{}]}',
   ])('what cannot be understood, be it in part, is told apart from nothing: %s', async (text) => {
     const storage = nodeSeenEmptyStorage(folder)
-    await storage.save('a', KEPT)
+    await storage.update('a', () => KEPT)
     const [name = ''] = await readdir(folder)
     await writeFile(join(folder, name), text)
     await expect(storage.load('a')).rejects.toThrow(/seen-empty-a.json is damaged, or not a file of this program$/)

@@ -1,28 +1,15 @@
 import { expect, test } from 'vitest'
-import {
-  acknowledgeWiped,
-  NOTHING_REMEMBERED,
-  type SeenEmptyStorage,
-} from '../../../src/recovery/missing-brokers/remembered.js'
+import { acknowledgeWiped, NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
 import { readSituation } from '../../../src/recovery/use-cases/read-situation.js'
+import { memoryStore } from '../../memory-store.js'
 import { WatchedNight } from '../live/watched-night.js'
 
 const EMPTY = { 1: 0, 2: 0, 3: 0 }
 const LED_BY_EMPTY = { leader: 1, leaderEpoch: 7, isr: [1, 2, 3], lastKnownElr: [] }
 
-function newMemory(): SeenEmptyStorage {
-  let kept = NOTHING_REMEMBERED
-  return {
-    load: async () => kept,
-    save: async (_, remembered) => {
-      kept = remembered
-    },
-  }
-}
-
 /** Reads the situation as separate runs do: only the stored memory connects them. */
-function readerOf(night: WatchedNight, memory = newMemory()): () => Promise<Situation> {
+function readerOf(night: WatchedNight, memory = memoryStore(NOTHING_REMEMBERED)): () => Promise<Situation> {
   const cluster = { ...night.cluster, snapshot: async () => night.snapshot() }
   return () => readSituation(cluster, night.snapshot(), { durationMs: 1_000, memory })
 }
@@ -58,7 +45,7 @@ test.each([
 ])('a wipe is reported until acknowledged while the emptied broker is down: %s', async (_, state) => {
   const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
   night.add('orders', 0, { 1: 0, 2: 90, 3: 80 }, { lastKnownElr: [1] })
-  const memory = newMemory()
+  const memory = memoryStore(NOTHING_REMEMBERED)
   const read = readerOf(night, memory)
   await read()
   night.alter('orders-0', { ...state, leaderEpoch: 6 }, EMPTY).brokers.set(1, 'down')

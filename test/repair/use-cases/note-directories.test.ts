@@ -2,13 +2,9 @@ import { describe, expect, it } from 'vitest'
 import type { ClusterSnapshot, LogDir } from '../../../src/cluster/snapshot.js'
 import type { WatchedCluster } from '../../../src/cluster/watcher.js'
 import { REPLICAS_KEPT } from '../../../src/repair/note-seen.js'
-import {
-  findSeen,
-  NOTHING_SEEN,
-  type SeenCluster,
-  type SeenPlacementsStorage,
-} from '../../../src/repair/seen-placements.js'
+import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../../src/repair/seen-placements.js'
 import { noteDirectories } from '../../../src/repair/use-cases/note-directories.js'
+import { memoryStore } from '../../memory-store.js'
 import { failed, logDir, partition, snapshotOf } from '../night.js'
 
 // Proves that a console notes what lies in which directory in time, and that it asks a cluster for that no more than it must.
@@ -39,16 +35,8 @@ function night(first: ClusterSnapshot, tell: (broker: number) => readonly LogDir
   }
   const listeners = new Set<() => void>()
   const asked: number[] = []
-  let seen = NOTHING_SEEN
-  let saves = 0
   let atOnce = 0
-  const storage: SeenPlacementsStorage = {
-    load: async () => seen,
-    save: async (_, next) => {
-      seen = next
-      saves += 1
-    },
-  }
+  const storage = memoryStore(NOTHING_SEEN)
   const notes = noteDirectories(
     {
       async directories(broker) {
@@ -87,8 +75,8 @@ function night(first: ClusterSnapshot, tell: (broker: number) => readonly LogDir
   return {
     asked,
     notes,
-    seen: () => seen,
-    saves: () => saves,
+    seen: () => storage.kept,
+    saves: () => storage.writes,
     async read(snapshot, full = false) {
       watched = { ...watched, snapshot, fullReadAt: full ? snapshot.readAt : watched.fullReadAt }
       for (const listener of listeners) listener()
@@ -205,12 +193,7 @@ describe('what lies in which directory', () => {
   })
 
   it('a folder that cannot be written is told, and what is known is there all the same', async () => {
-    const storage = {
-      load: async () => NOTHING_SEEN,
-      save: async () => {
-        throw new Error('EROFS: read-only file system')
-      },
-    }
+    const storage = memoryStore(NOTHING_SEEN, new Error('EROFS: read-only file system'))
     const watched: WatchedCluster = {
       snapshot: good(0),
       fullReadAt: new Date(0),

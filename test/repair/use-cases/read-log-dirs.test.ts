@@ -4,6 +4,7 @@ import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readLogDirs } from '../../../src/repair/use-cases/read-log-dirs.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryStore } from '../../memory-store.js'
 
 test('what is read for the log directories is enough to see alarms, too: roles, settings, and what lies where', async () => {
   const { events: _, ...scenario } = loadNamedScenario('failed-directory')
@@ -17,7 +18,7 @@ test('what is read for the log directories is enough to see alarms, too: roles, 
     replicaLogInfoApiKey: null,
   })
   try {
-    const storage = { load: async () => NOTHING_SEEN, save: async () => {} }
+    const storage = memoryStore(NOTHING_SEEN)
     const { snapshot, directories, problems } = await readLogDirs(cluster, storage)
     expect(problems).toEqual([])
     const offline = snapshot.partitions.filter(({ leader }) => leader === null)

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
+import type { Remembered } from '../../../src/recovery/missing-brokers/remembered.js'
 import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
 import { connectTo, simulators } from '../../cli/harness.js'
+import { memoryStore } from '../../memory-store.js'
 
 const simulated = simulators()
 const log = { logDir: '/d', logStartOffset: 0, logEndOffset: 5_000, epochs: [[0, 0]] }
@@ -41,18 +43,16 @@ test.each([
     {
       durationMs: 5_000,
       writtenOff: new Set(),
-      placements: { load: async () => NOTHING_SEEN, save: async () => {} },
-      memory: {
-        load: async () => ({
+      placements: memoryStore(NOTHING_SEEN),
+      memory: memoryStore<Remembered>(
+        {
           servers: [],
           seenEmpty: [{ broker: 1, seenAt: new Date(5), partitions: [seen], elected: [] }],
           wiped: [],
           unreadDisks: [],
-        }),
-        save: async () => {
-          throw new Error('ENOSPC')
         },
-      },
+        new Error('ENOSPC'),
+      ),
     },
   )
   expect(reading.seenEmptiedAt).toEqual(seenEmptiedAt)

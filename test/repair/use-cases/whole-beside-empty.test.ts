@@ -1,13 +1,14 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { connectCluster } from '../../../src/cluster/connect.js'
 import { partitionName } from '../../../src/cluster/snapshot.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import { electionsBeforeStarts } from '../../../src/recovery/missing-brokers/seen-empty-advice.js'
 import { readStatus } from '../../../src/recovery/use-cases/read-status.js'
-import { NOTHING_SEEN, type SeenCluster } from '../../../src/repair/seen-placements.js'
+import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryStore } from '../../memory-store.js'
 
 // Half of the logs of broker 1 are lost, the others are whole, with records that only it has. A repair that has others elected for the whole ones loses these:
 // it wants exactly the elections that status wants. Measured on 4.4.0 as well.
@@ -53,14 +54,8 @@ test.each([
   await append(5)
   await simulator.apply({ [event]: { broker: 1, path: '/b' } })
 
-  let remembered: Remembered = NOTHING_REMEMBERED
-  let placements: SeenCluster = NOTHING_SEEN
-  const memory = {
-    load: async () => remembered,
-    save: async (_cluster: string, now: Remembered) => {
-      remembered = now
-    },
-  }
+  const memory = memoryStore(NOTHING_REMEMBERED)
+  const placements = memoryStore(NOTHING_SEEN)
   const look = async () => {
     const cluster = await connectCluster({
       bootstrapServers: [...simulator.ports.values()].map((port) => ({ host: '127.0.0.1', port })),
@@ -78,12 +73,7 @@ test.each([
         durationMs: 5_000,
         writtenOff: new Set(),
         memory,
-        placements: {
-          load: async () => placements,
-          save: async (_cluster, now) => {
-            placements = now
-          },
-        },
+        placements,
       },
     )
     return { situation, seenEmptiedAt, affected, gate }

@@ -1,0 +1,123 @@
+import { readdir, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { makeFolder } from '../../folders/make-folder.js'
+import { isJsonObject } from '../../lib/strict-json.js'
+import { errorText } from '../../text/error-text.js'
+import { systemProcesses } from '../journal/process-table.js'
+import { clusterFileName, readIfThere, replaceFile } from './cluster-file.js'
+import type { ClusterStore } from './cluster-store.js'
+import { lockFileBriefly } from './folder-lock.js'
+
+/** Stored files are far smaller: a larger one is not read into memory. */
+const MAX_FILE_BYTES = 256 * 1024 * 1024
+
+export interface Stored<T> {
+  readonly clusterId: string
+  readonly value: T
+}
+
+/** How one kind of value is stored in files named `<prefix><cluster>.json`. */
+export interface StoredFormat<T> {
+  readonly prefix: string
+  /** The key that holds the format number, and the newest number that `parse` understands. */
+  readonly version: { readonly key: string; readonly newest: number }
+  /** The value of a cluster that has no file. */
+  readonly nothing: T
+  /** Null: some part of the file cannot be understood. */
+  parse(bytes: Uint8Array, path: string): Stored<T> | null | Promise<Stored<T> | null>
+  /** Null: the value needs no file. */
+  text(clusterId: string, value: T): string | null | Promise<string>
+  /** Runs under the lock, before the file at `path` changes. */
+  beforeWrite?(path: string, kept: T, next: T): Promise<void>
+}
+
+/**
+ * A store with one file for each cluster, for its owner alone (folder 0700, file 0600). Files are replaced whole, so
+ * readers take no lock. A file that cannot be understood is reported and never replaced: it may hold safety facts.
+ */
+export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): ClusterStore<T> {
+  // The console reads every few seconds, and parsing a large file takes far longer than comparing it.
+  let last: { readonly clusterId: string; readonly bytes: Buffer; readonly value: T } | null = null
+
+  async function load(clusterId: string): Promise<T> {
+    const path = join(folder, fileName(format, clusterId))
+    const bytes = await readStored(path)
+    if (bytes === null) return format.nothing
+    if (last?.clusterId === clusterId && last.bytes.equals(bytes)) return last.value
+    const stored = await format.parse(bytes, path)
+    if (stored?.clusterId !== clusterId) throw new Error(`${path} ${whyUnreadable(bytes, format.version)}`)
+    last = { clusterId, bytes, value: stored.value }
+    return stored.value
+  }
+
+  async function write(clusterId: string, kept: T, next: T): Promise<void> {
+    const path = join(folder, fileName(format, clusterId))
+    const text = await format.text(clusterId, next)
+    await format.beforeWrite?.(path, kept, next)
+    if (text === null) return rm(path, { force: true })
+    await replaceFile(path, text)
+    last = { clusterId, bytes: Buffer.from(text), value: next }
+  }
+
+  async function update(clusterId: string, change: (kept: T) => T): Promise<T> {
+    // Most updates change nothing. Finding that out without the lock leaves the folder untouched.
+    const before = await load(clusterId)
+    const proposed = change(before)
+    if (proposed === before) return before
+    makeFolder(folder)
+    const release = await lockFileBriefly(folder, fileName(format, clusterId), systemProcesses)
+    try {
+      const kept = await load(clusterId)
+      const next = kept === before ? proposed : change(kept)
+      if (next !== kept) await write(clusterId, kept, next)
+      return next
+    } finally {
+      await release()
+    }
+  }
+
+  return { load, update }
+}
+
+/** The values of all clusters in the folder, by file name. Files that cannot be read are left out. */
+export async function allStored<T>(folder: string, format: StoredFormat<T>): Promise<Stored<T>[]> {
+  const names = await readdir(folder).catch(() => [])
+  const found: Stored<T>[] = []
+  for (const name of names.filter((name) => name.startsWith(format.prefix) && name.endsWith('.json')).sort()) {
+    const path = join(folder, name)
+    const bytes = await readStored(path).catch(() => null)
+    const stored = bytes === null ? null : await format.parse(bytes, path)
+    // A copy under another name is not what `load` would return.
+    if (stored !== null && fileName(format, stored.clusterId) === name) found.push(stored)
+  }
+  return found
+}
+
+function fileName({ prefix }: { readonly prefix: string }, clusterId: string): string {
+  return `${prefix}${clusterFileName(clusterId)}.json`
+}
+
+async function readStored(path: string): Promise<Buffer | null> {
+  const found = await stat(path).catch(() => null)
+  if (found !== null && !found.isFile()) throw new Error(`${path}: is not a regular file`)
+  if (found !== null && found.size > MAX_FILE_BYTES) throw new Error(`${path}: is larger than ${MAX_FILE_BYTES} bytes`)
+  return readIfThere(path).catch((error: unknown) => {
+    throw new Error(`${path}: ${errorText(error)}`)
+  })
+}
+
+function whyUnreadable(bytes: Buffer, { key, newest }: StoredFormat<unknown>['version']): string {
+  const version = valueAt(bytes, key)
+  return typeof version === 'number' && version > newest
+    ? `has format ${version}, which needs a newer kafka-recovery`
+    : 'is damaged, or not a file of this program'
+}
+
+function valueAt(bytes: Buffer, key: string): unknown {
+  try {
+    const value: unknown = JSON.parse(bytes.toString())
+    return isJsonObject(value) ? value[key] : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,78 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { systemProcesses } from '../../src/recovery/journal/process-table.js'
+import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
+import type { Remembered } from '../../src/recovery/missing-brokers/remembered.js'
+
+let folder = ''
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'store-'))
+})
+afterEach(() => rm(folder, { recursive: true, force: true }))
+
+const addDisk = (kept: Remembered): Remembered => ({
+  ...kept,
+  unreadDisks: [...kept.unreadDisks, { broker: 9, report: null, partitions: [] }],
+})
+
+/** A process that waits for a line on its input before it writes. With "hang" it holds the lock meanwhile. */
+async function writer(broker: number, updates: number | 'hang'): Promise<ChildProcess> {
+  const args = ['test/crash/store-writer.mjs', folder, String(broker), String(updates)]
+  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
+  onTestFinished(() => void child.kill('SIGKILL'))
+  await once(child.stdout, 'data')
+  return child
+}
+
+test('three processes that write at once lose no update', async () => {
+  const writers = await Promise.all([1, 2, 3].map((broker) => writer(broker, 40)))
+  const exits = writers.map((child) => once(child, 'exit'))
+  for (const child of writers) child.stdin?.write('go\n')
+  expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0, 0])
+  expect((await nodeSeenEmptyStorage(folder).load('c')).unreadDisks).toHaveLength(120)
+  expect(await readdir(folder)).toEqual(['seen-empty-c.json'])
+})
+
+test('updates that overlap in one process lose nothing either', async () => {
+  const store = nodeSeenEmptyStorage(folder)
+  await Promise.all(Array.from({ length: 10 }, () => store.update('c', addDisk)))
+  expect((await nodeSeenEmptyStorage(folder).load('c')).unreadDisks).toHaveLength(10)
+})
+
+test('a holder that hangs is named and stops no reader; once killed, it stops no writer', async () => {
+  const store = nodeSeenEmptyStorage(folder)
+  await store.update('c', addDisk)
+  const holder = await writer(1, 'hang')
+  await expect(store.update('c', addDisk)).rejects.toThrow(`(process ${holder.pid}) is using it`)
+  expect((await store.update('c', (kept) => kept)).unreadDisks).toHaveLength(1)
+  await store.update('another cluster', addDisk)
+  holder.kill('SIGKILL')
+  await once(holder, 'exit')
+  expect((await store.update('c', addDisk)).unreadDisks).toHaveLength(2)
+  expect((await readdir(folder)).filter((name) => name.includes('.lock-'))).toEqual([])
+})
+
+test('an old lock of a process on another host is removed', async () => {
+  const lock = join(folder, '.seen-empty-c.json.lock-0')
+  await writeFile(lock, JSON.stringify({ ...systemProcesses.self(), host: 'another-host' }))
+  await utimes(lock, new Date(0), new Date(0))
+  await nodeSeenEmptyStorage(folder).update('c', addDisk)
+  expect(await readdir(folder)).toEqual(['seen-empty-c.json'])
+})
+
+test('an update that changes nothing creates nothing', async () => {
+  await nodeSeenEmptyStorage(join(folder, 'seen'), ['b:1']).update('c', (kept) => kept)
+  expect(existsSync(join(folder, 'seen'))).toBe(false)
+})
+
+test('a file of a newer format is reported and kept', async () => {
+  const path = join(folder, 'seen-empty-c.json')
+  await writeFile(path, '{"format":2,"clusterId":"c"}')
+  await expect(nodeSeenEmptyStorage(folder).update('c', addDisk)).rejects.toThrow('has format 2, which needs a newer')
+  expect(await readFile(path, 'utf8')).toBe('{"format":2,"clusterId":"c"}')
+})

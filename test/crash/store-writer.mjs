@@ -1,0 +1,16 @@
+// A second process for cluster-store.test.ts. Arguments: folder, broker id, and a number of updates or "hang".
+import { writeSync } from 'node:fs'
+import { lockFileBriefly } from '../../dist/recovery/files/folder-lock.js'
+import { systemProcesses } from '../../dist/recovery/journal/process-table.js'
+import { nodeSeenEmptyStorage } from '../../dist/recovery/missing-brokers/node-seen-empty-storage.js'
+
+const [folder, broker, updates] = process.argv.slice(2)
+if (updates === 'hang') await lockFileBriefly(folder, 'seen-empty-c.json', systemProcesses)
+writeSync(1, 'ready\n')
+await new Promise((resolve) => process.stdin.once('data', resolve))
+const store = nodeSeenEmptyStorage(folder)
+for (let number = 0; number < Number(updates); number += 1) {
+  const disk = { broker: Number(broker), report: String(number), partitions: [] }
+  await store.update('c', (kept) => ({ ...kept, unreadDisks: [...kept.unreadDisks, disk] }))
+}
+process.stdin.destroy()
