@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { afterEach, beforeEach, expect, inject, onTestFinished, test } from 'vitest'
 import { systemProcesses } from '../../src/recovery/journal/process-table.js'
 import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import type { Remembered } from '../../src/recovery/missing-brokers/remembered.js'
@@ -22,7 +22,7 @@ const addDisk = (kept: Remembered): Remembered => ({
 
 /** A process that waits for a line on its input before it writes. With "hang" it holds the lock meanwhile. */
 async function writer(broker: number, updates: number | 'hang'): Promise<ChildProcess> {
-  const args = ['test/crash/store-writer.mjs', folder, String(broker), String(updates)]
+  const args = ['test/crash/store-writer.mjs', inject('packageRoot'), folder, String(broker), String(updates)]
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   onTestFinished(() => void child.kill('SIGKILL'))
   await once(child.stdout, 'data')

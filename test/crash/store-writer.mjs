@@ -1,10 +1,10 @@
-// A second process for cluster-store.test.ts. Arguments: folder, broker id, and a number of updates or "hang".
+// A second process for cluster-store.test.ts. Arguments: package root, folder, broker, and a number of updates or "hang".
 import { writeSync } from 'node:fs'
-import { lockFileBriefly } from '../../dist/recovery/files/folder-lock.js'
-import { systemProcesses } from '../../dist/recovery/journal/process-table.js'
-import { nodeSeenEmptyStorage } from '../../dist/recovery/missing-brokers/node-seen-empty-storage.js'
 
-const [folder, broker, updates] = process.argv.slice(2)
+const [root, folder, broker, updates] = process.argv.slice(2)
+const { lockFileBriefly } = await import(`${root}/dist/recovery/files/folder-lock.js`)
+const { systemProcesses } = await import(`${root}/dist/recovery/journal/process-table.js`)
+const { nodeSeenEmptyStorage } = await import(`${root}/dist/recovery/missing-brokers/node-seen-empty-storage.js`)
 if (updates === 'hang') await lockFileBriefly(folder, 'seen-empty-c.json', systemProcesses)
 writeSync(1, 'ready\n')
 await new Promise((resolve) => process.stdin.once('data', resolve))

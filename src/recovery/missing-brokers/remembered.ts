@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util'
 import { type ClusterSnapshot, partitionName, sameTopic } from '../../cluster/snapshot.js'
 import { errorText } from '../../text/error-text.js'
 import type { ClusterStore } from '../files/cluster-store.js'
+import type { Declaration } from './declarations.js'
 import type { LogsOfReading } from './held-logs.js'
 import { type SeenEmpty, sameSeen } from './seen-empty.js'
 import { seenEmptyNow } from './seen-empty-now.js'
@@ -18,6 +20,8 @@ export interface Remembered {
   readonly wiped: readonly WipedPartition[]
   /** Logs that elections left unread, until their broker is in sync, they are saved, or an operator acknowledges them. By broker. */
   readonly unreadDisks: readonly UnreadDisk[]
+  /** What is known of brokers' disks that the cluster cannot show. Absent: nothing. */
+  readonly declarations?: readonly Declaration[]
   /** It could not be kept on the disk: it lasts as long as this run. */
   readonly unsaved?: true
   /** Why it cannot be read or kept, one line: an alarm. Absent: it can, or none was wanted. */
@@ -37,12 +41,8 @@ export async function recall(memory: SeenEmptyStorage | null, clusterId: string)
 }
 
 /** Whether there is anything to keep. */
-export function isNothing({
-  seenEmpty,
-  wiped,
-  unreadDisks,
-}: Pick<Remembered, 'seenEmpty' | 'wiped' | 'unreadDisks'>): boolean {
-  return seenEmpty.length + wiped.length + unreadDisks.length === 0
+export function isNothing({ seenEmpty, wiped, unreadDisks, declarations = [] }: Omit<Remembered, 'servers'>): boolean {
+  return seenEmpty.length + wiped.length + unreadDisks.length + declarations.length === 0
 }
 
 function unreadable(error: unknown): string {
@@ -68,7 +68,9 @@ export async function remember(
     isNothing(now) && trouble === undefined
       ? now
       : { ...now, unsaved: true, ...(trouble === undefined ? {} : { trouble }) }
-  const withoutFile = (): Remembered => withReading(NOTHING_REMEMBERED, last, true, shown, snapshot, logs)
+  const declared = last.declarations === undefined ? {} : { declarations: last.declarations }
+  const withoutFile = (): Remembered =>
+    withReading({ ...NOTHING_REMEMBERED, ...declared }, last, true, shown, snapshot, logs)
   if (memory === null) return unsaved(withoutFile())
   let now = null as Remembered | null
   try {
@@ -141,6 +143,7 @@ function sameRemembered(a: Remembered, b: Remembered): boolean {
     sameSeen(a.seenEmpty, b.seenEmpty) &&
     a.wiped.length === b.wiped.length &&
     sameDisks(a.unreadDisks, b.unreadDisks) &&
+    isDeepStrictEqual(a.declarations ?? [], b.declarations ?? []) &&
     a.trouble === b.trouble
   )
 }

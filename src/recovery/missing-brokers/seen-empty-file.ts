@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
+import { DECLARATION_PHASES, type Declaration, DISK_STATES } from './declarations.js'
 import type { Remembered } from './remembered.js'
 
 /** Files of the first releases have no format number and count as format 1. */
@@ -34,6 +35,18 @@ const unread = z.object({
   report: z.string().nullable(),
   partitions: z.array(z.object({ ...seen, electedLeader: z.number().exactOptional(), unsure })).default([]),
 })
+const declaration = z.object({
+  broker: z.int(),
+  disks: z.enum(DISK_STATES),
+  logDir: z.string().nullable(),
+  mounts: z.array(z.string()),
+  at: date,
+  by: z.enum(['operator', 'stop']),
+  phase: z.enum(DECLARATION_PHASES),
+  lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })),
+  mountAsked: z.literal(true).exactOptional(),
+  contradiction: z.string().exactOptional(),
+} satisfies Record<keyof Declaration, z.ZodType>)
 /** What is missing was not written by older versions: it is unknown. */
 const contents = z.object({
   format: z.literal(SEEN_EMPTY_FORMAT).optional(),
@@ -42,11 +55,13 @@ const contents = z.object({
   seenEmpty: z.array(emptied).default([]),
   wiped: z.array(z.object({ ...seen, broker: z.number(), held, seenAt: date, noticedAt: date })).default([]),
   unreadDisks: z.array(unread).default([]),
+  declarations: z.array(declaration).exactOptional(),
 })
 
 /** What is remembered about one cluster, as a file of ours. */
-export function rememberedText(clusterId: string, { servers, seenEmpty, wiped, unreadDisks }: Remembered): string {
-  return `${JSON.stringify({ format: SEEN_EMPTY_FORMAT, clusterId, servers, seenEmpty, wiped, unreadDisks })}\n`
+export function rememberedText(clusterId: string, remembered: Remembered): string {
+  const { servers, seenEmpty, wiped, unreadDisks, declarations } = remembered
+  return `${JSON.stringify({ format: SEEN_EMPTY_FORMAT, clusterId, servers, seenEmpty, wiped, unreadDisks, declarations })}\n`
 }
 
 /** Reads it back. Null: it cannot be understood, be it in one entry: half of it would look like all. */

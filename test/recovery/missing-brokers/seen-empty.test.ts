@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionEvidence, ReplicaLog } from '../../../src/cluster/replica-log.js'
 import type { PartitionState, TopicConfig } from '../../../src/cluster/snapshot.js'
 import type { Alarm } from '../../../src/recovery/missing-brokers/alarm.js'
+import type { Declaration } from '../../../src/recovery/missing-brokers/declarations.js'
 import { type LogsOfReading, NO_LOGS } from '../../../src/recovery/missing-brokers/held-logs.js'
 import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import {
@@ -348,6 +349,28 @@ describe('on disk', () => {
     expect((await stat(join(folder, 'seen', name))).mode & 0o777).toBe(0o600)
     await storage.update('a', () => NOTHING_REMEMBERED)
     expect(await readdir(join(folder, 'seen'))).toEqual([])
+  })
+
+  it('keeps declarations on their own, and a reading carries them through', async () => {
+    const declarations: Declaration[] = [
+      {
+        broker: 2,
+        disks: 'gone',
+        logDir: null,
+        mounts: [],
+        at: new Date(7),
+        by: 'operator',
+        phase: 'down',
+        lastLed: [],
+      },
+    ]
+    await nodeSeenEmptyStorage(folder).update(READING.clusterId, (kept) => ({ ...kept, declarations }))
+    for (const shown of [NOTHING_SHOWN, { alarms: [ALARM], doubtful: [] }]) {
+      const empty = logs(state(), [log(1), OLD])
+      const seen = await remember(nodeSeenEmptyStorage(folder), NOTHING_REMEMBERED, shown, READING, empty)
+      expect(seen.declarations).toEqual(declarations)
+      expect((await nodeSeenEmptyStorage(folder).load(READING.clusterId)).declarations).toEqual(declarations)
+    }
   })
 
   it('is found by any server at which the cluster was reached', async () => {
