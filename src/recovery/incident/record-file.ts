@@ -1,0 +1,150 @@
+import { z } from 'zod'
+import type { ReplicaLog } from '../../cluster/replica-log.js'
+import type { Broker, PartitionState } from '../../cluster/snapshot.js'
+import type { Stored } from '../files/node-cluster-store.js'
+import {
+  type FailedDir,
+  type HandledDisk,
+  type Progress,
+  type SeenLog,
+  STEP_RESULTS,
+  type StepSummary,
+  type TimelineEntry,
+  type WatchedPartition,
+} from './record.js'
+
+export const PROGRESS_FORMAT = 1
+
+/** A schema for every field of T. Zod drops unknown keys, so a forgotten optional field has to be a type error. */
+type Fields<T> = Record<keyof T, z.ZodType>
+
+const date = z.iso.datetime().transform((at) => new Date(at))
+const ids = z.array(z.int())
+const flag = z.literal(true).exactOptional()
+const ranges = z.array(
+  z.object({ from: z.int().min(0), to: z.int(), epoch: z.int().nullable() }).refine(({ from, to }) => from <= to),
+)
+const topicPartition = { topic: z.string(), partition: z.int() }
+
+const broker = z.object({
+  id: z.int(),
+  host: z.string().nullable(),
+  port: z.int().nullable(),
+  rack: z.string().nullable(),
+  state: z.enum(['up', 'fenced', 'down', 'unreachable']),
+  error: z.string().nullable(),
+} satisfies Fields<Broker>)
+
+const state = z.object({
+  ...topicPartition,
+  topicId: z.string().nullable(),
+  leader: z.union([z.int(), z.literal('notOnListener'), z.null()]),
+  leaderEpoch: z.int(),
+  replicas: ids,
+  isr: ids,
+  elr: ids.nullable(),
+  lastKnownElr: ids.nullable(),
+  offlineReplicas: ids,
+} satisfies Fields<PartitionState>)
+
+const log = z.object({
+  kind: z.literal('read'),
+  broker: z.int(),
+  logStartOffset: z.int(),
+  logEndOffset: z.int(),
+  lastWrittenEpoch: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('epoch'), epoch: z.int() }),
+    z.object({ kind: z.literal('none') }),
+    z.object({ kind: z.literal('unknown') }),
+  ]),
+  epochs: z.array(z.object({ epoch: z.int(), startOffset: z.int() })),
+  epochCoverage: z.enum(['whole', 'partial', 'none']),
+  highWatermark: z.int().nullable(),
+  sizeBytes: z.number().nullable(),
+  logDir: z.string().nullable(),
+} satisfies Fields<ReplicaLog>)
+
+const seenLog = z.object({
+  log,
+  leaderEpoch: z.int(),
+  source: z.enum(['broker', 'disk']),
+  isGrowing: flag,
+  hasShrunk: flag,
+} satisfies Fields<SeenLog>)
+
+const watched = z.object({
+  ...topicPartition,
+  state,
+  logs: z.array(seenLog),
+  held: ranges,
+  cut: ranges,
+  saved: z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges })),
+  givenUp: ranges,
+  produced: ranges,
+  producedRecords: z.int().min(0),
+  unknownOn: ids,
+} satisfies Fields<WatchedPartition>)
+
+const step = z.object({
+  id: z.string(),
+  kind: z.string(),
+  title: z.string(),
+  reason: z.string(),
+  broker: z.int().nullable(),
+  partitions: z.array(z.object(topicPartition)),
+} satisfies Fields<StepSummary>)
+
+const entry = z.object({
+  at: date,
+  text: z.string(),
+  step: step.extend({ result: z.enum(STEP_RESULTS) }).nullable(),
+} satisfies Fields<TimelineEntry>)
+
+const failedDir = z.object({
+  broker: z.int(),
+  path: z.string(),
+  partitions: z.array(z.string()),
+} satisfies Fields<FailedDir>)
+
+const disk = z.object({
+  broker: z.int(),
+  read: z.array(z.string()),
+  isGivenUp: z.boolean(),
+} satisfies Fields<HandledDisk>)
+
+const progressFields = {
+  id: z.string().nullable(),
+  finishedAt: date.nullable(),
+  servers: z.array(z.string()),
+  brokers: z.array(broker),
+  failedDirs: z.array(failedDir),
+  partitions: z.array(watched),
+  disks: z.array(disk),
+  unreadBrokers: ids,
+  silent: z.array(z.object({ broker: z.int(), since: date })),
+  settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
+  asked: z.object({ step, at: date }).nullable(),
+  timeline: z.array(entry),
+} satisfies Fields<Progress>
+
+const contents = z.object({ format: z.literal(PROGRESS_FORMAT), clusterId: z.string(), ...progressFields })
+
+export function progressText(clusterId: string, progress: Progress): string {
+  return `${JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...progress })}\n`
+}
+
+/** Null: some part of the file cannot be understood. The rest is not returned, since it would look complete. */
+export function progressOf(bytes: Uint8Array): Stored<Progress> | null {
+  const parsed = contents.safeParse(jsonOrNull(bytes))
+  if (!parsed.success) return null
+  const { format: _, clusterId, ...value } = parsed.data
+  return { clusterId, value }
+}
+
+function jsonOrNull(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder().decode(bytes))
+  } catch {
+    return null
+  }
+}
