@@ -26,17 +26,17 @@ describe('1,200 of 1,800 partitions offline', () => {
     expect(all.stdout.match(/^(orders|payments\.transactions\.settled|clickstream|audit)-\d+ /gm)).toHaveLength(1_200)
   })
 
-  test('plan: topics, the worst, warnings and what is left in groups, the totals last; each by name on stderr', async () => {
+  test('plan: topics, the worst, warnings in groups, the totals last; each by name on stderr', async () => {
     const { server } = await simulated(rackWithoutPower())
     const { stdout, stderr, exit } = await recovery('plan', '--all-offline-partitions', ...server)
     expect(exit).toBe(1)
     expect(linesOf(stdout).length).toBeLessThanOrEqual(60)
-    expect(stdout).toMatch(/^warning betterMissing: \d+ partitions: /m)
-    expect(stdout).toMatch(/^left noCandidate: \d+ partitions: .*Next: start broker/m)
+    expect(stdout).toMatch(/^warning loss: \d+ partitions/m)
+    expect(stderr).toMatch(/^audit-0: noCandidate: .*Next: start broker/m)
     // Below the totals: what needs a decision, in groups that cover all that is to elect, and what comes next.
     const lines = linesOf(stdout)
     const decision = lines.indexOf(
-      'Needs your acknowledgement: elect skips what has none (typed on a terminal, else --accept committedLoss,betterMissing):',
+      '1,150 partitions are skipped unless you accept these risks. You will be asked; in a script, use --accept committedLoss,betterMissing',
     )
     const wanted = lines.slice(decision + 1, -2)
     const partitionsOf = (code: string) =>
@@ -56,7 +56,7 @@ describe('1,200 of 1,800 partitions offline', () => {
 
     const all = await recovery('plan', '--all-offline-partitions', '--all', ...server)
     expect(all.stdout.match(/^\S+-\d+ +\d+ +(reorder|unclean) /gm)).toHaveLength(1_150)
-    expect(all.stdout.match(/: warning betterMissing: /g)).toHaveLength(1_150)
+    expect(all.stdout.match(/^ {2}\S+: betterMissing: /gm)).toHaveLength(1_150)
   })
 
   test('replicas: some of every topic, then a line for each; JSON has all', async () => {
@@ -71,7 +71,7 @@ describe('1,200 of 1,800 partitions offline', () => {
     expect(partitions).toHaveLength(1_200)
   })
 
-  test('elect: what failed in groups, the sum last, then how to check it', async () => {
+  test('elect: what failed on stderr, the sum last, then how to check it', async () => {
     const { server } = await simulated(rackWithoutPower())
     const file = folder.path('large.json')
     await recovery('plan', '--all-offline-partitions', '--output', file, ...server)
@@ -85,15 +85,15 @@ describe('1,200 of 1,800 partitions offline', () => {
     )
     expect(linesOf(stdout).length).toBeLessThanOrEqual(30)
     // Below it what to do next: check, and save from the disks that no one has read.
-    const last = linesOf(stdout).slice(-6)
-    expect(last[4]).toMatch(/^next: before brokers /)
+    const last = linesOf(stdout).slice(-7)
+    expect(last[5]).toMatch(/^next: before brokers /)
     expect(last[0]).toMatch(
-      /^lost by the 1,150 elected: predicted at least ([\d,]+) \+ \?, of it committed at least [1-9][\d,]*, measured \1 \+ \?$/,
+      /^Lost by 1,150 elections: [\d,]+ \+ \? offsets, as predicted\. At least [1-9][\d,]* had been committed\.$/,
     )
-    expect(last[1]).toMatch(/^1,150 elected, 50 skipped in /)
-    expect(last[2]).toBe('next: check with:')
-    expect(stdout).toMatch(/^skipped: \d+ partitions: no replica can be elected/m)
-    expect(stderr.match(/^audit-\d+: skipped: /gm)).toHaveLength(50)
+    expect(last[1]).toMatch(/^Loss unknown: brokers 1, 2 and 3 could not be read/)
+    expect(last[2]).toMatch(/^1,150 elected, 50 skipped in /)
+    expect(last[3]).toBe('next: check with:')
+    expect(stderr.match(/^audit-\d+: skipped: no replica can be elected/gm)).toHaveLength(50)
   })
 
   test('a dry run of the KIP tool fits the same, with the requests by topic', async () => {

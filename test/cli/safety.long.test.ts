@@ -53,7 +53,7 @@ describe('while an alarm is active, it is shown whatever was chosen, and no star
       { designatedLeader: 1, warnings: expect.arrayContaining([expect.objectContaining({ code: 'alarmedLeader' })]) },
     ])
     const { stdout } = await recovery('plan', 'other-2', ...server)
-    expect(stdout).toMatch(/^WARNING: 1 partition would get broker 1 as leader, which the ALARM says to stop$/m)
+    expect(stdout).toMatch(/^REFUSED \(alarmedLeader\): 1 partition: other-2: broker 1 would lead it, and an ALARM/m)
   })
 })
 

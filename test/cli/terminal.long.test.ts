@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { spawn } from '@lydell/node-pty'
 import xterm from '@xterm/headless'
 import { describe, expect, inject, test } from 'vitest'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { ACCEPT_ALL, ACCEPT_LOSS, ownFolder, recovery, simulators, WRITES } from './harness.js'
 import { emptiedLeader, rackWithoutPower } from './night.js'
 
@@ -58,6 +59,40 @@ function answering(answers: Record<string, string>) {
     }
   }
 }
+
+describe('plan and elect on night-shift', () => {
+  const { events: _, ...night } = loadNamedScenario('night-shift')
+  const REASONS = [
+    'committed data is lost',
+    'broker 3 cannot be elected now',
+    'broker 3 would lose 5,482',
+    'Kafka would make broker 6 leader',
+    'broker 6 would lead it',
+  ]
+  const skippingAll = () =>
+    answering({ '"accept committedLoss 1" to go on': '\r', '"accept betterMissing 7" to go on': '\r' })
+
+  test.each(['plan', 'elect --dry-run', 'elect --yes', 'elect'])(
+    '%s gives each reason once, on a terminal and in a pipe',
+    async (words) => {
+      const [command = '', ...flags] = words.split(' ')
+      const { server } = await simulated(night)
+      const file = folder.path(`once-${command}${flags.join('')}.json`)
+      await recovery('plan', '--all-offline-partitions', '--output', file, ...server)
+      const args = [command, ...(command === 'plan' ? ['--all-offline-partitions'] : ['--plan', file]), ...flags]
+      const texts = [(await onTerminal([...args, ...server], skippingAll())).lines.join(' ')]
+      // Without a terminal, elect refuses to ask.
+      if (command === 'plan' || flags.length > 0) {
+        const { stdout, stderr } = await recovery(...args, ...server)
+        texts.push(`${stdout} ${stderr}`)
+      }
+      for (const text of texts) {
+        const counts = REASONS.map((reason) => [reason, text.replace(/\s+/g, ' ').split(reason).length - 1])
+        expect(counts).toEqual(REASONS.map((reason) => [reason, 1]))
+      }
+    },
+  )
+})
 
 describe('an ALARM', () => {
   test.each<[string, Record<string, string>, string | null]>([
@@ -165,7 +200,7 @@ describe('elect on a terminal', () => {
       }),
     )
     expect(leftOut.exit).toBe(1)
-    expect(leftOut.written).toMatch(/other-1: skipped: chosen by hand, overrides contested/)
+    expect(leftOut.written).toMatch(/other-1: contested: chosen by hand, overrides contested.*contested 1\s+1 skipped/s)
     expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
 
     const all = await onTerminal(

@@ -158,10 +158,10 @@ async function dryRun(
       clusterHeading(snapshot, name, readOnly),
       ...adviceText(situation),
       ...ageLines(file, planned),
-      ...planText(plan, { width: output.columns, all }),
+      ...planText(plan, { width: output.columns, all }, terms),
       ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
-      ...termsText(terms),
-      ...staleText(stale, plan.partitions.length),
+      ...termsText(terms, all),
+      ...staleText(stale, plan.partitions.length, { width: output.columns, all }),
       ...requestsText(requests, { all, acknowledged: isAcknowledged(terms) }),
       ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
     ])
@@ -199,13 +199,8 @@ async function apply(
           more,
           saving: savingOf(options),
         })
-  const saved = await saveBefore(
-    context,
-    connected,
-    { ...planned, plan },
-    options,
-    options.yes !== true && output.canAsk,
-  )
+  const asks = options.yes !== true && output.canAsk
+  const saved = await saveBefore(context, connected, { ...planned, plan }, options, asks)
   const words = options.plan === undefined ? null : electWords(options.plan, plan.partitions, options)
   return electAndReport(context, connected, saved.planned, saved.options, {
     all,
@@ -214,6 +209,7 @@ async function apply(
       ...afterElection(report, words).flatMap((step) => nextLines(connected.connection, step, output.columns)),
     ],
     salvage: saved.report,
+    wasPreviewed: asks && planned.plan.partitions.length > 0,
     consumers: consumers?.read ?? null,
   })
 }

@@ -74,9 +74,9 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
       output.text([
         clusterHeading(snapshot, connected.name, connected.readOnly),
         ...adviceText(situation),
-        ...planText(plan, { width: output.columns, all }),
+        ...planText(plan, { width: output.columns, all }, terms),
         ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
-        ...termsText(terms),
+        ...termsText(terms, all),
         ...(requests === null ? [] : requestsText(requests, { all, acknowledged: isAcknowledged(terms) })),
         ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
       ])

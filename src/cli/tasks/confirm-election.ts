@@ -25,11 +25,9 @@ import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { adviceText, alarmText } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
-import { isGrouped } from '../text/grouping.js'
-import { noteReported } from '../text/noted.js'
-import { leftOf, planSummary, planText, skipRemark } from '../text/plan-text.js'
+import { planDetails, planSummary } from '../text/plan-text.js'
 import { readAnywayWords } from '../text/taken-text.js'
-import { askedLines, refusedLines, wantedLines } from '../text/terms-text.js'
+import { askedLines, refusedLines, unacceptedLines, wantedLines } from '../text/terms-text.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
 
@@ -146,22 +144,19 @@ export async function confirmElection(
   if (yes || !output.canAsk) {
     const admitted = admittedPlan(plan, terms, terms.isAccepted)
     await noteWhatWillBeDone(context, connected, planned, admitted, saving)
-    for (const line of wantedLines(terms)) output.note(line)
+    for (const line of yes ? unacceptedLines(terms, all) : wantedLines(terms, all)) output.note(line)
     if (!yes) refuseWithoutTerminal(context)
     return admitted
   }
   const width = output.stderrColumns
   output.note(clusterHeading(snapshot, connected.name, connected.readOnly))
   for (const line of [...adviceText(situation), ...more]) output.note(line)
-  const left = leftOf(plan).map(skipRemark)
-  // Where there are groups the plan's text has them.
-  if (!isGrouped(left, all)) noteReported(output, left, all)
-  for (const line of planText(plan, { width, all })) output.note(line)
+  for (const line of planDetails(plan, { width, all }, terms)) output.note(line)
   for (const line of refusedLines(terms)) output.note(line)
-  const admitted = await askForAcknowledgements(context, plan, terms)
+  const admitted = await askForAcknowledgements(context, plan, terms, all)
+  // The totals stand right above the question.
+  for (const line of planSummary(admitted)) output.note(line)
   if (admitted.partitions.length > 0) {
-    // The totals stand right above the question.
-    if (admitted !== plan || terms.wanted.length > 0) for (const line of planSummary(admitted)) output.note(line)
     await noteCut(context, connected, admitted, saving)
     await confirm(context, electText(admitted.partitions.length, confirmedName(connected.name, plan.clusterId)), false)
     await refuseWhatBegan(context, connected, { ...planned, plan: admitted }, options, whileDown)
@@ -196,6 +191,7 @@ async function askForAcknowledgements(
   context: CommandContext,
   plan: RecoveryPlan,
   terms: Terms,
+  all: boolean,
 ): Promise<RecoveryPlan> {
   const typed = new Set<string>()
   const leftOut = new Set<PlannedPartition>()
@@ -203,7 +199,7 @@ async function askForAcknowledgements(
     const asked = partitions.filter((planned) => !leftOut.has(planned))
     if (asked.length === 0) continue
     const wanted = { code, partitions: asked }
-    for (const line of askedLines(wanted)) context.output.note(line)
+    for (const line of askedLines(wanted, all)) context.output.note(line)
     if (await confirmPart(context, acceptText(code, asked.length))) typed.add(code)
     else for (const planned of asked) leftOut.add(planned)
   }

@@ -1,3 +1,4 @@
+import { partitionName } from '../../cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { runPlan } from '../../recovery/apply/apply-plan.js'
 import type { RecoveryReport } from '../../recovery/apply/outcome.js'
@@ -15,7 +16,7 @@ import { withResetCommands } from '../json/consumers-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { noteFailures, reportText } from '../text/report-text.js'
+import { failuresOf, noteFailures, reportText } from '../text/report-text.js'
 import type { Connected } from './connected.js'
 import { unfinishedOf } from './journals.js'
 import { keepReport } from './keep-report.js'
@@ -85,6 +86,7 @@ export async function electAndReport(
     salvage = null,
     beside = {},
     consumers = null,
+    wasPreviewed = false,
   }: {
     readonly all: boolean
     /** Lines for below the report. */
@@ -95,13 +97,17 @@ export async function electAndReport(
     readonly beside?: object
     /** What was read before the election of those who read its partitions; null: it is not asked for. */
     readonly consumers?: ConsumersRead | null
+    /** The operator has just read why the plan skips partitions. */
+    readonly wasPreviewed?: boolean
   },
 ): Promise<number> {
   const { output } = context
   const report = await applyNotingDisks(connected.memory, planned.plan, () =>
     electWithProgress(context, connected, planned, options, salvage),
   )
-  noteFailures(output, report, all, connected.connection)
+  const explained = new Set(wasPreviewed ? planned.plan.skipped.map(partitionName) : [])
+  const failures = failuresOf(report).filter((failure) => !explained.has(partitionName(failure)))
+  noteFailures(output, report, all, connected.connection, failures)
   const clusterName = connected.reportName
   const kept = await keepReport(output, connected.memory, { clusterName, report, plan: planned.plan, salvage })
   const impact =
@@ -115,7 +121,7 @@ export async function electAndReport(
     })
   } else {
     output.text([
-      ...reportText(report, planned.plan, { width: output.columns, all }),
+      ...reportText(report, planned.plan, { width: output.columns, all }, failures),
       ...(impact === null ? [] : impactLines(impact, all, connected.tools)),
       ...nextSteps(report),
       ...kept,

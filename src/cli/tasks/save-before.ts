@@ -15,7 +15,7 @@ import type { CommandContext } from '../process/context.js'
 import { CliError, InterruptedError } from '../process/exit.js'
 import { namesText } from '../text/grouping.js'
 import { noteReported } from '../text/noted.js'
-import { incompleteIn, readAnywayLines, takenText } from '../text/taken-text.js'
+import { incompleteIn, readAnywayLines, savedBeforeText } from '../text/taken-text.js'
 import { askedLines } from '../text/terms-text.js'
 import { refuseWhatBegan } from './confirm-election.js'
 import type { Connected } from './connected.js'
@@ -68,7 +68,7 @@ export async function saveBefore(
   return {
     planned: { ...planned, plan },
     report,
-    lines: takenText(report, connected.connection, context.output.columns),
+    lines: savedBeforeText(report, connected.connection, context.output.columns),
     options:
       options.timeLimitMs === undefined
         ? options

@@ -1,14 +1,14 @@
 import type { ReadProblem } from '../../cluster/snapshot.js'
 import type { Output } from '../process/output.js'
-import { isGrouped, type Remark, reasonLines } from './grouping.js'
+import { type Remark, reasonLines } from './grouping.js'
 
 /**
  * What was not done, on stderr. For a script each is one line, `topic-partition: code: reason` (docs/commands.md). On a terminal those with the same
- * reason are one line, and none at all where stdout, on the same terminal, has those groups (`groupsShown`).
+ * reason are one line, and none at all where stdout, on the same terminal, has the reasons (`isInText`).
  */
-export function noteReported(output: Output, reported: readonly Remark[], all: boolean, groupsShown = false): void {
+export function noteReported(output: Output, reported: readonly Remark[], all: boolean, isInText = false): void {
   const script = output.stderrColumns === null
-  if (!script && groupsShown && output.columns !== null && isGrouped(reported, all)) return
+  if (!script && isInText && output.columns !== null) return
   for (const line of reasonLines(reported, all || script)) output.note(line)
 }
 

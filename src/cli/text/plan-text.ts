@@ -23,6 +23,7 @@ import {
   type Remark,
   reasonLines,
 } from './grouping.js'
+import { isInTerms, type ShownTerms } from './terms-text.js'
 import { counted, ids, leastLossText, lossText, numberText } from './words.js'
 
 export interface PlanTextOptions {
@@ -34,14 +35,21 @@ export interface PlanTextOptions {
 
 const TOPICS = 10
 
-/** A plan for people: what would be elected and what that loses, then the warnings, then what is left, the totals last. */
-export function planText(plan: RecoveryPlan, { width, all }: PlanTextOptions): string[] {
+/**
+ * A plan for people: what would be elected and what that loses, the warnings, what is not planned, the totals last.
+ * @param terms printed beside it: their reasons are not repeated as warnings
+ */
+export function planText(plan: RecoveryPlan, options: PlanTextOptions, terms?: ShownTerms): string[] {
+  return [...planDetails(plan, options, terms), ...planSummary(plan)]
+}
+
+/** planText without the totals. */
+export function planDetails(plan: RecoveryPlan, { width, all }: PlanTextOptions, terms?: ShownTerms): string[] {
   return [
     ...partitionLines(plan.partitions, width, all),
     ...reasonLines(plan.partitions.flatMap(equalLogsRemark), all),
-    ...warningLines(plan.partitions, all),
-    ...leftText(plan, all),
-    ...planSummary(plan),
+    ...warningLines(plan.partitions, all, terms),
+    ...leftText(plan, { width, all }),
   ]
 }
 
@@ -115,9 +123,12 @@ function partitionRows(partitions: readonly PlannedPartition[], width: number | 
   )
 }
 
-function warningLines(partitions: readonly PlannedPartition[], all: boolean): string[] {
+function warningLines(partitions: readonly PlannedPartition[], all: boolean, terms?: ShownTerms): string[] {
+  const isShown = terms === undefined ? () => false : isInTerms(terms)
   const warnings = worstFirst(partitions).flatMap((planned) =>
-    planned.warnings.map(({ code, text }) => warningRemark(planned, code, text)),
+    planned.warnings
+      .filter((warning) => !isShown(planned, warning))
+      .map(({ code, text }) => warningRemark(planned, code, text)),
   )
   if (!isGrouped(warnings, all)) {
     return warnings.map((one) => `${partitionName(one)}: warning ${one.code}: ${one.text}`)
@@ -131,11 +142,11 @@ function warningRemark(planned: PlannedPartition, code: WarningCode, text: strin
   return { topic, partition, code, text, ...(weight === undefined ? {} : { weight }) }
 }
 
-/** What needs a decision, so that it stands with the plan; each by name goes to stderr. */
-function leftText(plan: RecoveryPlan, all: boolean): string[] {
+/** On a terminal the reasons are part of the plan. A script gets them on stderr alone (noteReported). */
+function leftText(plan: RecoveryPlan, { width, all }: PlanTextOptions): string[] {
   const left = leftOf(plan).map(skipRemark)
-  if (!isGrouped(left, all)) return []
-  return groupedLines(left).map((line) => `left ${line}`)
+  if (width === null || left.length === 0) return []
+  return ['Not planned:', ...reasonLines(left, all).map((line) => `  ${line}`)]
 }
 
 /** The totals: how many, how, what is lost, what is left and why. What stands right above a question. */
@@ -150,14 +161,7 @@ export function planSummary(plan: RecoveryPlan): string[] {
       : `of it committed at least ${committedText(partitions)}`
   const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && lost.atLeast === 0))
   const methods = codesText(partitions.map(({ method }) => ({ code: method })))
-  const alarmed = partitions.filter(({ warnings }) => warnings.some(({ code }) => code === 'alarmedLeader'))
-  const leaders = [...new Set(alarmed.map(({ designatedLeader }) => designatedLeader))]
   return [
-    ...(alarmed.length === 0
-      ? []
-      : [
-          `WARNING: ${counted(alarmed.length, 'partition')} would get broker ${leaders.join(', ')} as leader, which the ALARM says to stop`,
-        ]),
     `plan ${plan.planId} for ${plan.clusterId}: ${counted(partitions.length, 'partition')} planned, ${numberText(left.length)} awaiting your decision, ${numberText(led)} with a leader already`,
     ...(partitions.length === 0
       ? []

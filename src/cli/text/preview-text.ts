@@ -13,10 +13,10 @@ export function ageText({ createdAt }: RecoveryPlan, now: Date, changes: readonl
   return `This plan was made ${durationText(now.getTime() - createdAt.getTime())} ago (${createdAt.toISOString()}); what is below is as of then.${since.length === 0 ? '' : ` Since then: ${since.join(', ')}.`}`
 }
 
-/** What of a saved plan must not be done any more, in groups. */
-export function staleText(stale: readonly Remark[], planned: number): string[] {
+/** What of a saved plan must not be done any more, and on a terminal why: a script gets the reasons on stderr. */
+export function staleText(stale: readonly Remark[], planned: number, { width, all }: PlanTextOptions): string[] {
   if (stale.length === 0) return []
-  const lines = reasonLines(stale, false, (one) => `${partitionName(one)}: ${one.text}`)
+  const lines = width === null ? [] : reasonLines(stale, all, (one) => `${partitionName(one)}: ${one.text}`)
   return [
     `CHANGED SINCE THE PLAN, and skipped by elect: ${numberText(stale.length)} of ${counted(planned, 'partition')}`,
     ...lines.map((line) => `  ${line}`),

@@ -10,36 +10,57 @@ import {
   outcomeLossText,
   RESULT_WORDS,
 } from '../../recovery/apply/report.js'
+import { uncountedLossLines } from '../../recovery/planning/loss-summary.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
-import { secondsText } from '../../text/wording.js'
+import { lostOffsetsText, secondsText } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { Output } from '../process/output.js'
 import { columns } from './columns.js'
 import { runLines } from './command-line.js'
-import { byTopic, codesText, groupedLines, isGrouped, listsEach, type Remark } from './grouping.js'
+import { byTopic, codesText, listsEach, type Remark, reasonLines } from './grouping.js'
 import { noteReported } from './noted.js'
 import type { PlanTextOptions } from './plan-text.js'
-import { counted, leastLossText, lossText, numberText } from './words.js'
+import { counted, lossText, numberText } from './words.js'
 
-/** What became of each partition, then the sums. A loss is never a bare number where a replica was not read. */
-export function reportText(report: RecoveryReport, plan: RecoveryPlan, { width, all }: PlanTextOptions): string[] {
-  const { outcome } = report
+/**
+ * What became of each partition, then the sums. A loss is never a bare number where a replica was not read.
+ * @param failures their reasons are part of the report on a terminal; a script gets them on stderr alone
+ */
+export function reportText(
+  report: RecoveryReport,
+  plan: RecoveryPlan,
+  { width, all }: PlanTextOptions,
+  failures: readonly Remark[] = failuresOf(report),
+): string[] {
+  // A row would only repeat the name of a skipped partition.
+  const outcome = report.outcome.filter(({ result }) => all || result !== 'skipped')
   const incomplete = incompleteIn(plan)
   const { sums, total, unknown } = lossVerdict(report, plan)
   return [
     ...(listsEach(outcome.length, all)
       ? outcomeRows(outcome, incomplete, width)
       : topicRows(outcome, incomplete, width)),
-    ...(isGrouped(failuresOf(report), all) ? groupedLines(failuresOf(report)) : []),
+    ...(width === null ? [] : reasonLines(failures, all)),
     ...total,
-    ...unknown,
-    ...(sums === null
-      ? []
-      : [
-          `lost by the ${numberText(sums.elected)} elected: predicted ${leastLossText(sums.predicted)}${committedText(sums)}, measured ${measuredText(sums)}`,
-        ]),
+    ...(sums === null ? unknown : [lostText(sums), ...furtherLossLines(report, plan)]),
     `${summaryText(report)} in ${secondsText(report.durationMs)}`,
   ]
+}
+
+/** "Lost by 8 elections: 1,833 + ? offsets, as predicted. At least 523 had been committed." */
+function lostText(sums: LossSums): string {
+  const { elected, predicted, measured, measuredIn, committed } = sums
+  const isAsPredicted = measuredIn === elected && measured?.atLeast === predicted.atLeast
+  const measurement = measured === null ? 'not measured' : `${measuredText(sums)} measured`
+  const lost = `${lostOffsetsText(predicted)}${isAsPredicted ? ', as predicted' : ` predicted, ${measurement}`}`
+  const ofThese = committed === 0 ? '' : ` At least ${numberText(committed)} had been committed.`
+  return `Lost by ${counted(elected, 'election')}: ${lost}.${ofThese}`
+}
+
+/** What the `?` of a counted loss stands for. */
+function furtherLossLines({ outcome }: RecoveryReport, { partitions }: RecoveryPlan): string[] {
+  const elected = new Set(outcome.filter(({ result }) => result === 'elected').map(partitionName))
+  return uncountedLossLines(partitions.filter((planned) => elected.has(partitionName(planned))))
 }
 
 function outcomeRows(
@@ -93,10 +114,6 @@ function topicRows(
   ]
 }
 
-function committedText({ committed }: LossSums): string {
-  return committed === 0 ? '' : `, of it committed at least ${numberText(committed)}`
-}
-
 /** "-" where nothing was elected, or measured: never 0 for what was not measured. */
 function measuredText({ measured, measuredIn, elected }: LossSums): string {
   if (measured === null) return '-'
@@ -127,8 +144,9 @@ export function noteFailures(
   report: RecoveryReport,
   all: boolean,
   connection: ConnectionOptions,
+  failures: readonly Remark[] = failuresOf(report),
 ): void {
-  noteReported(output, failuresOf(report), all, !output.json)
+  noteReported(output, failures, all, !output.json)
   if (report.openJournal !== null) {
     output.note(`some assignments are not known to be as before (${report.openJournal}); restore them with:`)
     for (const line of runLines(connection, ['restore'], output.stderrColumns)) output.note(line)

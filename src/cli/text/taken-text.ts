@@ -26,20 +26,28 @@ export function takenText(
       : [`${offsetsText(totals.saved - totals.records)} without a record: markers of transactions, or compacted`]),
     ...(notRead.length === 0 ? [] : [unreadText(notRead)]),
     ...readAnywayLines({ failingBrokers }),
-    // A salvage of nothing but a COMMIT marker still brings its transaction back.
-    ...(totals.bytes === 0 || toProduce.length === 0
-      ? []
-      : [
-          ...nextLines({}, { why: 'look at what was saved', words: ['salvage', 'show', folder] }, width),
-          ...nextLines(
-            connection,
-            {
-              why: 'once its partitions have leaders, produce it again (it asks first)',
-              words: ['salvage', 'produce', ...toProduce],
-            },
-            width,
-          ),
-        ]),
+    ...usingLines({ folder, partitions }, connection, width, toProduce),
+  ]
+}
+
+/** takenText below an election's report. The preview and the report have named what was not read. */
+export function savedBeforeText(report: SalvageReport, connection: ConnectionOptions, width: number | null): string[] {
+  const { folder } = report
+  return [`${savedText(salvageTotals(report))} in ${folder}`, ...usingLines(report, connection, width, [folder])]
+}
+
+function usingLines(
+  { folder, partitions }: Pick<SalvageReport, 'folder' | 'partitions'>,
+  connection: ConnectionOptions,
+  width: number | null,
+  toProduce: readonly string[],
+): string[] {
+  // A salvage of nothing but a COMMIT marker still brings its transaction back.
+  if (salvageTotals({ partitions }).bytes === 0 || toProduce.length === 0) return []
+  const why = 'once its partitions have leaders, produce it again (it asks first)'
+  return [
+    ...nextLines({}, { why: 'look at what was saved', words: ['salvage', 'show', folder] }, width),
+    ...nextLines(connection, { why, words: ['salvage', 'produce', ...toProduce] }, width),
   ]
 }
 

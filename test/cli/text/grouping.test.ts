@@ -76,8 +76,9 @@ describe('on stderr', () => {
   test('a terminal gets groups, and none twice where stdout shows them there too', () => {
     expect(noted(FIVE, { stdout: null, stderr: 80 }, false, true)).toHaveLength(1)
     expect(noted(FIVE, { stdout: 80, stderr: 80 }, false, true)).toEqual([])
-    expect(noted(FIVE, { stdout: 80, stderr: 80 }, true, true)).toHaveLength(5)
-    // What is not grouped is on stderr alone.
-    expect(noted([told(0, 'a')], { stdout: 80, stderr: 80 }, false, true)).toEqual(['orders-0: noCandidate: a'])
+    expect(noted(FIVE, { stdout: 80, stderr: 80 }, true, true)).toEqual([])
+    expect(noted(FIVE, { stdout: null, stderr: 80 }, true, true)).toHaveLength(5)
+    // What stdout does not show is on stderr.
+    expect(noted([told(0, 'a')], { stdout: 80, stderr: 80 })).toEqual(['orders-0: noCandidate: a'])
   })
 })
