@@ -1,3 +1,4 @@
+import type { PendingMove } from '../../cluster/cluster.js'
 import {
   knownLeader,
   leaderText,
@@ -5,12 +6,14 @@ import {
   type PartitionState,
   sameTopic,
 } from '../../cluster/snapshot.js'
+import { brokerList } from '../../text/wording.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import { acceptableAsLeader, predictedWinner } from '../planning/predicted-winner.js'
 import { changedSince } from '../planning/stale.js'
+import { plannedDuringMove } from '../planning/warnings.js'
 import type { Candidate, Verdict } from './candidate.js'
 import type { Reading } from './reading.js'
-import { sameMembers, sameOrder } from './restore-guard.js'
+import { keepsTarget, sameMembers, sameOrder } from './restore-guard.js'
 import type { Run } from './run.js'
 
 export type Assessment =
@@ -59,7 +62,8 @@ function judged(candidate: Candidate, state: PartitionState, run: Run, context: 
   if (evidence === null) return stale('unread', 'its logs were not read')
   if (!sameMembers(state.replicas, planned.electionOrder))
     return stale('replicas', 'its replicas are not those of the plan')
-  if (context.reassigning.has(candidate.name)) return stale('reassigning', 'a reassignment of it is in progress')
+  const obstacle = obstacleOfMove(candidate, state, context.reassigning.get(candidate.name))
+  if (obstacle !== null) return stale('reassigning', obstacle)
   // In ZooKeeper mode a mere re-ordering may raise the epoch; there it does not show a change between it and the election.
   const epochIsOurs = run.options.mode === 'zookeeper' && candidate.touched
   const leaderEpoch = epochIsOurs ? evidence.state.leaderEpoch : state.leaderEpoch
@@ -77,6 +81,26 @@ function judged(candidate: Candidate, state: PartitionState, run: Run, context: 
   if (winner.kind === 'broker' && winner.broker === designatedLeader) return { kind: 'ready' }
   const now = winner.kind === 'broker' ? `broker ${winner.broker}` : winner.kind === 'none' ? 'no replica' : 'unknown'
   return stale('winner', `Kafka would no longer elect broker ${designatedLeader} (now: ${now})`)
+}
+
+/** Why its reassignment, or the end of one, forbids the next write; null: it does not. */
+function obstacleOfMove(
+  candidate: Candidate,
+  { isr }: PartitionState,
+  pending: PendingMove | undefined,
+): string | null {
+  const { planned, target, touched } = candidate
+  // In ZooKeeper mode our own order ends a reassignment that only removes replicas, until the target is restored.
+  if (pending === undefined) return target === null || touched ? null : 'its reassignment ended: make a new plan'
+  if (target === null || !plannedDuringMove(planned)) return 'a reassignment of it began since the plan was made'
+  if (!(touched ? keepsTarget(candidate.journalled, pending) : sameOrder(pending.target, target))) {
+    return `the target of its reassignment changed to [${pending.target.join(', ')}]: make a new plan`
+  }
+  // Kafka completes a reassignment before it elects. Without ELR a dead leader stays in the ISR, and counts for that.
+  const { adding, removing } = pending
+  const awaited = adding.length < removing.length ? pending.target : adding
+  if (!removing.includes(planned.designatedLeader) || !awaited.every((id) => isr.includes(id))) return null
+  return `any election completes its reassignment and deletes the replica on broker ${planned.designatedLeader}: save that log with kafka-recovery salvage take, then start ${brokerList(isr)}`
 }
 
 /** What a state that shows a leader, or is of another topic of that name, means: it settles the partition. Null: it does not. */

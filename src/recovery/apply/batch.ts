@@ -2,6 +2,7 @@ import { errorText } from '../../text/error-text.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { Candidate, undecided, type Verdict } from './candidate.js'
 import { electStep } from './elect-step.js'
+import { confirmHandovers } from './handover.js'
 import { correctByLaterState, findLeadersOfStale } from './later-state.js'
 import { type Elected, electedAmong } from './measure.js'
 import type { PartitionOutcome } from './outcome.js'
@@ -49,6 +50,7 @@ export async function runBatch(run: Run, planned: readonly PlannedPartition[], b
       run,
       candidates.filter((one) => one.touched && !orders.states.has(one.name)),
     )
+    await confirmHandovers(run, candidates)
     await findLeadersOfStale(run, candidates)
   }
   return {

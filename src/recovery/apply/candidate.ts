@@ -1,5 +1,6 @@
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import { type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import type { JournalledOrder } from '../journal/entry.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import type { Reordering } from './order-to-restore.js'
 
@@ -21,6 +22,8 @@ export class Candidate {
   reordering: Reordering | null = null
   /** The assignment as it was before anything was sent. */
   original: readonly number[] = []
+  /** The target of the reassignment that was pending before anything was sent; null: none was. */
+  target: readonly number[] | null = null
   /** An order that is neither the original nor ours, seen after ours was sent: someone else changed it at the same time. */
   othersOrder: readonly number[] | null = null
   /** Election requests that named it and may have left. */
@@ -50,6 +53,12 @@ export class Candidate {
   /** The order that must stand when the election is sent. */
   get orderForElection(): readonly number[] {
     return this.planned.method === 'reorder' ? this.planned.electionOrder : this.original
+  }
+
+  /** What the journal records of its re-ordering. */
+  get journalled(): JournalledOrder {
+    const { topic, topicId, partition, electionOrder } = this.planned
+    return { topic, topicId, partition, original: this.target ?? this.original, election: electionOrder }
   }
 
   /** The first verdict stands. */

@@ -1,4 +1,4 @@
-import { type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { knownLeader, type PartitionState, partitionName } from '../../cluster/snapshot.js'
 import { chunks } from '../../lib/groups.js'
 import { errorText } from '../../text/error-text.js'
 import type { PlannedPartition } from '../planning/plan.js'
@@ -21,9 +21,12 @@ export type Losses = ReadonlyMap<string, number>
 const MEASURED_AT_ONCE = 20_000
 
 export function electedAmong(candidates: readonly Candidate[]): Elected[] {
-  return candidates.flatMap(({ planned, verdict, lastState: state }) =>
-    verdict?.kind === 'elected' && state !== null ? [{ planned, leader: verdict.leader, state }] : [],
-  )
+  return candidates.flatMap(({ planned, verdict, lastState: state }) => {
+    if (verdict?.kind !== 'elected' || state === null) return []
+    // A reassignment may have removed the elected replica since: its successor holds its log.
+    const leader = state.replicas.includes(verdict.leader) ? verdict.leader : knownLeader(state.leader)
+    return leader === null ? [] : [{ planned, leader, state }]
+  })
 }
 
 /**

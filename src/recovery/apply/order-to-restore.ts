@@ -4,7 +4,7 @@ import type { JournalledOrder } from '../journal/entry.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import type { OrdersOfCluster } from './ports.js'
 import { isOlder, type Reading } from './reading.js'
-import { judgeRestore, type RestoreVerdict, reassignmentJson, sameOrder } from './restore-guard.js'
+import { judgeRestore, type RestoreVerdict, reassignmentJson, showsElectionOrder } from './restore-guard.js'
 import type { RetryPolicy } from './retry.js'
 
 /** What is known of the re-ordering that is to be undone. */
@@ -116,7 +116,7 @@ export function nextStep(one: Pending, reading: Reading, deps: RestoreDeps): Ord
   const shown = reading.states.get(one.name)
   // Another broker may answer now, whose view is behind: the original order that it shows is that from before our re-ordering.
   const state = shown !== undefined && isOlder(shown, one.newest) ? undefined : shown
-  if (reordering === 'never' && (state === undefined || !sameOrder(state.replicas, order.election))) {
+  if (reordering === 'never' && (state === undefined || !showsElectionOrder(order, state.replicas))) {
     // Nothing of ours is in place; what else became of it is not for us to report here.
     return { kind: 'original', restored: false }
   }
@@ -132,7 +132,7 @@ export function nextStep(one: Pending, reading: Reading, deps: RestoreDeps): Ord
   one.newest = state
   const { hasLeader } = one.item
   const context = { ...deps, brokers: reading.brokers }
-  const verdict = judgeRestore(order, state, context, reading.reassigning.has(one.name), hasLeader)
+  const verdict = judgeRestore(order, state, context, reading.reassigning.get(one.name), hasLeader)
   switch (verdict.kind) {
     case 'gone':
       return verdict
@@ -144,6 +144,8 @@ export function nextStep(one: Pending, reading: Reading, deps: RestoreDeps): Ord
       }
       return leftAs(verdict, order, deps)
     case 'original':
+      // During a reassignment, our order and the original target can both show at once.
+      one.seen ||= showsElectionOrder(order, state.replicas)
       // One that is not seen yet may still show: do not take the view before it for the end.
       if (one.sends === 0 && !one.seen && deps.ifNeverSeen === 'open') {
         return late

@@ -18,6 +18,7 @@ export async function readAgain(run: Run, candidates: readonly Candidate[], batc
     const state = reading.states.get(candidate.name)
     if (state === undefined || state.leader !== null) return []
     candidate.original = state.replicas
+    candidate.target = reading.reassigning.get(candidate.name)?.target ?? null
     return [state]
   })
   if (toRead.length > 0) {

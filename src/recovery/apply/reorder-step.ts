@@ -1,7 +1,7 @@
 import { errorText } from '../../text/error-text.js'
 import { assess } from './assess.js'
 import { type Candidate, undecided } from './candidate.js'
-import { sameOrder } from './restore-guard.js'
+import { requestFor, sameOrder } from './restore-guard.js'
 import { enterPhase, namesOf, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
@@ -28,13 +28,7 @@ export async function reorderStep(run: Run, candidates: readonly Candidate[], ba
 }
 
 async function announce(run: Run, candidates: readonly Candidate[], batch: number): Promise<boolean> {
-  const orders = candidates.map(({ planned, original }) => ({
-    topic: planned.topic,
-    topicId: planned.topicId,
-    partition: planned.partition,
-    original,
-    election: planned.electionOrder,
-  }))
+  const orders = candidates.map(({ journalled }) => journalled)
   try {
     await run.journal.append({ type: 'about-to-reorder', clusterId: run.plan.clusterId, batch, orders })
     return true
@@ -64,11 +58,7 @@ async function reorderOnce(run: Run, candidates: readonly Candidate[], last: boo
     else again.push(candidate)
   }
   if (ready.length === 0) return again
-  const orders = ready.map(({ planned: { topic, partition, electionOrder } }) => ({
-    topic,
-    partition,
-    replicas: electionOrder,
-  }))
+  const orders = ready.map(({ journalled }) => requestFor(journalled, 'election'))
   run.emit({ type: 'request', purpose: 're-order', partitions: orders.length })
   const written = await sendWrite(orders, () => run.cluster.reorder(orders, run.options.requestTimeoutMs))
   for (const candidate of ready) {

@@ -2,6 +2,7 @@ import type { AssignmentOrder } from '../../cluster/cluster.js'
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import { groupByTopic } from '../../cluster/snapshot.js'
 import type { PlannedPartition, RecoveryPlan } from '../planning/plan.js'
+import { plannedDuringMove } from '../planning/warnings.js'
 import { MAX_BATCH } from './ports.js'
 import { sameOrder } from './restore-guard.js'
 
@@ -21,8 +22,9 @@ interface PreviewedAlter {
   readonly batch: number
   readonly timeoutMs: number
   /** Null: version 0 has no such field. */
-  readonly allowReplicationFactorChange: false | null
-  readonly orders: readonly AssignmentOrder[]
+  readonly allowReplicationFactorChange: boolean | null
+  /** `lessRemoved`: sent without the replicas that its reassignment removes, which are read right before. */
+  readonly orders: readonly (AssignmentOrder & { readonly lessRemoved?: true })[]
 }
 
 interface PreviewedElection {
@@ -67,11 +69,12 @@ export function previewRequests(
         to: target.to,
         batch,
         timeoutMs,
-        allowReplicationFactorChange: target.alterVersion >= 1 ? false : null,
+        allowReplicationFactorChange: target.alterVersion >= 1 ? reordered.some(plannedDuringMove) : null,
         orders: reordered.map((planned) => ({
           topic: planned.topic,
           partition: planned.partition,
           replicas: replicasOf(planned),
+          ...(purpose === RESTORE_PURPOSE && plannedDuringMove(planned) ? { lessRemoved: true } : {}),
         })),
       })
     }
@@ -115,10 +118,14 @@ export function requestLines(request: PreviewedRequest): string[] {
     })
     return [`${head}: election type ${type}, timeout ${request.timeoutMs} ms`, ...topics]
   }
-  const allow = request.allowReplicationFactorChange === null ? '' : ', AllowReplicationFactorChange false'
+  const change = request.allowReplicationFactorChange
+  const allow = change === null ? '' : `, AllowReplicationFactorChange ${change}`
   const topics = [...groupByTopic(request.orders)].map(
-    ([topic, group]) =>
-      `  ${topic}: ${group.map(({ partition, replicas }) => `${partition} to [${replicas.join(', ')}]`).join(', ')}`,
+    ([topic, group]) => `  ${topic}: ${group.map(orderText).join(', ')}`,
   )
   return [`${head}: timeout ${request.timeoutMs} ms${allow}`, ...topics]
+}
+
+function orderText({ partition, replicas, lessRemoved }: PreviewedAlter['orders'][number]): string {
+  return `${partition} to [${replicas.join(', ')}]${lessRemoved ? ' without the replicas being removed' : ''}`
 }

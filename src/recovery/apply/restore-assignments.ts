@@ -5,7 +5,7 @@ import type { JournalledOrder } from '../journal/entry.js'
 import { nextStep, type OrderResult, type OrderToRestore, type Pending, type RestoreDeps } from './order-to-restore.js'
 import type { OrdersOfCluster } from './ports.js'
 import { ClusterLostError, type Reading, readStates } from './reading.js'
-import { reassignmentJson } from './restore-guard.js'
+import { reassignmentJson, requestFor } from './restore-guard.js'
 import { delayBeforeRetry, LOOK_AGAIN } from './retry.js'
 import { sendWrite, type WriteResult } from './write.js'
 
@@ -106,11 +106,7 @@ async function readWithElrIfLeaderless(
 
 /** True where nothing transient came in between. */
 async function send(ready: readonly Pending[], deps: RestoreDeps, results: Map<string, OrderResult>): Promise<boolean> {
-  const orders = ready.map(({ item }) => ({
-    topic: item.order.topic,
-    partition: item.order.partition,
-    replicas: item.order.original,
-  }))
+  const orders = ready.map(({ item }) => requestFor(item.order, 'original'))
   deps.onRequest(orders.length)
   const written = await sendWrite(orders, () => deps.cluster.reorder(orders, deps.requestTimeoutMs))
   let good = true

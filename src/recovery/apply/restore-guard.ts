@@ -1,3 +1,4 @@
+import type { AssignmentOrder, PendingMove } from '../../cluster/cluster.js'
 import { type PartitionState, partitionName, sameTopic, type TopicPartition } from '../../cluster/snapshot.js'
 import { brokerList } from '../../text/wording.js'
 import type { JournalledOrder } from '../journal/entry.js'
@@ -24,7 +25,7 @@ export type RestoreVerdict =
 
 /**
  * Whether an order may be restored, by the state read just now (docs/safety.md): same topic, exactly our order, no
- * reassignment in progress, and a leader, or no replica that would become leader by role at the mere touch (docs/kafka.md, an emptied leader).
+ * reassignment to other members than the journalled ones, and a leader, or no replica that would become leader by role at the mere touch (docs/kafka.md, an emptied leader).
  *
  * @param hasLeader the controller says that it has one, whatever `state` shows: then no touch elects
  */
@@ -32,20 +33,20 @@ export function judgeRestore(
   order: JournalledOrder,
   state: PartitionState,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
-  reassigning: boolean,
+  pending: PendingMove | undefined,
   hasLeader = false,
 ): RestoreVerdict {
   if (!sameTopic(order, state.topicId)) return { kind: 'gone', reason: 'the topic was deleted and created again' }
   const leads = hasLeader || state.leader !== null
-  const ours = sameOrder(state.replicas, order.election)
+  const ours = showsElectionOrder(order, state.replicas)
   const members = sameMembers(state.replicas, order.original)
   const standing = ours ? 'ours' : members ? 'othersOrder' : 'othersMembers'
   // The same members may be in progress to others, or to fewer: nothing may cancel that.
-  if (reassigning) {
+  if (pending !== undefined && !keepsTarget(order, pending)) {
     const reason = `a reassignment by another client is in progress (now [${state.replicas.join(', ')}]); wait until it is done`
     return { kind: 'left', reason, standing, byHand: false }
   }
-  if (sameOrder(state.replicas, order.original)) return { kind: 'original' }
+  if (showsOriginal(order, state.replicas, pending)) return { kind: 'original' }
   if (!ours) {
     const reason = `someone else has changed its assignment to [${state.replicas.join(', ')}]`
     // Without a leader it may be the order of someone's election: nothing may come between the two.
@@ -54,7 +55,12 @@ export function judgeRestore(
   if (leads) return { kind: 'ours' }
   const unclean = context.topicConfigs.get(state.topic)?.uncleanLeaderElection === true
   const acceptable = acceptableAsLeader(state, context.brokers)
-  const winner = predictedWinner(state, order.original, acceptable, unclean ? 'unclean' : 'touch')
+  const winner = predictedWinner(
+    state,
+    [...new Set([...order.original, ...state.replicas])],
+    acceptable,
+    unclean ? 'unclean' : 'touch',
+  )
   if (winner.kind === 'none') return { kind: 'ours' }
   const elected = winner.kind === 'broker' ? `broker ${winner.broker}` : `one of ${brokerList(winner.among)}`
   return {
@@ -63,6 +69,35 @@ export function judgeRestore(
     standing: 'ours',
     byHand: true,
   }
+}
+
+/**
+ * Whether a pending reassignment is the one that was journalled. A list of all replicas only re-orders it in KRaft mode,
+ * and becomes its target in ZooKeeper mode (docs/kafka.md).
+ */
+export function keepsTarget({ original, election }: JournalledOrder, { target }: PendingMove): boolean {
+  return sameMembers(target, original) || sameOrder(target, election)
+}
+
+/** Our order stands: whole, or without the replicas that a reassignment has removed since. */
+export function showsElectionOrder({ original, election }: JournalledOrder, replicas: readonly number[]): boolean {
+  const remaining = election.filter((id) => original.includes(id))
+  return sameOrder(replicas, election) || sameOrder(replicas, remaining)
+}
+
+/** The original order stands. Replicas that are being removed may follow it, in the order that Kafka gives them. */
+function showsOriginal(order: JournalledOrder, replicas: readonly number[], pending: PendingMove | undefined): boolean {
+  const { original, election } = order
+  if (!sameOrder(replicas.slice(0, original.length), original)) return false
+  if (pending !== undefined) return sameOrder(pending.target, original)
+  // A broker may still show the removed replicas after the controller has completed the reassignment.
+  return replicas.length === original.length || (sameMembers(replicas, election) && !sameOrder(replicas, election))
+}
+
+/** The request that sets one of the two orders. */
+export function requestFor(order: JournalledOrder, which: 'election' | 'original'): AssignmentOrder {
+  const { topic, partition, original, election } = order
+  return { topic, partition, replicas: order[which], ...(original.length < election.length ? { resizes: true } : {}) }
 }
 
 export function sameOrder(a: readonly number[], b: readonly number[]): boolean {

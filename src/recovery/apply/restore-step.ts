@@ -30,9 +30,7 @@ async function restoreChanged(
 ): Promise<RestoreResults> {
   await noteInJournal(run, { type: 'about-to-put-back', partitions: namesOf(changed.map((one) => one.candidate)) })
   const items = changed.map(({ candidate, reordering }) => {
-    const { topic, topicId, partition, electionOrder } = candidate.planned
-    const { original, reorderings, lateReorderingUntil, lateElectionUntil, hasLeader, othersOrder } = candidate
-    const order = { topic, topicId, partition, original, election: electionOrder }
+    const { journalled: order, reorderings, lateReorderingUntil, lateElectionUntil, hasLeader, othersOrder } = candidate
     return {
       order,
       reordering,

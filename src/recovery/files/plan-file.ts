@@ -74,6 +74,7 @@ const warning = z.object({
     'tiered',
     'compacted',
     'uncleanEnabled',
+    'reassigning',
     'accepted',
     'alarmedLeader',
     'salvageIncomplete',

@@ -15,7 +15,10 @@ export interface ProcessIdentity {
   readonly pidNamespace: string | null
 }
 
-/** An assignment that is about to be re-ordered: all that putting it back needs. Both orders have the same members. */
+/**
+ * An assignment that is about to be re-ordered: all that restoring it needs. `election` has every replica. During a
+ * reassignment `original` is its target, and lacks the replicas that are being removed.
+ */
 export interface JournalledOrder extends TopicPartition {
   readonly topicId: string | null
   readonly original: readonly number[]

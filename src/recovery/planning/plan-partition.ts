@@ -34,7 +34,7 @@ export interface LeaderChoice {
 
 /**
  * Decides one partition: planned, or needing a decision with the reason. Pure; nothing is sent.
- * The codes' precedence: hasLeader, noCandidate, blocked, reassigning, which no one can overrule; then empty, unread,
+ * The codes' precedence: hasLeader, noCandidate, blocked, which no one can overrule; then empty, unread,
  * unknownEpoch, contested.
  */
 export function planPartition(
@@ -76,9 +76,6 @@ export function planPartition(
   const route = electionRoute(state, ranking, candidate.broker, context)
   const obstacle = route.winner === null ? null : obstacleTo(candidate, route.winner, evidence, context)
   if (obstacle !== null) return skip('blocked', obstacle.reason, { blockedBy: obstacle.by })
-  if (context.reassigning.has(partitionName(state))) {
-    return skip('reassigning', 'a reassignment of it is in progress: wait until it is done, or cancel it')
-  }
 
   const answered = answeredLogs(ranking.eligible, evidence)
   const loss = lossIfElected(candidate, ranking.eligible, evidence)

@@ -13,6 +13,7 @@ export type SkipCode =
   | 'unread'
   | 'unknownEpoch'
   | 'contested'
+  /** Only in plan files of earlier releases, which did not elect during a reassignment. */
   | 'reassigning'
   | 'unknownTopic'
   | 'unknownPartition'
@@ -49,6 +50,7 @@ export type WarningCode =
   | 'tiered'
   | 'compacted'
   | 'uncleanEnabled'
+  | 'reassigning'
   | 'accepted'
   | 'alarmedLeader'
   | 'salvageIncomplete'

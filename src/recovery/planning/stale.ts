@@ -7,6 +7,7 @@ import type { PlanningContext } from './planning-context.js'
 import { acceptableAsLeader, predictedWinner } from './predicted-winner.js'
 import { isEmptyLog, rankReplicas } from './rank.js'
 import { agreement, hasUnknownEpochs } from './truncation.js'
+import { plannedDuringMove } from './warnings.js'
 
 /**
  * Why the plan of a partition does not hold any more, in one line; null: its choice, its predicted winner and its loss are as
@@ -19,7 +20,7 @@ import { agreement, hasUnknownEpochs } from './truncation.js'
  * | --- | --- | --- | --- | --- |
  * | leader | x | x | x | needs no election |
  * | topic id | x | x | x | changed: another topic of that name |
- * | reassignment in progress | | | | changed: an order of ours would cancel what someone else is doing |
+ * | a reassignment began | | | | changed: someone else is at work, and the preview did not show it |
  * | leader epoch | x | x | x | changed: a leader came and went, and unread logs may have changed with it |
  * | members of the assignment | x | x | x | changed |
  * | order of the assignment | | x | | the caller's: the order may be our own |
@@ -44,7 +45,9 @@ export function changedSince(
   if (before.topicId !== state.topicId) {
     return `the topic was deleted and created again: its id was ${before.topicId ?? 'unknown'}, and is ${state.topicId ?? 'unknown'}`
   }
-  if (context.reassigning.has(partitionName(state))) return 'a reassignment of it is in progress'
+  if (context.reassigning.has(partitionName(state)) && !plannedDuringMove(planned)) {
+    return 'a reassignment of it began since the plan was made'
+  }
   if (before.leaderEpoch !== state.leaderEpoch) {
     return `its leader epoch was ${before.leaderEpoch}, and is ${state.leaderEpoch}`
   }

@@ -1,10 +1,11 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
+import { partitionName } from '../../cluster/snapshot.js'
 import { internalLossWarning, isInternal, systemTopic } from '../../cluster/system-topics.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
 import type { ElectionRoute } from './election-order.js'
 import { distinctOffsets } from './loss.js'
 import type { Doubt } from './needs-decision.js'
-import type { AcceptableCode, Loss, Warning } from './plan.js'
+import type { AcceptableCode, Loss, PlannedPartition, Warning } from './plan.js'
 import type { PlanningContext } from './planning-context.js'
 import type { Ranking } from './rank.js'
 import { SharedParts, sharedText } from './shared-parts.js'
@@ -39,6 +40,7 @@ export function warningsOf(planned: Planned, context: PlanningContext): readonly
     ...divergence(planned),
     ...late(planned),
     ...longestNotFirst(planned),
+    ...reassigning(planned, context),
     ...aboutTheTopic(planned, context),
   ]
   return shared.list(
@@ -129,6 +131,17 @@ function longestNotFirst({ chosen, ranking }: Planned): Warning[] {
       text: `the longest log is on broker ${longest.broker}: it ends at ${count(longest.logEndOffset)} (${epoch}), that of broker ${chosen.broker} at ${count(chosen.logEndOffset)}`,
     },
   ]
+}
+
+function reassigning({ evidence }: Planned, context: PlanningContext): Warning[] {
+  if (!context.reassigning.has(partitionName(evidence.state))) return []
+  const text = 'its reassignment continues after the election; when it completes, Kafka deletes the replicas it removes'
+  return [{ code: 'reassigning', text }]
+}
+
+/** Whether a reassignment was in progress when the partition was planned. */
+export function plannedDuringMove({ warnings }: Pick<PlannedPartition, 'warnings'>): boolean {
+  return warnings.some(({ code }) => code === 'reassigning')
 }
 
 function aboutTheTopic({ evidence, kafkaWouldElect }: Planned, context: PlanningContext): Warning[] {

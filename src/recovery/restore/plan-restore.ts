@@ -57,7 +57,7 @@ export async function planRestore(
       }
       const context = { brokers: reading.brokers, topicConfigs: options.topicConfigs }
       const state = { ...read, replicas: restored ?? read.replicas }
-      const verdict = judgeRestore(one, state, context, reading.reassigning.has(name))
+      const verdict = judgeRestore(one, state, context, reading.reassigning.get(name))
       if (verdict.kind === 'original') inPlace.push({ topic, partition })
       else if (verdict.kind === 'gone') gone.push({ topic, partition, reason: verdict.reason })
       else if (verdict.kind === 'ours') {

@@ -19,6 +19,7 @@ import type { AcceptableCode, PlannedPartition, RecoveryPlan, SkippedPartition, 
 import { isPlanned, type LeaderChoice, planPartition, skippedNow } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import { changedSince } from '../planning/stale.js'
+import { plannedDuringMove } from '../planning/warnings.js'
 import { RefusedError } from '../refused.js'
 import { type PlannedRecovery, type PlanningOptions, planPartitions } from './plan-recovery.js'
 import { readSituation, type SituationOptions } from './read-situation.js'
@@ -160,7 +161,7 @@ function contextOf(
     strategy: saved.strategy,
     brokers: new Map(snapshot.brokers.map(({ id, state }) => [id, state])),
     accepted: new Set(),
-    reassigning: new Set(),
+    reassigning: new Set(saved.partitions.filter(plannedDuringMove).map(partitionName)),
     topicConfigs: snapshot.topicConfigs,
     internalTopics: snapshot.internalTopics,
     emptyBrokers: new Set(),

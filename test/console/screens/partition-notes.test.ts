@@ -29,7 +29,6 @@ describe('what is left to the operator', () => {
       .add('blocked', 0, { 1: 0, 2: 50 }, { isr: [1] })
       .add('empty', 0, { 1: 0, 9: 50 })
       .add('unread', 0, { 1: 50, 2: undefined as never })
-    night.reassigning.add('contested-0')
     const console = new NightConsole(night)
     await console.read()
     await console.press('o')
@@ -48,7 +47,7 @@ describe('what is left to the operator', () => {
         expect(said).not.toContain('--')
       }
     }
-    expect([...codes].sort()).toEqual(['blocked', 'empty', 'noCandidate', 'reassigning', 'unread'])
+    expect([...codes].sort()).toEqual(['blocked', 'empty', 'noCandidate', 'unread'])
     const { plan } = data
     const rows = planRows(plan!, plan!.now!, {
       width: 76,

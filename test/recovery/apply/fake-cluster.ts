@@ -227,7 +227,10 @@ export class FakeCluster implements ClusterToRecover {
     return new Map(
       partitions.map(partitionName).flatMap((name) => {
         const partition = this.truth.get(name)
-        return partition?.reassigning ? [[name, { target: partition.replicas, adding: [], removing: [] }]] : []
+        if (!partition?.reassigning) return []
+        // Another client is removing the last replica.
+        const { replicas } = partition
+        return [[name, { target: replicas.slice(0, -1), adding: [], removing: replicas.slice(-1) }]]
       }),
     )
   }

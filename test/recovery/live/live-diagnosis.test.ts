@@ -289,19 +289,16 @@ describe('a live diagnosis', () => {
     live.stop()
   })
 
-  it('plans a partition once its reassignment has ended', async () => {
+  it('plans a partition again once its reassignment has ended', async () => {
     const cluster = night().add('d', 0, { 1: 10, 2: 100 }, { isr: [] })
     cluster.alter('d-0', {}, { 1: 10, 2: 100 })
     cluster.reassigning.add('d-0')
     const live = await diagnosed(cluster)
-    expect(live.current()?.plan.skipped.map(({ topic, code }) => `${topic} ${code}`)).toEqual([
-      'b blocked',
-      'd reassigning',
-    ])
+    const planned = () => live.current()?.plan.partitions.find(({ topic }) => topic === 'd')
+    expect(planned()?.warnings.map(({ code }) => code)).toContain('reassigning')
     cluster.reassigning.clear()
     await live.readNow()
-    const contested = live.current()?.plan.skipped.find(({ topic }) => topic === 'd')
-    expect(contested).toBeUndefined()
+    expect(planned()?.warnings.map(({ code }) => code)).not.toContain('reassigning')
     live.stop()
   })
 

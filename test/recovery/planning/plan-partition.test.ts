@@ -175,10 +175,12 @@ describe('what is left to the operator', () => {
     expect(codesOf(planPartition(partition(shorter), UP))).toEqual(['loss'])
   })
 
-  it('a reassignment under way, also by hand', () => {
+  it('a reassignment under way is no obstacle, and is named', () => {
     const context = { ...UP, reassigning: new Set(['orders-0']), accepted: ALL }
     const evidence = partition(replicaLog(3, { logStartOffset: 0, logEndOffset: 0, epochs: [] }))
-    expect(planPartition(evidence, context, { designatedLeader: 1, by: 'hand' })).toMatchObject({ code: 'reassigning' })
+    const choice = { designatedLeader: 1, by: 'hand' } as const
+    expect(codesOf(planPartition(evidence, context, choice))).toContain('reassigning')
+    expect(codesOf(planPartition(evidence, UP, choice))).not.toContain('reassigning')
   })
 
   it('a leader by hand outside the replicas, or whose log was not read', () => {
