@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { statusToJson } from '../../src/cli/json/status-json.js'
 import { partitionName } from '../../src/cluster/snapshot.js'
 import { NOTHING_REMEMBERED, type Remembered } from '../../src/recovery/missing-brokers/remembered.js'
+import { reasonWithNextStep } from '../../src/recovery/planning/plan.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import { readStatus } from '../../src/recovery/use-cases/read-status.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
@@ -42,7 +43,6 @@ test('no command advises the start of a broker that was seen empty, until that i
   for (const args of [
     ['status'],
     ['plan', '--all-offline-partitions', '--all', '--output', plan, '--output-runbook', runbook],
-    ['plan', 'clickstream-5', '--json'],
     ['elect', '--plan', plan, '--dry-run'],
   ]) {
     const { stdout, stderr } = await run(...args)
@@ -50,6 +50,8 @@ test('no command advises the start of a broker that was seen empty, until that i
     expect(advisedStarts(stdout + stderr), args.join(' ')).toContain(1)
     expect(advisedStarts(stdout + stderr), args.join(' ')).not.toContain(6)
   }
+  const { skipped } = documentOf(await run('plan', 'clickstream-5', '--json'))
+  expect(skipped).toMatchObject([{ reason: expect.stringMatching(/: follow the steps of kafka-recovery status$/) }])
   const files = (await readdir(runbook, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
   for (const file of [plan, ...files.map(({ parentPath, name }) => join(parentPath, name))]) {
     expect(advisedStarts(await readFile(file, 'utf8')), file).not.toContain(6)
@@ -78,10 +80,13 @@ test('no screen advises the start of a broker that was seen empty', async () => 
       drawn.show('compare', { partition: partitionName(partition), details: 'yes' }),
     ),
   ]
-  expect(advisedStarts(frames.map(({ text }) => text).join('\n'))).toEqual([1, 2])
+  const shown = frames.map(({ text }) => text).join('\n')
+  expect(shown).toContain('Do NOT start broker 6')
+  expect(advisedStarts(shown)).not.toContain(6)
+  expect(data.diagnosis?.overview.advice).toMatchObject({ lines: [{ broker: 1 }, { broker: 2 }] })
 })
 
-test('plan and status --json say to save an unread disk before its broker starts', async () => {
+test('status --json says to save an unread disk before its broker starts, and a plan advises no start', async () => {
   const { simulator } = await simulated(night)
   await simulator.apply({ brokerDown: 6 })
   const cluster = await connectTo([simulator])
@@ -97,7 +102,6 @@ test('plan and status --json say to save an unread disk before its broker starts
   const { start } = statusToJson(await readStatus(cluster, 10_000, memory), null, [])
   expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])
   const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, { ...OPTIONS, memory })
-  const starting = plan.skipped.filter(({ reason }) => advisedStarts(reason).includes(2))
-  expect(starting).not.toEqual([])
-  for (const { reason } of starting) expect(reason).toContain('save the disks of broker 2 first')
+  expect(plan.skipped).not.toEqual([])
+  expect(plan.skipped.flatMap((skipped) => advisedStarts(reasonWithNextStep(skipped)))).toEqual([])
 })

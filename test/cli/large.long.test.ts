@@ -32,7 +32,7 @@ describe('1,200 of 1,800 partitions offline', () => {
     expect(exit).toBe(1)
     expect(linesOf(stdout).length).toBeLessThanOrEqual(60)
     expect(stdout).toMatch(/^warning loss: \d+ partitions/m)
-    expect(stderr).toMatch(/^audit-0: noCandidate: .*Next: start broker/m)
+    expect(stderr).toMatch(/^audit-0: noCandidate: .* are down\. Next: follow the steps of kafka-recovery status$/m)
     // Below the totals: what needs a decision, in groups that cover all that is to elect, and what comes next.
     const lines = linesOf(stdout)
     const decision = lines.indexOf(

@@ -220,7 +220,7 @@ describe('what is left to the operator has a way on', () => {
     const { server } = await simulated('nobody-answers')
     const { skipped } = documentOf(await recovery('plan', '--all-offline-partitions', '--json', ...server))
     for (const { code, reason } of skipped) {
-      if (code === 'noCandidate') expect(reason).toMatch(/Next: (start|unfence|get|repair|read again)/)
+      if (code === 'noCandidate') expect(reason).toMatch(/: follow the steps of kafka-recovery status$/)
     }
     expect(skipped.map(({ code }: { code: string }) => code)).toContain('noCandidate')
   })

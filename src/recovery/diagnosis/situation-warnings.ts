@@ -1,25 +1,19 @@
 import { partitionName } from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList } from '../../text/wording.js'
-import { type Alarm, alarmedBrokers, forbidsStarts } from '../missing-brokers/alarm.js'
+import { type Alarm, alarmedBrokers } from '../missing-brokers/alarm.js'
 import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
 import type { Situation } from '../missing-brokers/situation.js'
-import { withAdvice } from '../planning/next-step.js'
-import type { PlannedPartition, RecoveryPlan, SkippedPartition, Warning } from '../planning/plan.js'
-import type { PlanningContext } from '../planning/planning-context.js'
+import type { PlannedPartition, RecoveryPlan, Warning } from '../planning/plan.js'
 import { betterMissingWarning } from '../planning/warnings.js'
 import { betterMissingBrokers } from './decision-groups.js'
 
-type StartLimits = Pick<Situation, 'alarms' | 'seenEmpty' | 'unreadDisks'>
-
-/** What the situation of the cluster adds to a plan's warnings, and takes from its advice. */
+/** What the situation of the cluster adds to a plan's warnings. */
 export function withSituation(
   plan: RecoveryPlan,
-  situation: StartLimits,
-  context: Pick<PlanningContext, 'brokers'>,
+  { alarms, seenEmpty }: Pick<Situation, 'alarms' | 'seenEmpty'>,
 ): RecoveryPlan {
-  const { partitions, skipped } = withSeenEmpty(withAlarmedLeaders(plan, situation.alarms), situation.seenEmpty)
-  return { ...plan, partitions, skipped: withStartAdvice(skipped, situation, context) }
+  return withSeenEmpty(withAlarmedLeaders(plan, alarms), seenEmpty)
 }
 
 /** The same for one partition, for where it is reported by itself. */
@@ -60,30 +54,6 @@ function withSeenEmpty(plan: RecoveryPlan, seen: readonly SeenEmpty[]): Recovery
   if (seen.length === 0) return plan
   const brokers = emptied(seen)
   return { ...plan, partitions: plan.partitions.map((planned) => notProbablyMore(planned, brokers)) }
-}
-
-/** A start affects every partition of its broker, so what forbids it anywhere applies to the advice for each. */
-function withStartAdvice(
-  skipped: readonly SkippedPartition[],
-  { alarms, seenEmpty, unreadDisks }: StartLimits,
-  context: Pick<PlanningContext, 'brokers'>,
-): readonly SkippedPartition[] {
-  const starts = {
-    forbidden: forbidsStarts(alarms),
-    emptied: new Set(seenEmpty.map(({ broker }) => broker)),
-    unsaved: new Set(unreadDisks.map(({ broker }) => broker)),
-  }
-  if (!starts.forbidden && starts.emptied.size + starts.unsaved.size === 0) return skipped
-  return skipped.map((partition) => withAdvice(partition, context, starts))
-}
-
-/** The same for one partition, for where it is reported by itself. */
-export function skippedInSituation(
-  skipped: SkippedPartition,
-  situation: StartLimits,
-  context: Pick<PlanningContext, 'brokers'>,
-): SkippedPartition {
-  return withStartAdvice([skipped], situation, context)[0] ?? skipped
 }
 
 /** By partitionName, the brokers that were seen with an empty log of it. */

@@ -78,7 +78,7 @@ export function planSelection(
   const { clusterId, method, strategy } = diagnosis.plan
   const spread = made.spread === undefined ? partitions : spreadLeaders(partitions, diagnosis.context, made.spread)
   const plan = { planId: made.planId, clusterId, createdAt: made.now, method, strategy, partitions: spread, skipped }
-  const selection = { plan: withSituation(plan, diagnosis, diagnosis.context), takenOut, notRead, gone }
+  const selection = { plan: withSituation(plan, diagnosis), takenOut, notRead, gone }
   bases.set(selection, { wanted, context: diagnosis.context, rows })
   return selection
 }

@@ -12,7 +12,7 @@ import { brokerLists } from '../../lib/shared-lists.js'
 import { electionRoute } from './election-order.js'
 import { answeredLogs, committedLossAtLeast, lossIfElected } from './loss.js'
 import { doubtsAbout } from './needs-decision.js'
-import { nextStepWithoutCandidate, whyNoCandidate } from './next-step.js'
+import { nextWithoutCandidate, whyNoCandidate } from './no-candidate.js'
 import { obstacleTo } from './obstacle.js'
 import type { AcceptableCode, PlannedPartition, SkipCode, SkippedPartition } from './plan.js'
 import type { PlanningContext } from './planning-context.js'
@@ -70,7 +70,7 @@ export function planPartition(
   const candidate = candidateFor(evidence, ranking, context, choice)
   if (typeof candidate === 'string') {
     if (ranking.eligible.length > 0) return skip('noCandidate', candidate)
-    return skip('noCandidate', `${candidate}. Next: ${nextStepWithoutCandidate(evidence, context)}`)
+    return skip('noCandidate', `${candidate}. Next: ${nextWithoutCandidate(evidence)}`)
   }
 
   const route = electionRoute(state, ranking, candidate.broker, context)

@@ -14,7 +14,7 @@ import { statesOfTopics } from '../missing-brokers/seen-partition.js'
 import { electionsBy } from '../planning/election-method.js'
 import { equalLogs } from '../planning/equal-logs.js'
 import { makePlan } from '../planning/make-plan.js'
-import { withAdvice } from '../planning/next-step.js'
+import { withPresentCause } from '../planning/no-candidate.js'
 import type { AcceptableCode, PlannedPartition, RecoveryPlan, SkippedPartition, Strategy } from '../planning/plan.js'
 import { isPlanned, type LeaderChoice, planPartition, skippedNow } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
@@ -56,8 +56,7 @@ export async function planFromFile(
     return isAsSaved && entry.equalLogs !== undefined ? { ...again, equalLogs: entry.equalLogs } : again
   })
   const states = statesOfTopics(snapshot, new Set(saved.skipped.map(({ topic }) => topic)))
-  // What an alarm said about starts when the file was written may not be so any more.
-  const skipped = saved.skipped.map((one) => withAdvice(skippedNow(one, states.get(partitionName(one))), context))
+  const skipped = saved.skipped.map((one) => withPresentCause(skippedNow(one, states.get(partitionName(one))), context))
   const plan = makePlan({
     clusterId: saved.clusterId,
     evidences: [],
@@ -68,7 +67,7 @@ export async function planFromFile(
   })
   const { placement } = saved
   const whole = { ...plan, ...(placement === undefined ? {} : { placement }), partitions: redone.filter(isPlanned) }
-  const present = withSituation(whole, situation, context)
+  const present = withSituation(whole, situation)
   return {
     plan: { ...present, skipped: present.skipped.map((one) => withPresentReason(one, snapshot)) },
     snapshot,

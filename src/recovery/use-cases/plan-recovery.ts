@@ -52,7 +52,7 @@ export async function planRecovery(
   const { evidences: known, ...planned } = await planPartitions(cluster, selection, options)
   const { plan, snapshot } = planned
   const situation = await readSituation(cluster, snapshot, { ...options, known })
-  return { ...planned, plan: withSituation(plan, situation, planned.context), situation }
+  return { ...planned, plan: withSituation(plan, situation), situation }
 }
 
 /**

@@ -41,18 +41,14 @@ it('says of what a saved plan left out what is true now: it has a leader, or a b
   })
 })
 
-it('advises starts only while no alarm forbids them, also out of a file that was written before', async () => {
-  const { simulator, cluster } = await nightShift()
-  const { plan: alarmed } = await planRecovery(cluster, { kind: 'allOffline' }, OPTIONS)
-  const without = alarmed.skipped.filter(({ code }) => code === 'noCandidate')
-  expect(without.length).toBeGreaterThan(1)
-  for (const { reason } of without)
-    expect(reason).toMatch(/\. Next: do what the ALARM says, and start no broker before$/)
-
-  await simulator.apply({ brokerDown: 6 })
-  const advised = /Next: start brokers 1 and 2 with their old disks, in the order that kafka-recovery status gives\./
-  const { plan: later } = await planRecovery(cluster, { kind: 'allOffline' }, OPTIONS)
-  expect(skippedIn(later).get('audit-0')?.reason).toMatch(advised)
-  const fromFile = await planFromFile(cluster, alarmed, 'auto')
-  expect(skippedIn(fromFile.plan).get('audit-0')?.reason).toMatch(advised)
+it('advises no start, also out of an older file that did', async () => {
+  const { cluster } = await nightShift()
+  const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, OPTIONS)
+  const expected = {
+    reason: 'no replica can be elected: brokers 1 and 2 are down. Next: follow the steps of kafka-recovery status',
+  }
+  expect(skippedIn(plan).get('audit-0')).toMatchObject(expected)
+  const skipped = plan.skipped.map((one) => ({ ...one, reason: 'Next: start brokers 1 and 2' }))
+  const fromFile = await planFromFile(cluster, { ...plan, skipped }, 'auto')
+  expect(skippedIn(fromFile.plan).get('audit-0')).toMatchObject(expected)
 })

@@ -1,6 +1,6 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import { plannedInSituation, skippedInSituation } from '../../../recovery/diagnosis/situation-warnings.js'
+import { plannedInSituation } from '../../../recovery/diagnosis/situation-warnings.js'
 import { plannedByHand } from '../../../recovery/drafts/loss-with-choices.js'
 import { codeWords } from '../../../recovery/planning/code-words.js'
 import { ACCEPTABLE_CODES, type PlannedPartition } from '../../../recovery/planning/plan.js'
@@ -30,7 +30,7 @@ export function partitionNotes(
     return [...chosen, ...old, `Best by rank: ${decided.designatedLeader}.`, ...warnings(byHand ?? decided)]
   }
   if (byHand !== null) return [...chosen, ...old, ...warnings(byHand)]
-  const { code, reason } = diagnosis === null ? decided : skippedInSituation(decided, diagnosis, diagnosis.context)
+  const { code, reason } = decided
   // What no one can overrule says its own next step.
   const acceptable = ACCEPTABLE_CODES.find((one) => one === code)
   if (acceptable === undefined) return [...chosen, ...old, `${capitalized(codeWords(code))}: ${reason}.`]
