@@ -65,6 +65,31 @@ export async function salvageFoldersOf(folder: string, clusterId: string): Promi
   return found
 }
 
+export interface KeptReport {
+  readonly path: string
+  readonly run: KeptRun
+}
+
+/** The reports of one cluster that ended at a wanted time, oldest first. `problems`: files that cannot be read. */
+export async function reportsOf(
+  folder: string,
+  clusterId: string,
+  isWanted: (endedAt: Date) => boolean,
+): Promise<{ readonly reports: readonly KeptReport[]; readonly problems: readonly string[] }> {
+  const reports: KeptReport[] = []
+  const problems: string[] = []
+  for (const id of (await reportIds(folder)).reverse()) {
+    const path = pathOf(folder, id)
+    try {
+      const run = await readRun(path)
+      if (run.plan.clusterId === clusterId && isWanted(run.endedAt)) reports.push({ path, run })
+    } catch (error) {
+      problems.push(errorText(error))
+    }
+  }
+  return { reports, problems }
+}
+
 /** @throws InputFileError for what is missing, damaged or no report */
 export async function readRun(path: string): Promise<KeptRun> {
   const bytes = await readRegularFile(path)

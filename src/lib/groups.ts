@@ -21,3 +21,19 @@ export function addTo<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
 export function countUp<K>(counts: Map<K, number>, key: K, by = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + by)
 }
+
+/** All of `first`, then the items of `second` with new keys. `both` combines two of one key; by default the first stays. */
+export function unionBy<K, T>(
+  first: readonly T[],
+  second: readonly T[],
+  keyOf: (item: T) => K,
+  both: (ofFirst: T, ofSecond: T) => T = (ofFirst) => ofFirst,
+): T[] {
+  const others = new Map(second.map((item) => [keyOf(item), item]))
+  const known = new Set(first.map(keyOf))
+  const combined = first.map((item) => {
+    const other = others.get(keyOf(item))
+    return other === undefined ? item : both(item, other)
+  })
+  return [...combined, ...second.filter((item) => !known.has(keyOf(item)))]
+}

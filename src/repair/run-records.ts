@@ -45,14 +45,10 @@ const RECORDS_KEPT = 500
 
 /** One file of JSON lines for each cluster, for its owner alone. */
 export function nodeRunRecords(folder: string): RunRecords {
-  const pathOf = (clusterId: string) => join(folder, `repairs-${clusterFileName(clusterId)}.jsonl`)
+  const pathOf = (clusterId: string) => recordsPath(folder, clusterId)
   return {
     async load(clusterId, broker, path) {
-      const bytes = await readIfThere(pathOf(clusterId))
-      if (bytes === null) return []
-      const all = recordsIn(bytes.toString('utf8')).filter((one) => one.broker === broker && one.path === path)
-      // The last of each counts.
-      return [...new Map(all.map((one) => [`${one.step} ${one.startedAt.getTime()}`, one])).values()]
+      return (await repairRunsOf(folder, clusterId)).filter((run) => run.broker === broker && run.path === path)
     },
     async add(clusterId, record) {
       makeFolder(folder)
@@ -74,11 +70,43 @@ export function nodeRunRecords(folder: string): RunRecords {
   }
 }
 
+/** The commands of all repairs of a cluster, oldest first, each once. What cannot be understood is left out. */
+export async function repairRunsOf(folder: string, clusterId: string): Promise<RunRecord[]> {
+  const records = recordsIn((await readIfThere(recordsPath(folder, clusterId)))?.toString('utf8') ?? '')
+  // The last of each counts.
+  const runs = [...new Map(records.map((run) => [runKey(run), run])).values()]
+  return runs.sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
+}
+
+/** Adds the runs that are not recorded yet, and the ends that were not seen here. @returns how many those were */
+export async function addRepairRuns(folder: string, clusterId: string, runs: readonly RunRecord[]): Promise<number> {
+  const known = new Map((await repairRunsOf(folder, clusterId)).map((run) => [runKey(run), run.end.kind]))
+  const fresh = runs.filter((run) => {
+    const end = known.get(runKey(run))
+    return end === undefined || (end === 'notSeen' && run.end.kind !== 'notSeen')
+  })
+  for (const run of fresh) await nodeRunRecords(folder).add(clusterId, run)
+  return fresh.length
+}
+
+/** Null: this JSON value is not a record. */
+export function runRecordOf(value: unknown): RunRecord | null {
+  const parsed = line.safeParse(value)
+  return parsed.success ? { ...parsed.data, startedAt: new Date(parsed.data.startedAt) } : null
+}
+
+function recordsPath(folder: string, clusterId: string): string {
+  return join(folder, `repairs-${clusterFileName(clusterId)}.jsonl`)
+}
+
+function runKey({ broker, path, step, startedAt }: RunRecord): string {
+  return `${broker} ${step} ${startedAt.getTime()} ${path}`
+}
+
 function recordsIn(text: string): RunRecord[] {
   return text.split('\n').flatMap((one) => {
     try {
-      const parsed = line.safeParse(JSON.parse(one))
-      return parsed.success ? [{ ...parsed.data, startedAt: new Date(parsed.data.startedAt) }] : []
+      return runRecordOf(JSON.parse(one)) ?? []
     } catch {
       return []
     }

@@ -20,6 +20,8 @@ const WITHOUT_SALVAGE: Mode = {
   ignores: SALVAGE_LIMITS,
 }
 
+const WITH_JSON: Mode = { name: 'with --json', applies: ({ json }) => json === true, ignores: ['--markdown'] }
+
 /** By command. The first mode that ignores an option gives the reason. */
 const MODES: Readonly<Record<string, readonly Mode[]>> = {
   'kafka-recovery plan': [{ name: 'on a plan, only on elect', applies: () => true, ignores: ELECTION_LIMITS }],
@@ -36,9 +38,9 @@ const MODES: Readonly<Record<string, readonly Mode[]>> = {
   'kafka-recovery salvage take': [
     { name: 'with --log-dir', applies: ({ logDir }) => logDir !== undefined, ignores: SALVAGE_LIMITS },
   ],
-  'kafka-recovery history show': [
-    { name: 'with --json', applies: ({ json }) => json === true, ignores: ['--markdown'] },
-  ],
+  'kafka-recovery history show': [WITH_JSON],
+  'kafka-recovery incident': [WITH_JSON],
+  'kafka-recovery incident show': [WITH_JSON],
   'kafka-recovery demo': [
     { name: 'with --list', applies: ({ list }) => list === true, ignores: ['--scenario', ...SCREEN] },
     { name: 'with --json', applies: ({ json }) => json === true, ignores: SCREEN },

@@ -25,6 +25,7 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { incidentCommands } from './incident.js'
 import { salvageCommands } from './salvage.js'
 
 /**
@@ -204,6 +205,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(option('--list', 'name the scenarios that come with this program')),
     async () => (await import('../commands/demo.js')).demo,
   )
+  incidentCommands(program.command('incident'), run)
   const history = program.command('history')
   run(
     withJson(history).description('earlier elections of this machine, newest first; asks no broker'),

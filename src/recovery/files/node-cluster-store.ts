@@ -93,6 +93,20 @@ export async function allStored<T>(folder: string, format: StoredFormat<T>): Pro
   return found
 }
 
+/** The clusters of which the folder holds a file of any kind, ascending. A damaged file counts by its name. */
+export async function storedClusterIds(folder: string): Promise<string[]> {
+  const ids = new Set<string>()
+  for (const name of await readdir(folder).catch(() => [])) {
+    const inName = /^(?:incident|seen-empty|seen-placements)-([\w-]+)\.json$/.exec(name)?.[1]
+    if (inName === undefined) continue
+    // The name of an unusual id is its digest, so the id has to be read from the file.
+    const bytes = /^[0-9a-f]{64}$/.test(inName) ? await readStored(join(folder, name)).catch(() => null) : null
+    const inFile = bytes === null ? undefined : valueAt(bytes, 'clusterId')
+    ids.add(typeof inFile === 'string' ? inFile : inName)
+  }
+  return [...ids].sort()
+}
+
 function fileName({ prefix }: { readonly prefix: string }, clusterId: string): string {
   return `${prefix}${clusterFileName(clusterId)}.json`
 }

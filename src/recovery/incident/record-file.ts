@@ -113,7 +113,7 @@ const disk = z.object({
 } satisfies Fields<HandledDisk>)
 
 const progressFields = {
-  id: z.string().nullable(),
+  id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
   servers: z.array(z.string()),
   brokers: z.array(broker),

@@ -14,7 +14,7 @@ const FORMAT: StoredFormat<Progress> = {
   async beforeWrite(path, kept, next) {
     if (kept.id === null || kept.id === next.id) return
     const began = kept.id.replace(/\.\d+Z$/, 'Z').replace(/\W/g, '')
-    await copyFile(path, freeName(`${path.slice(0, -'.json'.length)}.${began.slice(0, 40)}`, '.json'))
+    await copyFile(path, freeName(`${path.slice(0, -'.json'.length)}.${began}`, '.json'))
   },
 }
 

@@ -182,7 +182,7 @@ function withoutOver(
 }
 
 /** By broker; one for each report. */
-function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
+export function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
   return [...groupBy(disks, ({ broker, report }) => `${broker} ${report}`).values()]
     .flatMap((same) => {
       const [first] = same

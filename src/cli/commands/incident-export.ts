@@ -1,0 +1,83 @@
+import { resolve } from 'node:path'
+import { stateFolders } from '../../config/state-folder.js'
+import { accountOf, isDuring } from '../../history/account.js'
+import { exportText, type IncidentExport } from '../../history/export-file.js'
+import { reportContents } from '../../history/import-report.js'
+import { runByThisUser } from '../../history/kept-run.js'
+import { reportsOf } from '../../history/list-runs.js'
+import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
+import { progressText } from '../../recovery/incident/record-file.js'
+import { nodeProgressStore } from '../../recovery/incident/store.js'
+import { isNothing } from '../../recovery/missing-brokers/remembered.js'
+import { rememberedText } from '../../recovery/missing-brokers/seen-empty-file.js'
+import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
+import { repairRunsOf } from '../../repair/run-records.js'
+import { seenPlacementsText } from '../../repair/seen-placements-file.js'
+import { counted } from '../../text/wording.js'
+import type { CommandHandler } from '../process/context.js'
+import { CliError, EXIT, messageOf } from '../process/exit.js'
+import type { Output } from '../process/output.js'
+import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
+import { journalsIn, ordersLeftOn, seenEmptyIn, seenFolder } from '../tasks/journals.js'
+import { runLines } from '../text/command-line.js'
+
+export const incidentExport: CommandHandler<IncidentOptions> = async (context, options, [file = '']) => {
+  const { output } = context
+  await checkNewFile(file)
+  const { clusterId } = await onlyCluster(context, options)
+  const remembered = await seenEmptyIn([]).load(clusterId)
+  const progress = await nodeProgressStore(seenFolder()).load(clusterId)
+  const placements = await nodeSeenPlacementsStorage(seenFolder()).load(clusterId)
+  const runs = await repairRunsOf(seenFolder(), clusterId)
+  if (isNothing(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
+    throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${seenFolder()}`)
+  }
+  const kept = await reportsOf(stateFolders().reports, clusterId, (at) => isDuring(progress, at))
+  for (const problem of kept.problems) output.note(`warning: ${problem}`)
+  const reports = await readReports(output, [
+    ...remembered.unreadDisks.flatMap(({ report }) => report ?? []),
+    ...kept.reports.map(({ path }) => path),
+  ])
+  const exported: IncidentExport = {
+    clusterId,
+    exportedAt: new Date().toISOString(),
+    by: runByThisUser(),
+    seenEmpty: JSON.parse(rememberedText(clusterId, remembered)),
+    placements: JSON.parse(seenPlacementsText(clusterId, placements)),
+    incident: JSON.parse(progressText(clusterId, progress)),
+    // The arguments of a repair command may hold a secret.
+    repairRuns: runs.map((run) => ({ ...run, startedAt: run.startedAt.toISOString(), argv: [] })),
+    reports,
+  }
+  await writeNewFile(file, exportText(exported))
+  const reordered = (await ordersLeftOn(journalsIn(), clusterId)).length
+  if (reordered > 0) {
+    const what = counted(reordered, 'reordered assignment')
+    output.note(`warning: journals are not exported: run kafka-recovery restore on this machine for ${what}`)
+  }
+  const { folders } = accountOf(progress, kept)
+  if (output.json) {
+    output.document({ file: resolve(file), clusterId, reports: reports.map(({ path }) => path), folders })
+    return EXIT.done
+  }
+  output.text([
+    `Exported cluster ${clusterId} to ${file}, with ${counted(reports.length, 'report')}.`,
+    ...folders.map((folder) => `Not included: the saved records in ${folder}`),
+    'Your colleague continues with:',
+    ...runLines({}, ['incident', 'import', file], output.columns),
+  ])
+  return EXIT.done
+}
+
+/** A report that is missing does not stop the export: the facts that name it still protect its disks. */
+async function readReports(output: Output, paths: readonly string[]): Promise<IncidentExport['reports']> {
+  const reports: IncidentExport['reports'] = []
+  for (const path of new Set(paths)) {
+    try {
+      reports.push({ path, contents: await reportContents(path) })
+    } catch (error) {
+      output.note(`warning: a report is not included: ${messageOf(error)}`)
+    }
+  }
+  return reports
+}

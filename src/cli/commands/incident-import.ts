@@ -1,0 +1,143 @@
+import { existsSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { isDeepStrictEqual } from 'node:util'
+import { stateFolders } from '../../config/state-folder.js'
+import { type IncidentExport, parseExport } from '../../history/export-file.js'
+import { importReport } from '../../history/import-report.js'
+import { isEarlier, mergeProgress } from '../../history/merge-progress.js'
+import { mergeRemembered } from '../../history/merge-remembered.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import type { ClusterStore } from '../../recovery/files/cluster-store.js'
+import { readInputFile } from '../../recovery/files/input-file.js'
+import type { Progress } from '../../recovery/incident/record.js'
+import { progressOf } from '../../recovery/incident/record-file.js'
+import { nodeProgressStore } from '../../recovery/incident/store.js'
+import { contradictionAlarms } from '../../recovery/missing-brokers/declarations.js'
+import { isNothing, type Remembered } from '../../recovery/missing-brokers/remembered.js'
+import { rememberedOf } from '../../recovery/missing-brokers/seen-empty-file.js'
+import { mergePlacements } from '../../repair/merge-placements.js'
+import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
+import { addRepairRuns, type RunRecord, runRecordOf } from '../../repair/run-records.js'
+import type { SeenCluster } from '../../repair/seen-placements.js'
+import { seenPlacementsOf } from '../../repair/seen-placements-file.js'
+import { utcText } from '../../text/wording.js'
+import type { CommandHandler } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { type Candidates, candidateClusters, type IncidentOptions } from '../tasks/incident-cluster.js'
+import { seenEmptyIn, seenFolder } from '../tasks/journals.js'
+import { readAccount } from '../tasks/read-account.js'
+import { nextLines } from '../text/command-line.js'
+
+interface Parts {
+  readonly remembered: Remembered
+  readonly progress: Progress
+  readonly placements: SeenCluster
+  readonly runs: readonly RunRecord[]
+}
+
+export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [file = '']) => {
+  const { output } = context
+  const exported = parseExport(await readInputFile(file), file)
+  const { clusterId, exportedAt, by } = exported
+  const parts = partsOf(exported, file)
+  const candidates = await candidateClusters(context, options)
+  checkCluster(file, clusterId, parts, candidates)
+  const { changed, remembered, progress } = await merge(exported, parts, candidates.servers)
+  const { folders } = await readAccount(output, clusterId, progress)
+  const missingFolders = folders.filter((folder) => !existsSync(folder))
+  const warnings = [
+    ...contradictionAlarms(remembered.declarations).map(({ text }) => text),
+    ...(isEarlier(parts.progress, progress) ? ['The file is of an earlier incident; its timeline was left out.'] : []),
+    ...missingFolders.map((folder) => `The salvage ${folder} is not on this machine. Copy it to the same path.`),
+  ]
+  for (const warning of warnings) output.note(`warning: ${warning}`)
+  if (output.json) {
+    output.document({ clusterId, exportedAt, by, changed, missingFolders, warnings })
+    return EXIT.done
+  }
+  const origin = `exported by ${by.user ?? 'an unknown user'} on ${by.host} at ${utcText(new Date(exportedAt))}`
+  output.text([
+    changed ? `Imported cluster ${clusterId}, ${origin}.` : `Nothing new: all of ${file} is recorded here already.`,
+    ...(candidates.servers.length === 0
+      ? ['Next, run kafka-recovery status with the connection options of this cluster.']
+      : nextLines(options, { why: 'see what to do', words: ['status'] }, output.columns)),
+  ])
+  return EXIT.done
+}
+
+/** The checksum has matched, so a part that does not fit was written by a newer version. */
+function partsOf({ clusterId, seenEmpty, incident, placements, repairRuns }: IncidentExport, file: string): Parts {
+  const bytesOf = (part: unknown): Uint8Array => Buffer.from(JSON.stringify(part))
+  const facts = rememberedOf(bytesOf(seenEmpty), file)
+  const record = progressOf(bytesOf(incident))
+  const seen = seenPlacementsOf(bytesOf(placements), clusterId)
+  const runs = repairRuns.flatMap((run) => runRecordOf(run) ?? [])
+  if (facts?.clusterId !== clusterId || record?.clusterId !== clusterId || !seen || runs.length < repairRuns.length) {
+    throw new InputFileError(`${file}: has a part that this version cannot read; import it with a newer kafka-recovery`)
+  }
+  return { remembered: facts.remembered, progress: record.value, placements: seen, runs }
+}
+
+function checkCluster(file: string, clusterId: string, parts: Parts, { clusterIds, servers }: Candidates): void {
+  if (clusterIds.includes(clusterId)) return
+  const refuse = (why: string): CliError =>
+    new CliError(EXIT.refused, `${file}: is of cluster ${clusterId}, ${why}; nothing was imported`)
+  if (clusterIds.length > 0) {
+    throw refuse(
+      `not of ${clusterIds.join(' or ')} (to import it as a separate cluster, give only --cluster ${clusterId})`,
+    )
+  }
+  const named = [...parts.remembered.servers, ...parts.progress.servers]
+  if (servers.length > 0 && !servers.some((server) => named.includes(server))) {
+    throw refuse(`which was never seen at these servers (if they are its own, add --cluster ${clusterId})`)
+  }
+}
+
+/** Each store is merged under its own lock, the safety facts first. An import that was interrupted can be repeated. */
+async function merge(
+  { clusterId, reports, by }: IncidentExport,
+  parts: Parts,
+  servers: readonly string[],
+): Promise<Pick<Parts, 'remembered' | 'progress'> & { readonly changed: boolean }> {
+  let changed = false
+  const add = <T>(store: ClusterStore<T>, merged: (kept: T) => T): Promise<T> =>
+    store.update(clusterId, (kept) => {
+      const next = merged(kept)
+      if (isDeepStrictEqual(next, kept)) return kept
+      changed = true
+      return next
+    })
+  const memory = seenEmptyIn([])
+  const record = nodeProgressStore(seenFolder())
+  const placements = nodeSeenPlacementsStorage(seenFolder())
+  // A damaged local file stops the import before it has written anything.
+  for (const store of [memory, record, placements]) await store.load(clusterId)
+  const paths = new Map<string, string>()
+  for (const report of reports) {
+    const { path, isNew } = await importReport(stateFolders().reports, report)
+    paths.set(report.path, path)
+    changed ||= isNew
+  }
+  const facts = onThisMachine(parts.remembered, paths, by.host === hostname())
+  const withServers = <T extends Remembered | Progress>(part: T): T => ({
+    ...part,
+    servers: [...new Set([...part.servers, ...servers])].sort(),
+  })
+  const remembered = await add(memory, (kept) => (isNothing(facts) ? kept : mergeRemembered(kept, withServers(facts))))
+  const progress = await add(record, (kept) => mergeProgress(kept, withServers(parts.progress)))
+  await add(placements, (kept) => mergePlacements(kept, parts.placements))
+  const addedRuns = await addRepairRuns(seenFolder(), clusterId, parts.runs)
+  return { remembered, progress, changed: changed || addedRuns > 0 }
+}
+
+/** Reports are named by their local copies. Mounts of another host are dropped, so that they are asked for again. */
+function onThisMachine(remembered: Remembered, reports: ReadonlyMap<string, string>, isSameHost: boolean): Remembered {
+  const { unreadDisks, declarations = [] } = remembered
+  return {
+    ...remembered,
+    unreadDisks: unreadDisks.map((disk) => ({ ...disk, report: reports.get(disk.report ?? '') ?? disk.report })),
+    declarations: isSameHost
+      ? declarations
+      : declarations.map(({ mountAsked: _, ...rest }) => ({ ...rest, mounts: [] })),
+  }
+}

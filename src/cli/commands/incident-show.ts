@@ -1,0 +1,47 @@
+import type { Account } from '../../history/account.js'
+import { accountParts } from '../../history/account-parts.js'
+import { runMarkdown } from '../../history/run-markdown.js'
+import { nodeProgressStore } from '../../recovery/incident/store.js'
+import type { CommandHandler } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
+import { seenFolder } from '../tasks/journals.js'
+import { readAccount } from '../tasks/read-account.js'
+import { runText } from '../text/run-text.js'
+
+interface ShowOptions extends IncidentOptions {
+  readonly markdown?: boolean
+}
+
+export const incidentShow: CommandHandler<ShowOptions> = async (context, options) => {
+  const { output } = context
+  const { clusterId } = await onlyCluster(context, options)
+  const progress = await nodeProgressStore(seenFolder()).load(clusterId)
+  if (progress.id === null) {
+    throw new CliError(
+      EXIT.failed,
+      `no incident of cluster ${clusterId} is recorded; kafka-recovery history lists elections`,
+    )
+  }
+  const account = await readAccount(output, clusterId, progress)
+  if (output.json) {
+    output.document(accountToJson(clusterId, account))
+  } else {
+    const parts = accountParts(clusterId, account)
+    output.text(options.markdown === true ? runMarkdown(parts) : runText(parts, output.columns))
+  }
+  return EXIT.done
+}
+
+function accountToJson(clusterId: string, { startedAt, finishedAt, timeline, totals, folders }: Account): object {
+  const { partitions, ...sums } = totals
+  return {
+    clusterId,
+    startedAt: startedAt?.toISOString() ?? null,
+    finishedAt: finishedAt?.toISOString() ?? null,
+    totals: sums,
+    partitions,
+    folders,
+    timeline: timeline.map((entry) => ({ ...entry, at: entry.at.toISOString() })),
+  }
+}

@@ -1,0 +1,76 @@
+import { NoBrokerReachableError } from '../../cluster/connections.js'
+import { resolveConnection } from '../../config/resolve-connection.js'
+import { storedClusterIds } from '../../recovery/files/node-cluster-store.js'
+import { progressAt } from '../../recovery/incident/store.js'
+import { rememberedAt } from '../../recovery/missing-brokers/node-seen-empty-storage.js'
+import type { ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { CommandContext } from '../process/context.js'
+import { CliError, EXIT, messageOf } from '../process/exit.js'
+import { withCluster } from './connected.js'
+import { seenFolder } from './journals.js'
+
+export interface IncidentOptions extends ConnectionOptions, JsonOption {
+  readonly cluster?: string
+}
+
+export interface Candidates {
+  /** The clusters that the options may mean. */
+  readonly clusterIds: readonly string[]
+  /** `host:port` of the connection options. Empty: none was given. */
+  readonly servers: readonly string[]
+}
+
+/** The cluster that answers; else that of --cluster; else those recorded at the given servers; else all recorded. */
+export async function candidateClusters(context: CommandContext, options: IncidentOptions): Promise<Candidates> {
+  const { cluster: named, bootstrapServer, commandConfig, profile } = options
+  if ((bootstrapServer ?? commandConfig ?? profile) === undefined) {
+    return { clusterIds: named === undefined ? await storedClusterIds(seenFolder()) : [named], servers: [] }
+  }
+  const servers = await serversOf(options)
+  const answering = await withCluster(context, options, async ({ cluster }) => {
+    const read = cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false })
+    return (await context.interruption.whileReading(read)).clusterId
+  }).catch((error: unknown) => {
+    if (!(error instanceof NoBrokerReachableError)) throw error
+    context.output.note(`warning: ${messageOf(error)}`)
+    return undefined
+  })
+  if (answering !== undefined && named !== undefined && answering !== named) {
+    throw new CliError(EXIT.refused, `--cluster is ${named}, but cluster ${answering} answers at these servers`)
+  }
+  const known = answering ?? named
+  if (known !== undefined) return { clusterIds: [known], servers }
+  const recorded = [...(await progressAt(seenFolder(), servers)), ...(await rememberedAt(seenFolder(), servers))]
+  return { clusterIds: [...new Set(recorded.map(({ clusterId }) => clusterId))], servers }
+}
+
+async function serversOf({ bootstrapServer, commandConfig, profile }: ConnectionOptions): Promise<string[]> {
+  const { settings } = await resolveConnection({
+    brokerEndpoints: [],
+    readOnly: true,
+    ...(bootstrapServer === undefined ? {} : { bootstrapServer }),
+    ...(commandConfig === undefined ? {} : { commandConfigFile: commandConfig }),
+    ...(profile === undefined ? {} : { profile }),
+  })
+  return settings.bootstrapServers.map(({ host, port }) => `${host}:${port}`)
+}
+
+/** @throws CliError unless the options mean exactly one cluster */
+export async function onlyCluster(
+  context: CommandContext,
+  options: IncidentOptions,
+): Promise<Candidates & { readonly clusterId: string }> {
+  const candidates = await candidateClusters(context, options)
+  const { clusterIds, servers } = candidates
+  const [clusterId, ...others] = clusterIds
+  if (others.length > 0) {
+    throw new CliError(
+      EXIT.usage,
+      `several clusters are recorded (${clusterIds.join(', ')}): choose one with --cluster`,
+    )
+  }
+  if (clusterId !== undefined) return { ...candidates, clusterId }
+  throw servers.length === 0
+    ? new CliError(EXIT.failed, `no incident is recorded in ${seenFolder()}`)
+    : new CliError(EXIT.unreachable, 'no broker answers, and no cluster is recorded at these servers: try --cluster')
+}

@@ -1,0 +1,72 @@
+import { partitionName } from '../cluster/snapshot.js'
+import type { StepResult } from '../recovery/incident/record.js'
+import type { IncidentTotals } from '../recovery/incident/totals.js'
+import { brokerList, count, counted, durationText, offsetsText, utcText } from '../text/wording.js'
+import type { Account, AccountEntry } from './account.js'
+import type { RunPart } from './run-parts.js'
+
+const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
+  begun: ' (begun; no result was recorded)',
+  done: '',
+  failed: ' (failed)',
+  skipped: ' (skipped)',
+}
+
+/** The cost of an incident in at most three lines. */
+export function accountSummary({ totals, folders }: Account): string[] {
+  const unknown = unknownText(totals)
+  const [folder] = folders
+  const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
+  const sums = `Cut: ${offsetsText(totals.cut)}${totals.cut === 0 ? '' : `, ${count(totals.saved)} of them saved`}.`
+  return [
+    `${sums} Produced again: ${counted(totals.produced, 'record')}.`,
+    ...(unknown === null ? [] : [`Unknown: ${unknown}.`]),
+    ...(folder === undefined ? [] : [`Saved in ${where}`]),
+  ]
+}
+
+/** The account as tables, for text and Markdown. Parts without rows are left out. */
+export function accountParts(clusterId: string, account: Account): RunPart[] {
+  const { timeline, totals, folders } = account
+  return [
+    { title: `Incident of cluster ${clusterId}`, heads: ['', ''], rows: factRows(account) },
+    { title: 'Timeline (UTC)', heads: ['time', 'event'], rows: timeline.map(timelineRow) },
+    {
+      title: 'Partitions',
+      heads: ['partition', 'offsets cut', 'saved', 'produced again', 'unknown on'],
+      rows: totals.partitions.map((entry) => [
+        partitionName(entry),
+        `${count(entry.cut)}${entry.unknownOn.length === 0 ? '' : ' + ?'}`,
+        count(entry.saved),
+        count(entry.produced),
+        entry.unknownOn.length === 0 ? '-' : brokerList(entry.unknownOn),
+      ]),
+    },
+    { title: 'Salvages', heads: ['folder'], rows: folders.map((folder) => [folder]) },
+  ].filter(({ rows }) => rows.length > 0)
+}
+
+function factRows({ startedAt, finishedAt, totals }: Account): string[][] {
+  if (startedAt === null) return [['Began', 'no incident is recorded']]
+  const finished = (at: Date): string => `${utcText(at)}, after ${durationText(at.getTime() - startedAt.getTime())}`
+  return [
+    ['Began', utcText(startedAt)],
+    ['Finished', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
+    ['Cut', offsetsText(totals.cut)],
+    ['Saved', `${count(totals.saved)} of them`],
+    ['Produced again', counted(totals.produced, 'record')],
+    ['Unknown', unknownText(totals) ?? 'nothing'],
+  ]
+}
+
+function timelineRow({ at, text, result }: AccountEntry): string[] {
+  return [at.toISOString().slice(0, 19).replace('T', ' '), `${text}${result === null ? '' : RESULT_REMARKS[result]}`]
+}
+
+function unknownText({ unknown, unreadBrokers }: IncidentTotals): string | null {
+  const parts = [
+    ...(unknown === 0 ? [] : [`${counted(unknown, 'partition')} may have lost more`]),
+    ...(unreadBrokers.length === 0 ? [] : [`the disks of ${brokerList(unreadBrokers)} were not read`]),
+  ]
+  return parts.length === 0 ? null : parts.join('; ')
+}

@@ -1,0 +1,79 @@
+import { marked } from 'marked'
+import { expect, test } from 'vitest'
+import { accountOf } from '../../src/history/account.js'
+import { accountParts, accountSummary } from '../../src/history/account-parts.js'
+import type { KeptReport } from '../../src/history/list-runs.js'
+import { runMarkdown } from '../../src/history/run-markdown.js'
+import { NO_PROGRESS, type Progress, type StepResult } from '../../src/recovery/incident/record.js'
+import {
+  BEGAN,
+  minutesIn,
+  SAMPLE_PROGRESS,
+  START_STEP,
+  watchedPartition,
+} from '../recovery/incident/sample-progress.js'
+import { elected } from './elected.js'
+
+const OPEN: Progress = { ...NO_PROGRESS, id: BEGAN.toISOString() }
+
+const CUT = [{ from: 80, to: 99, epoch: 2 }]
+
+/** An election that left broker 1 unread, and cut 20 offsets from broker 2, all saved. */
+async function reportAt(minutes: number): Promise<KeptReport> {
+  const run = await elected()
+  const loss = { known: null, atLeast: 20, perReplica: [{ broker: 2, offsets: 20, ranges: CUT }] }
+  const plan = { ...run.plan, partitions: run.plan.partitions.map((planned) => ({ ...planned, loss })) }
+  return { path: `/reports/${minutes}.json`, run: { ...run, plan, by: null, endedAt: minutesIn(minutes) } }
+}
+
+test('the summary gives the totals, what is unknown and the salvage in three lines', () => {
+  const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
+  expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
+    'Cut: 20 offsets, 12 of them saved. Produced again: 8 records.',
+    'Unknown: 1 partition may have lost more; the disks of broker 3 were not read.',
+    'Saved in /salvages/first',
+  ])
+  expect(accountSummary(accountOf(OPEN))).toEqual(['Cut: 0 offsets. Produced again: 0 records.'])
+})
+
+test('elections and repair commands of its time join the timeline in order', async () => {
+  const reports = await Promise.all([-1, 7, 21].map(reportAt))
+  const repairs = [-1, 3, 21].map((minutes) => ({ at: minutesIn(minutes), text: 'Repair.' }))
+  const { timeline } = accountOf({ ...SAMPLE_PROGRESS, finishedAt: minutesIn(20) }, { reports, repairs })
+  expect(timeline.map(({ source }) => source)).toEqual(['observed', 'repair', 'election', 'step'])
+  expect(timeline[2]).toMatchObject({ report: '/reports/7.json', text: expect.stringContaining('1 elected') })
+})
+
+test('an election that the record has not seen counts, and one that it has seen counts once', async () => {
+  const report = await reportAt(7)
+  const { evidence } = report.run.plan.partitions[0]!
+  expect(accountOf(OPEN, { reports: [report] }).totals.partitions).toEqual([
+    { topic: 't', partition: 0, cut: 20, saved: 20, produced: 0, unknownOn: [1], folders: ['/saved'] },
+  ])
+  const state = { ...evidence.state, leaderEpoch: evidence.state.leaderEpoch + 1 }
+  const seen = watchedPartition('t', { state, cut: CUT, saved: [{ folder: '/saved', leaderEpoch: 1, ranges: CUT }] })
+  const { totals } = accountOf({ ...OPEN, partitions: [seen] }, { reports: [report] })
+  expect(totals).toMatchObject({ cut: 20, saved: 20, unknown: 0 })
+})
+
+test('the beginning of a step shows only where the step has no result', () => {
+  const results: StepResult[] = ['begun', 'begun', 'failed', 'begun', 'done', 'begun']
+  const timeline = results.map((result, index) => ({ at: minutesIn(index), text: '', step: { ...START_STEP, result } }))
+  const shown = accountOf({ ...OPEN, timeline }).timeline.map(({ result }) => result)
+  expect(shown).toEqual(['begun', 'failed', 'done', 'begun'])
+})
+
+test('names and messages stay text in Markdown', () => {
+  const text = '<img src=x> [a](http://example.invalid) **b** | c\n# d'
+  const saved = [{ folder: text, leaderEpoch: 5, ranges: [] }]
+  const progress = {
+    ...OPEN,
+    partitions: [watchedPartition('__a__', { saved })],
+    timeline: [{ at: BEGAN, text, step: null }],
+  }
+  const html = marked.parse(runMarkdown(accountParts(text, accountOf(progress))).join('\n'), { async: false })
+  expect(new Set(html.match(/<\w+/g))).toEqual(
+    new Set(['<h1', '<h2', '<table', '<thead', '<tbody', '<tr', '<th', '<td']),
+  )
+  expect(html.match(/\*\*b\*\* \| c/g)).toHaveLength(3)
+})
