@@ -57,6 +57,19 @@ test('a holder that hangs is named and stops no reader; once killed, it stops no
   expect((await readdir(folder)).filter((name) => name.includes('.lock-'))).toEqual([])
 })
 
+test.runIf(process.platform === 'linux')(
+  'a killed holder that its parent never waits for stops no writer',
+  async () => {
+    const holder = [process.execPath, 'test/crash/store-writer.mjs', inject('packageRoot'), folder, '1', 'hang']
+    const parent = spawn('sh', ['-c', 'exec 3<&0; "$@" <&3 & exec sleep 600', 'sh', ...holder])
+    onTestFinished(() => void parent.kill('SIGKILL'))
+    await once(parent.stdout, 'data')
+    const [lock = ''] = await readdir(folder)
+    process.kill(JSON.parse(await readFile(join(folder, lock), 'utf8')).pid, 'SIGKILL')
+    expect((await nodeSeenEmptyStorage(folder).update('c', addDisk)).unreadDisks).toHaveLength(1)
+  },
+)
+
 test('an old lock of a process on another host is removed', async () => {
   const lock = join(folder, '.seen-empty-c.json.lock-0')
   await writeFile(lock, JSON.stringify({ ...systemProcesses.self(), host: 'another-host' }))

@@ -28,7 +28,7 @@ export const systemProcesses: ProcessTable = {
     // Containers may share host name and boot id, and never each other's pids.
     const namespace = pidNamespace()
     if (namespace !== null && owner.pidNamespace !== null && namespace !== owner.pidNamespace) return 'elsewhere'
-    if (!isAlive(owner.pid)) return 'gone'
+    if (!isAlive(owner.pid) || isZombie(owner.pid)) return 'gone'
     const started = startOf(owner.pid)
     if (started !== null && owner.startTicks !== null && started !== owner.startTicks) return 'gone'
     return 'running'
@@ -72,11 +72,20 @@ export function startByPs(pid: number): string | null {
   return stdout?.trim() || null
 }
 
-/** proc(5): the second field, the command in parentheses, may itself hold spaces and parentheses; starttime is field 22. */
+/** A killed process keeps its pid until its parent waits for it, and in a container without an init none may. */
+function isZombie(pid: number): boolean {
+  return statField(pid, 3) === 'Z'
+}
+
 function startTicks(pid: number): string | null {
+  return statField(pid, 22)
+}
+
+/** A field of /proc/PID/stat, numbered as in proc(5). The second, the command, may hold spaces and parentheses. */
+function statField(pid: number, field: number): string | null {
   const stat = readOrNull(`/proc/${pid}/stat`)
   if (stat === null) return null
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3] ?? null
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[field - 3] ?? null
 }
 
 function readOrNull(path: string): string | null {
