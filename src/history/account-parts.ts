@@ -17,7 +17,7 @@ export function accountSummary({ totals, folders }: Account): string[] {
   const unknown = unknownText(totals)
   const [folder] = folders
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
-  const sums = `Cut: ${offsetsText(totals.cut)}${totals.cut === 0 ? '' : `, ${count(totals.saved)} of them saved`}.`
+  const sums = `Cut: ${cutText(totals)}${totals.cut === 0 ? '' : `, ${count(totals.saved)} of them saved`}.`
   return [
     `${sums} Produced again: ${counted(totals.produced, 'record')}.`,
     ...(unknown === null ? [] : [`Unknown: ${unknown}.`]),
@@ -52,7 +52,7 @@ function factRows({ startedAt, finishedAt, totals }: Account): string[][] {
   return [
     ['Began', utcText(startedAt)],
     ['Finished', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
-    ['Cut', offsetsText(totals.cut)],
+    ['Cut', cutText(totals)],
     ['Saved', `${count(totals.saved)} of them`],
     ['Produced again', counted(totals.produced, 'record')],
     ['Unknown', unknownText(totals) ?? 'nothing'],
@@ -61,6 +61,10 @@ function factRows({ startedAt, finishedAt, totals }: Account): string[][] {
 
 function timelineRow({ at, text, result }: AccountEntry): string[] {
   return [at.toISOString().slice(0, 19).replace('T', ' '), `${text}${result === null ? '' : RESULT_REMARKS[result]}`]
+}
+
+function cutText(totals: IncidentTotals): string {
+  return `${unknownText(totals) === null ? '' : 'at least '}${offsetsText(totals.cut)}`
 }
 
 function unknownText({ unknown, unreadBrokers }: IncidentTotals): string | null {

@@ -29,7 +29,7 @@ async function reportAt(minutes: number): Promise<KeptReport> {
 test('the summary gives the totals, what is unknown and the salvage in three lines', () => {
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
-    'Cut: 20 offsets, 12 of them saved. Produced again: 8 records.',
+    'Cut: at least 20 offsets, 12 of them saved. Produced again: 8 records.',
     'Unknown: 1 partition may have lost more; the disks of broker 3 were not read.',
     'Saved in /salvages/first',
   ])

@@ -31,6 +31,6 @@ export function incidentCommands(group: Command, run: Run): void {
 
 function withCluster(command: Command): Command {
   return withJson(withConnection(command)).addOption(
-    option('--cluster <id>', 'the cluster by its id, without asking a broker (default: the only recorded one)'),
+    option('--cluster <id>', 'the id of the cluster (default: the one that answers, or the only recorded one)'),
   )
 }

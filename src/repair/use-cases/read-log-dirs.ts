@@ -31,9 +31,7 @@ export async function readLogDirs(cluster: Cluster, placements: SeenPlacementsSt
   await placements
     .update(snapshot.clusterId, (kept) => noteSeen(kept, snapshot))
     .catch((error: unknown) => {
-      // A file that cannot be read was reported above.
-      if (problems.length === 0)
-        problems.push(`what was seen of the log directories cannot be kept: ${errorText(error)}`)
+      problems.push(`what was seen of the log directories cannot be kept: ${errorText(error)}`)
     })
   return { snapshot, directories, problems }
 }

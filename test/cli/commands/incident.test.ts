@@ -1,11 +1,13 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { exitOfError, messageOf } from '../../../src/cli/process/exit.js'
 import { exportText, parseExport } from '../../../src/history/export-file.js'
 import { keepRun } from '../../../src/history/keep-run.js'
+import { lockFileBriefly } from '../../../src/recovery/files/folder-lock.js'
 import { nodeProgressStore } from '../../../src/recovery/incident/store.js'
+import { systemProcesses } from '../../../src/recovery/journal/process-table.js'
 import { nodeSeenEmptyStorage } from '../../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import { nodeRunRecords, repairRunsOf } from '../../../src/repair/run-records.js'
 import { elected } from '../../history/elected.js'
@@ -81,6 +83,15 @@ test('a colleague learns of an emptied broker that the cluster no longer shows',
   const { seenEmpty, start } = await jsonAs('bob', 'status', ...live)
   expect(seenEmpty).toMatchObject([{ broker: 1 }])
   expect(start.map(({ broker }: { broker: number }) => broker)).not.toContain(1)
+})
+
+test('status reports while another process holds the lock, and says that it could keep nothing', async () => {
+  const { server } = await simulated(emptiedNight(false))
+  mkdirSync(seenOf('ann'), { recursive: true })
+  onTestFinished(await lockFileBriefly(seenOf('ann'), 'seen-empty-SIMULATED-emptied-night.json', systemProcesses))
+  const { alarms } = await jsonAs('ann', 'status', ...server)
+  expect(alarms).toContainEqual(expect.objectContaining({ code: 'emptyLogMayLead', broker: 1 }))
+  expect(JSON.stringify(alarms)).toContain(`(process ${process.pid}) is using it`)
 })
 
 test('a colleague gets the same account, and a copy of the report that the unsaved disk needs', async () => {
