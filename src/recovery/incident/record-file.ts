@@ -74,7 +74,7 @@ const seenLog = z.object({
 
 const watched = z.object({
   ...topicPartition,
-  state,
+  state: state.nullable(),
   logs: z.array(seenLog),
   held: ranges,
   cut: ranges,
@@ -123,6 +123,7 @@ const progressFields = {
   unreadBrokers: ids,
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
+  isUncleanOffByDefault: flag,
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
 } satisfies Fields<Progress>

@@ -34,6 +34,8 @@ export interface Progress {
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
+  /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
+  readonly isUncleanOffByDefault?: true
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
@@ -86,8 +88,8 @@ export interface SeenLog {
 
 /** A partition whose records may be cut in this incident. */
 export interface WatchedPartition extends TopicPartition {
-  /** As it was last seen. */
-  readonly state: PartitionState
+  /** As it was last seen. Null: only a salvage has named it so far. */
+  readonly state: PartitionState | null
   /** Empty once every replica is in sync. */
   readonly logs: readonly SeenLog[]
   /** Every offset that any replica was seen with, by leader epoch. */

@@ -11,6 +11,7 @@ import { type Alarm, alarmedBrokers } from './alarm.js'
 import { allEmptyLine, emptyLeaderLine, wipedLine } from './alarm-lines.js'
 import { looksNew } from './all-empty.js'
 import { brokerAlarmLine, brokerAlarmsAmong, type TouchFinding, unreadLeadersAmong } from './broker-alarms.js'
+import { contradictionAlarms, type Declared, declaredBrokers } from './declarations.js'
 import { doubtfulTouches, unsureOnStart } from './doubtful-touches.js'
 import { type LedFindings, type LedReading, ledFindings, NOTHING_LED, type UnsureLeaders } from './led-by-emptied.js'
 import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
@@ -40,7 +41,7 @@ export interface AlarmFindings {
   readonly led: LedFindings
   /** Brokers none of whose logs has a record, with the partitions that were read. */
   readonly allEmpty: ReadonlyMap<number, readonly TopicPartition[]>
-  readonly remembered: Pick<Remembered, 'seenEmpty' | 'wiped' | 'trouble'>
+  readonly remembered: Pick<Remembered, 'seenEmpty' | 'wiped' | 'trouble' | 'declarations'>
 }
 
 /** Where nothing else was read, and nothing is remembered. */
@@ -61,7 +62,7 @@ export function alarmsAndDoubts(
   { touches, offline, led, allEmpty, remembered }: WholeReading,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
 ): { readonly alarms: readonly Alarm[]; readonly unsure: readonly UnsureLeaders[] } {
-  const leaders = ledFindings(led, offline, context.brokers, remembered.seenEmpty)
+  const leaders = ledFindings(led, offline, context.brokers, remembered.seenEmpty, remembered.declarations)
   const doubtful = new Set(doubtfulTouches(touches, offline, snapshot, remembered.seenEmpty))
   const certain = doubtful.size === 0 ? touches : touches.filter((touch) => !doubtful.has(touch))
   const unmounted: typeof allEmpty = allEmpty.size > 0 && looksNew(snapshot, offline) ? new Map() : allEmpty
@@ -75,7 +76,8 @@ export function alarmsAmong(
   { touches: found, led, allEmpty, remembered }: AlarmFindings,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
 ): Alarm[] {
-  const touches = withRemembered(found, remembered.seenEmpty)
+  const declared = declaredBrokers(remembered.declarations)
+  const touches = withRemembered(found, remembered.seenEmpty, declared)
   const hosts = new Map(snapshot.brokers.map(({ id, host }) => [id, host]))
   const cost = (...brokers: readonly number[]) =>
     costOfStopping(new Set(brokers), snapshot.partitions, context.topicConfigs)
@@ -111,7 +113,7 @@ export function alarmsAmong(
   )
   const named = alarmedBrokers([...leading, ...harmful])
   const nothing = [...allEmpty]
-    .filter(([broker]) => !named.has(broker))
+    .filter(([broker]) => !named.has(broker) && !declared.emptied.has(broker))
     .map(
       ([broker, partitions]): Alarm => ({
         code: 'allLogsEmpty',
@@ -142,6 +144,7 @@ export function alarmsAmong(
     ...nothing,
     ...unread,
     ...wipedAlarm(remembered.wiped),
+    ...contradictionAlarms(remembered.declarations),
   ]
 }
 
@@ -154,10 +157,15 @@ function uncleanFinding({ topic, partition, effect, unclean }: TouchFinding): Un
  * A winner that is remembered with an empty log, and whose log shows nothing older, was emptied, whatever was written to it since: its
  * newer epoch makes it look best. An empty one is no danger where every other replica was seen with nothing, too.
  */
-function withRemembered(touches: readonly TouchFinding[], seen: readonly SeenEmpty[]): readonly TouchFinding[] {
-  if (seen.length === 0) return touches
+function withRemembered(
+  touches: readonly TouchFinding[],
+  seen: readonly SeenEmpty[],
+  { withoutRecords }: Declared,
+): readonly TouchFinding[] {
+  if (seen.length + withoutRecords.size === 0) return touches
   const seenEmpty = seenEmptyIndex(seen)
-  const hasNothing = replicasWithNothing(seen)
+  const seenWithNothing = replicasWithNothing(seen)
+  const hasNothing = (id: number, touch: TouchFinding): boolean => withoutRecords.has(id) || seenWithNothing(id, touch)
   return touches.map((touch): TouchFinding => {
     const { effect, mayHold } = touch
     const alone = effect.kind === 'leads' && effect.holds === 'nothing' && mayHold.every((id) => hasNothing(id, touch))

@@ -27,8 +27,11 @@ export interface Declaration {
   /** stop: no one was asked, since the broker was stopped by a step and its logs are as they were last read. */
   readonly by: 'operator' | 'stop'
   readonly phase: DeclarationPhase
-  /** The offline partitions that the broker had led last. Any other shows that it has run since, unseen. */
-  readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[]
+  /**
+   * The offline partitions that the broker had led last. Any other shows that it has run since, unseen.
+   * Null: no broker has answered since the declaration.
+   */
+  readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[] | null
   /** It answered the question where the disk can be read, so the question is not repeated. */
   readonly mountAsked?: true
   /** The evidence against it, as a clause. */

@@ -2,6 +2,7 @@ import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js
 import { byTopicPartition, type PartitionState, type TopicPartition } from '../../cluster/snapshot.js'
 import { isEmptyLog } from '../planning/rank.js'
 import { hasRecords } from './all-empty.js'
+import { type Declaration, type Declared, declaredBrokers } from './declarations.js'
 import { emptiedLogs, type LooksEmptied, type RecordsOnDisk } from './emptied-or-unwritten.js'
 import { hasOlderThan, readLog } from './held-logs.js'
 import { type BrokerStates, beginning, mayBeLedByEmptied, unavailable } from './led-to-read.js'
@@ -68,8 +69,10 @@ export function ledFindings(
   offline: Iterable<PartitionEvidence>,
   brokers: BrokerStates,
   seen: readonly SeenEmpty[],
+  declarations: readonly Declaration[] = [],
 ): LedFindings {
   if (suspects.length === 0) return NOTHING_LED
+  const declared = declaredBrokers(declarations)
   const known: Known = {
     logOf: seenEmptyIndex(seen),
     hasNothing: replicasWithNothing(seen),
@@ -82,13 +85,14 @@ export function ledFindings(
     const { topic, partition } = state
     const leader = leaderOf(state)
     const away = leader === null ? [] : unavailable(state, brokers)
-    const maybeWhole = away.filter((id) => !known.hasNothing(id, state))
+    const maybeWhole = away.filter((id) => !known.hasNothing(id, state) && !declared.withoutRecords.has(id))
     // A log that is in doubt itself is not to be started first: where it has a role it would lead, and cut the others.
     const undoubted = maybeWhole.filter((id) => known.logOf(id, state) === undefined)
     const whole = undoubted.length > 0 ? undoubted : maybeWhole
     if (leader === null || whole.length === 0) continue
     const log = readLog(leader, evidence)
-    const kind = kindOf(evidence, leader, log, known, brokers)
+    const found = kindOf(evidence, leader, log, known, brokers)
+    const kind = found === 'maybeEmptied' ? asDeclared(state, leader, log, declared) : found
     if (kind === 'well') continue
     if (kind === 'emptied') {
       const entry = emptied.get(leader) ?? newFound()
@@ -170,6 +174,21 @@ function kindOf(
   // With records that were written since, a wrong alarm would have them lost.
   if (begins === 'late' || !isEmptyLog(log)) return 'maybeEmptied'
   return known.looksEmptied(log, !alone) ? 'emptied' : 'maybeEmptied'
+}
+
+/**
+ * What the operator's declarations make of a leader that may have been emptied. The rescue stops every replica in sync,
+ * so a log without any record, which most often was never written to, needs the leader itself emptied and alone.
+ */
+function asDeclared(
+  { isr, replicas }: PartitionState,
+  leader: number,
+  log: ReplicaLog | null,
+  { emptied, explained }: Declared,
+): 'emptied' | 'well' | 'maybeEmptied' {
+  if (!replicas.some((id) => emptied.has(id))) return isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
+  const signs = [emptied.has(leader), isr.length === 1, log !== null && !isEmptyLog(log)]
+  return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
 }
 
 interface Found {

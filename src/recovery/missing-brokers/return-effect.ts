@@ -67,7 +67,9 @@ export function stateAfterReturn(
 /** What anything that touches the partition right now would do: a timer, a re-ordering, a broker that comes back. */
 export function effectOfTouch(evidence: PartitionEvidence, context: EffectContext): LeaderEffect {
   if (evidence.state.leader !== null) return { kind: 'hasLeader' }
-  return effectOf(touchWinner(evidence.state, context, null), evidence, context, null)
+  const { state } = evidence
+  const acceptable = acceptableAsLeader(state, context.brokers)
+  return effectOf(predictedWinner(state, state.replicas, acceptable, causeOf(state, context)), evidence, context, null)
 }
 
 /** What the return of a missing broker would do to a leaderless partition. */
@@ -77,13 +79,25 @@ export function effectOfReturn(
   context: EffectContext,
 ): LeaderEffect {
   if (evidence.state.leader !== null) return { kind: 'hasLeader' }
-  const after = stateAfterReturn(evidence.state, returning)
+  const { state } = evidence
+  const winner = winnerOfReturn(state, returning, acceptableAsLeader(state, context.brokers), causeOf(state, context))
+  return effectOf(winner, { ...evidence, state: stateAfterReturn(state, returning) }, context, returning)
+}
+
+/** Which replica leads an offline partition once a broker has returned. `acceptable`: the replicas that are alive before. */
+export function winnerOfReturn(
+  state: PartitionState,
+  returning: Pick<BrokerReturn, 'broker' | 'stop'>,
+  acceptable: (broker: number) => boolean,
+  cause: ElectionCause,
+): PredictedWinner {
+  const after = stateAfterReturn(state, returning)
   // It registers, and leaves the ELR where its stop was unclean, before it is unfenced: that alone may elect another.
-  const atRegistration = isTouchedAtRegistration(evidence.state, returning)
-    ? touchWinner({ ...after, offlineReplicas: evidence.state.offlineReplicas }, context, null)
+  const atRegistration = isTouchedAtRegistration(state, returning)
+    ? predictedWinner(after, state.replicas, acceptable, cause)
     : NOBODY
-  const winner = atRegistration.kind === 'none' ? touchWinner(after, context, returning.broker) : atRegistration
-  return effectOf(winner, { ...evidence, state: after }, context, returning)
+  if (atRegistration.kind !== 'none') return atRegistration
+  return predictedWinner(after, state.replicas, (broker) => broker === returning.broker || acceptable(broker), cause)
 }
 
 const NOBODY: PredictedWinner = { kind: 'none' }
@@ -93,7 +107,10 @@ const NOBODY: PredictedWinner = { kind: 'none' }
  * (ReplicationControlManager.handleBrokerShutdown). Measured on 4.4.0 and 4.0.2 (test/kafka/twin/unclean-topics.test.ts, without-elr.test.ts). An ELR
  * that was not reported may name it.
  */
-function isTouchedAtRegistration({ isr, elr }: PartitionState, { broker, stop }: BrokerReturn): boolean {
+function isTouchedAtRegistration(
+  { isr, elr }: PartitionState,
+  { broker, stop }: Pick<BrokerReturn, 'broker' | 'stop'>,
+): boolean {
   if (isr.includes(broker)) return true
   return stop === 'unclean' && (elr === null ? isr.length === 0 : elr.includes(broker))
 }
@@ -112,10 +129,8 @@ export function passedOver(effect: LeaderEffect, { state, replicas }: PartitionE
     .map(({ broker }) => broker)
 }
 
-function touchWinner(state: PartitionState, context: EffectContext, returned: number | null): PredictedWinner {
-  const acceptable = acceptableAsLeader(state, context.brokers)
-  const cause: ElectionCause = context.topicConfigs.get(state.topic)?.uncleanLeaderElection ? 'unclean' : 'touch'
-  return predictedWinner(state, state.replicas, (broker) => broker === returned || acceptable(broker), cause)
+function causeOf({ topic }: PartitionState, { topicConfigs }: EffectContext): ElectionCause {
+  return topicConfigs.get(topic)?.uncleanLeaderElection ? 'unclean' : 'touch'
 }
 
 function effectOf(
@@ -161,7 +176,7 @@ function leaderLog(
   return replica?.shown ?? null
 }
 
-function emptyLog(broker: number): ReplicaLog {
+export function emptyLog(broker: number): ReplicaLog {
   return {
     kind: 'read',
     broker,

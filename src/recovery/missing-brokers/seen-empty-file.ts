@@ -43,7 +43,7 @@ const declaration = z.object({
   at: date,
   by: z.enum(['operator', 'stop']),
   phase: z.enum(DECLARATION_PHASES),
-  lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })),
+  lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })).nullable(),
   mountAsked: z.literal(true).exactOptional(),
   contradiction: z.string().exactOptional(),
 } satisfies Record<keyof Declaration, z.ZodType>)

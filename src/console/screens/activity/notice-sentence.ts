@@ -98,7 +98,7 @@ const THREATS: Readonly<Record<AlarmCode, string>> = {
   uncleanElection: 'unclean elections are on: Kafka may elect a replica with less.',
   noQuorum: 'no controller quorum.',
   memoryFails: 'what was seen of emptied disks cannot be read or kept.',
-  declarationContradicted: 'is not as its disks were declared',
+  declarationContradicted: 'contradicts what was declared about its disks.',
 }
 
 /** In a few words, for what no smaller number of names makes short. */
@@ -133,7 +133,7 @@ const DANGERS: Readonly<Record<AlarmCode, string>> = {
   uncleanElection: 'unclean elections are on.',
   noQuorum: 'no controller quorum.',
   memoryFails: 'memory of disks fails.',
-  declarationContradicted: 'its declaration was replaced',
+  declarationContradicted: 'disks not as declared.',
 }
 
 export function noticeToken({ kind }: Notice): Token {

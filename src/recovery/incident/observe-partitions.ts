@@ -1,0 +1,209 @@
+import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
+import {
+  byTopicPartition,
+  hasRole,
+  knownLeader,
+  lastLeader,
+  type PartitionState,
+  partitionName,
+  sameTopic,
+  type TopicPartition,
+} from '../../cluster/snapshot.js'
+import { findPartition } from '../diagnosis/diagnosis.js'
+import { declaredBrokers } from '../missing-brokers/declarations.js'
+import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
+import { seenPartition } from '../missing-brokers/seen-partition.js'
+import { type UnreadDisk, withNewer, withoutPartitions } from '../missing-brokers/unread-disks.js'
+import { byEpoch } from '../planning/loss.js'
+import type { LostRange } from '../planning/plan.js'
+import { mergeRanges, within, withoutRanges } from '../planning/ranges.js'
+import { type BrokerDisks, disksIn } from './disks.js'
+import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import type { ClusterView } from './view.js'
+
+/** Maximum partitions whose logs the record keeps as a precaution: about 10 MB. Those that are saved come on top. */
+export const WATCH_LIMIT = 10_000
+
+export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
+  const none = { logs: [], held: [], cut: [], saved: [], givenUp: [], produced: [], unknownOn: [] }
+  return { topic, partition, state: null, ...none, producedRecords: 0 }
+}
+
+/** The offsets of a log whose leader epochs are known. */
+export function rangesOf(log: ReplicaLog): LostRange[] {
+  return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
+}
+
+/** The parts of `ranges` that a log lacks. Offsets below its start do not count: retention has deleted them. */
+export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+  const known = log.epochs[0]?.startOffset ?? log.logEndOffset
+  return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
+}
+
+interface Knowledge {
+  readonly disks: (broker: number) => BrokerDisks
+  readonly wasEmptied: (broker: number, partition: TopicPartition) => boolean
+}
+
+/** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
+export function observePartitions(incident: Incident, view: ClusterView): Incident {
+  const { remembered, progress } = incident
+  const seenEmpty = seenEmptyIndex(remembered.seenEmpty)
+  const { emptied } = declaredBrokers(remembered.declarations)
+  const knowledge: Knowledge = {
+    disks: disksIn(incident),
+    wasEmptied: (broker, partition) => emptied.has(broker) || isSurelyEmpty(seenEmpty(broker, partition)),
+  }
+  const owed: UnreadDisk[] = []
+  const watched = new Map<string, WatchedPartition>()
+  for (const before of toWatch(progress.partitions, view)) {
+    const state = findPartition(view.snapshot.partitions, before)
+    // Without permission a topic is not listed, and its account must not vanish for that.
+    if (state === undefined) {
+      if (hasAccount(before)) watched.set(partitionName(before), { ...before, logs: [] })
+      continue
+    }
+    const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
+    const passed = passedOver(kept, state, knowledge)
+    for (const broker of passed.unread) {
+      if (kept.state !== null) owed.push({ broker, report: null, partitions: [seenPartition(kept.state)] })
+    }
+    const unknownOn = [...new Set([...kept.unknownOn, ...passed.unread, ...passed.emptied])].sort((a, b) => a - b)
+    const after = withLogs({ ...kept, unknownOn }, state, view.logs.get(partitionName(state)), knowledge)
+    if (after.logs.length > 0 || state.leader === null || hasAccount(after)) watched.set(partitionName(state), after)
+  }
+  const isNoted = new Set(
+    remembered.unreadDisks.flatMap(({ broker, partitions }) =>
+      partitions.map((log) => `${broker} ${partitionName(log)}`),
+    ),
+  )
+  const fresh = withoutPartitions(owed, (broker, log) => isNoted.has(`${broker} ${partitionName(log)}`))
+  const unreadDisks = withoutPartitions(withNewer(remembered.unreadDisks, fresh), (broker, log) => {
+    const disks = knowledge.disks(broker)
+    const seen = watched.get(partitionName(log))?.logs.find((known) => known.log.broker === broker)
+    const fate = disks.fateOf(log, seen)
+    // What a known log holds is tracked offset by offset, and needs no entry here.
+    return disks.isGivenUp || fate === 'lost' || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
+  })
+  return {
+    remembered: { ...remembered, unreadDisks },
+    progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
+  }
+}
+
+function hasAccount({ cut, saved, unknownOn }: WatchedPartition): boolean {
+  return cut.length + saved.length + unknownOn.length > 0
+}
+
+/** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
+function isExact(seen: SeenLog | undefined, leaderEpoch: number): boolean {
+  return seen !== undefined && (seen.source === 'disk' || seen.leaderEpoch === leaderEpoch)
+}
+
+/** Those that are watched already, then those of alarms, then all others whose logs were read. */
+function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: ClusterView): WatchedPartition[] {
+  const all = new Map(watched.map((partition) => [partitionName(partition), partition]))
+  const add = (partition: TopicPartition): void => {
+    const name = partitionName(partition)
+    if (!all.has(name)) all.set(name, newlyWatched(partition))
+  }
+  for (const { broker, partitions } of alarms) if (broker !== null) partitions.forEach(add)
+  for (const { state } of logs.values()) {
+    if (all.size >= WATCH_LIMIT) break
+    add(state)
+  }
+  return [...all.values()]
+}
+
+/**
+ * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
+ * operator, a broker's start or Kafka's timer elected it. `emptied`: they had a role, and their original disk is lost.
+ */
+function passedOver(
+  { state: before, logs }: WatchedPartition,
+  now: PartitionState,
+  { disks, wasEmptied }: Knowledge,
+): { readonly unread: readonly number[]; readonly emptied: readonly number[] } {
+  const leader = now.leader === null ? lastLeader(now) : knownLeader(now.leader)
+  if (before === null || before.leader !== null || leader === null) return { unread: [], emptied: [] }
+  const last = lastLeader(before)
+  if (now.leader === null && leader === last) return { unread: [], emptied: [] }
+  const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before)
+  const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
+  const unread = rivals.filter((id) => {
+    const seen = logs.find(({ log }) => log.broker === id)
+    const isLedThen = seen !== undefined && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before)
+    return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
+  })
+  return { unread, emptied: rivals.filter((id) => hasRole(id, before) && wasEmptied(id, before)) }
+}
+
+function withLogs(
+  watched: WatchedPartition,
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { wasEmptied }: Knowledge,
+): WatchedPartition {
+  const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
+  const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
+  const leaderLog = read.find(({ broker }) => broker === state.leader)
+  const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), watched, state)
+  const logs = state.replicas.flatMap((broker): SeenLog[] => {
+    const before = earlier(broker)
+    const log = read.find((candidate) => candidate.broker === broker)
+    if (log === undefined) return before === undefined ? [] : [before]
+    const grew = before?.leaderEpoch === state.leaderEpoch && log.logEndOffset > before.log.logEndOffset
+    const isGrowing =
+      state.leader !== null && (grew || (before?.isGrowing === true && before.leaderEpoch === state.leaderEpoch))
+    const shrunk =
+      state.leader === null ? hasShrunk(log, before, watched, state) : hasLeaderShrunk && state.isr.includes(broker)
+    return [
+      {
+        log,
+        leaderEpoch: state.leaderEpoch,
+        source: 'broker',
+        ...(isGrowing ? { isGrowing } : {}),
+        ...(shrunk ? { hasShrunk: true } : {}),
+      },
+    ]
+  })
+  const held = mergeRanges([...watched.held, ...read.flatMap(rangesOf)])
+  // A follower that is read after its leader may be ahead of it in the present epoch.
+  const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
+  const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
+  const isFirstWholeRead = (broker: number): boolean =>
+    (state.leader === null || state.leader === broker) &&
+    earlier(broker) === undefined &&
+    read.some((log) => log.broker === broker) &&
+    !wasEmptied(broker, state)
+  const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
+  return {
+    ...watched,
+    // Without logs the epoch stays, so that they are read next time.
+    state: evidence === undefined && watched.logs.length === 0 && state.leader !== null ? watched.state : state,
+    logs: isSettled ? [] : logs,
+    held: isSettled ? cut : held,
+    cut,
+    // The next election may cut what was produced.
+    produced: state.leader === null ? [] : watched.produced,
+    unknownOn: watched.unknownOn.filter((broker) => !isFirstWholeRead(broker)),
+  }
+}
+
+/** What was cut stays cut when retention later passes it. */
+function cutFrom(leader: ReplicaLog, held: readonly LostRange[], before: readonly LostRange[]): LostRange[] {
+  return mergeRanges([...within(before, 0, leader.logStartOffset), ...missingFrom(leader, held)])
+}
+
+/** Whether a replica that leads, or may, lacks committed records that it held earlier and that no salvage has. */
+function hasShrunk(
+  log: ReplicaLog,
+  before: SeenLog | undefined,
+  { saved, givenUp }: WatchedPartition,
+  state: PartitionState,
+): boolean {
+  if (before === undefined || !hasRole(log.broker, state)) return false
+  if (before.hasShrunk === true) return true
+  const committed = within(rangesOf(before.log), 0, before.log.highWatermark ?? before.log.logEndOffset)
+  return withoutRanges(missingFrom(log, committed), [...givenUp, ...saved.flatMap(({ ranges }) => ranges)]).length > 0
+}

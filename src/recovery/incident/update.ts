@@ -1,0 +1,241 @@
+import { byTopicPartition, isCountedOn, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { type Declaration, isPending } from '../missing-brokers/declarations.js'
+import { withoutPartitions } from '../missing-brokers/unread-disks.js'
+import { mergeRanges } from '../planning/ranges.js'
+import type { IncidentEvent } from './event.js'
+import { observeBrokers } from './observe-brokers.js'
+import { newlyWatched, observePartitions, rangesOf } from './observe-partitions.js'
+import {
+  type HandledDisk,
+  type Incident,
+  NO_PROGRESS,
+  type Progress,
+  type StepSummary,
+  type WatchedPartition,
+} from './record.js'
+import type { ClusterView } from './view.js'
+
+/** Trouble within this time after the last step belongs to the same incident. ms */
+const SAME_INCIDENT_MS = 12 * 3_600_000
+/** How often the time at which a step was asked for is renewed: each renewal is a write. ms */
+const RENEW_ASKED_MS = 600_000
+/** Maximum partitions that the timeline names for one step. */
+const NAMED_IN_TIMELINE = 200
+
+type EventOf<Type extends IncidentEvent['type']> = IncidentEvent & { readonly type: Type }
+
+/** The record after an event. Pure. */
+export function update(incident: Incident, event: IncidentEvent): Incident {
+  const { remembered, progress } = incident
+  const withProgress = (changes: Partial<Progress>): Incident => ({ remembered, progress: { ...progress, ...changes } })
+  switch (event.type) {
+    case 'observed':
+      return observed(incident, event)
+    case 'advised':
+      return advised(incident, event)
+    case 'declared':
+      return declared(incident, event)
+    case 'step': {
+      const { at, text, step, result } = event
+      return withProgress({ timeline: [...progress.timeline, { at, text, step: { ...summaryOf(step), result } }] })
+    }
+    case 'saved':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
+          ...watched,
+          held: mergeRanges([...watched.held, ...ranges.filter(({ epoch }) => epoch !== null)]),
+          saved: [
+            ...watched.saved.filter(({ folder }) => folder !== event.folder),
+            { folder: event.folder, leaderEpoch: watched.state?.leaderEpoch ?? 0, ranges },
+          ],
+          // The partition is read again, to see which of these offsets its leader lacks.
+          state: watched.logs.length === 0 ? null : watched.state,
+        })),
+      })
+    case 'recordsGivenUp':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
+          ...watched,
+          givenUp: mergeRanges([...watched.givenUp, ...ranges]),
+        })),
+      })
+    case 'produced':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { ranges, records = 0 }) => ({
+          ...watched,
+          produced: mergeRanges([...watched.produced, ...ranges]),
+          producedRecords: Math.max(watched.producedRecords, records),
+        })),
+      })
+    case 'diskRead':
+      return diskRead(incident, event)
+    case 'diskSaved': {
+      const partitions = changed(progress, event.partitions, (watched) => withoutUnknown(watched, event.broker))
+      return {
+        remembered: withoutUnread(incident, event.broker, event.partitions),
+        progress: { ...progress, partitions },
+      }
+    }
+    case 'diskGivenUp':
+      return {
+        remembered: {
+          ...remembered,
+          unreadDisks: remembered.unreadDisks.filter(({ broker }) => broker !== event.broker),
+        },
+        progress: { ...progress, disks: withDisk(progress, event.broker, (disk) => ({ ...disk, isGivenUp: true })) },
+      }
+    case 'settingsChanged': {
+      // A run that was killed after its write has noted the original value.
+      const fresh = event.settings.filter(({ topic }) => !progress.settings.some((noted) => noted.topic === topic))
+      return withProgress({ settings: [...progress.settings, ...fresh] })
+    }
+    case 'settingsRestored':
+      return withProgress({ settings: progress.settings.filter(({ topic }) => !event.topics.includes(topic)) })
+  }
+}
+
+/** Whether steps were left when the cluster was last read. */
+export function isOpen({ id, finishedAt }: Progress): boolean {
+  return id !== null && finishedAt === null
+}
+
+/** The record that an event at this time belongs to: the present one, or a new one. */
+export function begun(incident: Incident, at: Date): Incident {
+  const { id, finishedAt } = incident.progress
+  if (id !== null && (finishedAt === null || at.getTime() - finishedAt.getTime() < SAME_INCIDENT_MS)) return incident
+  return { ...incident, progress: { ...(id === null ? incident.progress : NO_PROGRESS), id: at.toISOString() } }
+}
+
+function observed(incident: Incident, { view, servers, at }: EventOf<'observed'>): Incident {
+  const withBrokers = observeBrokers(begun(incident, at), view, at)
+  if (!view.isLive) return withBrokers
+  const { remembered, progress } = observePartitions(withBrokers, view)
+  const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
+  const offline = view.snapshot.partitions.filter(({ leader }) => leader === null).length
+  const first = { at, text: `Partitions offline: ${offline} of ${view.snapshot.partitions.length}.`, step: null }
+  return {
+    remembered,
+    progress: {
+      ...progress,
+      servers: [...new Set([...progress.servers, ...servers, ...addresses])].sort(),
+      timeline: progress.servers.length === 0 ? [first, ...progress.timeline] : progress.timeline,
+      ...(showsUncleanOff(view) ? { isUncleanOffByDefault: true } : {}),
+    },
+  }
+}
+
+/** Controllers that allow unclean elections leave no partition offline beside a live replica. */
+function showsUncleanOff({ snapshot, planning }: ClusterView): boolean {
+  return snapshot.partitions.some(
+    ({ topic, leader, replicas, offlineReplicas }) =>
+      leader === null &&
+      snapshot.topicConfigs.get(topic)?.uncleanLeaderElectionOfBroker === true &&
+      replicas.some((id) => isCountedOn(planning.brokers.get(id)) && !offlineReplicas.includes(id)),
+  )
+}
+
+function advised({ remembered, progress }: Incident, { next, at }: EventOf<'advised'>): Incident {
+  if (next === null) {
+    if (!isOpen(progress)) return { remembered, progress }
+    const { declarations = [], ...rest } = remembered
+    // Only a broker that will not return outlasts the incident.
+    const lasting = declarations.filter(isPending)
+    const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
+    return {
+      remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },
+      progress: { ...progress, finishedAt: at, asked: null, timeline },
+    }
+  }
+  const { asked } = progress
+  const isAskedAlready = asked?.step.id === next.id && at.getTime() - asked.at.getTime() < RENEW_ASKED_MS
+  const isAsked = (next.kind === 'stop' || next.kind === 'start') && !isAskedAlready
+  return {
+    remembered,
+    progress: { ...progress, finishedAt: null, asked: isAsked ? { step: summaryOf(next), at } : asked },
+  }
+}
+
+function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'declared'>): Incident {
+  const { remembered, progress } = incident
+  const brokers = new Set(declarations.map(({ broker }) => broker))
+  const isReplaced = (old: Declaration): boolean =>
+    declarations.some(({ broker, logDir }) => {
+      if (old.broker !== broker) return false
+      // That a disk was lost earlier in the incident still explains short logs.
+      if (old.phase === 'past') return old.disks === 'intact' || isOldDiskBack
+      if (logDir === null) return true
+      return old.logDir === logDir || (old.logDir === null && old.phase !== 'returned' && old.disks !== 'intact')
+    })
+  const seenEmpty = remembered.seenEmpty.filter(({ broker }) => !isOldDiskBack || !brokers.has(broker))
+  const kept = (remembered.declarations ?? []).filter((old) => !isReplaced(old))
+  return { remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] }, progress }
+}
+
+function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRead'>): Incident {
+  const { progress } = incident
+  const names = new Set(progress.partitions.map(partitionName))
+  const kept = logs
+    .filter(({ state, matters }) => matters || names.has(partitionName(state)))
+    .map(({ state, log }) => ({ topic: state.topic, partition: state.partition, state, log }))
+  const partitions = changed(progress, kept, (watched, { state, log }) => {
+    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+    const others = watched.logs.filter((seen) => seen.log.broker !== broker)
+    return {
+      ...withoutUnknown(watched, broker),
+      state: watched.state ?? state,
+      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk' }],
+      held: mergeRanges([...watched.held, ...rangesOf(log)]),
+    }
+  })
+  const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  return {
+    remembered: withoutUnread(incident, broker, whole),
+    progress: {
+      ...progress,
+      partitions,
+      disks: withDisk(progress, broker, (disk) => ({ ...disk, read: [...new Set([...disk.read, ...mounts])] })),
+      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || whole.length < logs.length),
+    },
+  }
+}
+
+function withoutUnknown(watched: WatchedPartition, broker: number): WatchedPartition {
+  return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
+}
+
+function withoutUnread(
+  { remembered }: Incident,
+  broker: number,
+  partitions: readonly TopicPartition[],
+): Incident['remembered'] {
+  const names = new Set(partitions.map(partitionName))
+  const unreadDisks = withoutPartitions(
+    remembered.unreadDisks,
+    (id, log) => id === broker && names.has(partitionName(log)),
+  )
+  return { ...remembered, unreadDisks }
+}
+
+function withDisk({ disks }: Progress, broker: number, change: (disk: HandledDisk) => HandledDisk): HandledDisk[] {
+  const before = disks.find((disk) => disk.broker === broker) ?? { broker, read: [], isGivenUp: false }
+  return [...disks.filter((disk) => disk !== before), change(before)]
+}
+
+/** The watched partitions with each of `entries` applied to its own; those that are not watched yet are added. */
+function changed<Entry extends TopicPartition>(
+  { partitions }: Progress,
+  entries: readonly Entry[],
+  change: (watched: WatchedPartition, entry: Entry) => WatchedPartition,
+): WatchedPartition[] {
+  const byName = new Map(partitions.map((watched) => [partitionName(watched), watched]))
+  for (const entry of entries) {
+    const name = partitionName(entry)
+    byName.set(name, change(byName.get(name) ?? newlyWatched(entry), entry))
+  }
+  return [...byName.values()].sort(byTopicPartition)
+}
+
+function summaryOf({ id, kind, title, reason, broker, partitions }: StepSummary): StepSummary {
+  const named = partitions.slice(0, NAMED_IN_TIMELINE).map(({ topic, partition }) => ({ topic, partition }))
+  return { id, kind, title, reason, broker, partitions: named }
+}
