@@ -114,3 +114,10 @@ export interface Advice {
   /** In order. Empty: nothing is left to do. */
   readonly steps: readonly Step[]
 }
+
+/** Identifies a step that is given at most once in a path, or that the operator has skipped. */
+export function stepKey(action: Action): string {
+  if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
+  if (action.kind === 'wait') return `wait-${action.broker ?? action.until}`
+  return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
+}

@@ -1,0 +1,131 @@
+import type { Incident, StepSummary } from '../incident/record.js'
+import { update } from '../incident/update.js'
+import type { ClusterView } from '../incident/view.js'
+import type { Declaration } from '../missing-brokers/declarations.js'
+import { type Blocker, blockersOf } from './check-start.js'
+import { after, afterStop } from './forecast.js'
+import { nextDrafts } from './rules.js'
+import { type Action, type Advice, type ChangedDisk, type Draft, type Step, stepKey } from './step.js'
+import { stepWords } from './text.js'
+import { worldOf } from './world.js'
+
+/** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
+const STEPS_PER_BROKER = 8
+const OTHER_STEPS = 30
+
+/** The steps that the program does itself. */
+const PERFORMED: ReadonlySet<Action['kind']> = new Set([
+  'restoreAssignments',
+  'acknowledgeWiped',
+  'disableUnclean',
+  'restoreUnclean',
+  'inspect',
+  'save',
+  'giveUp',
+  'elect',
+  'recreate',
+  'reassign',
+  'produce',
+])
+
+const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
+  'disableUnclean',
+  'restoreUnclean',
+  'chooseLeader',
+  'recreate',
+  'reassign',
+  'wait',
+  'produce',
+])
+
+/** The steps from the present state to a healthy cluster. Pure. `incident`: the record after this view was observed. */
+export function advise(view: ClusterView, incident: Incident): Advice {
+  const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
+  const done: StepSummary[] = results.filter(({ result }) => result === 'done')
+  const usedIds = new Set(done.map(({ id }) => id))
+  const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
+  const steps: Step[] = []
+  let world = worldOf(view, incident, skippedKeys(incident))
+  const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
+  for (let drafts = nextDrafts(world); drafts.length > 0 && steps.length < most; drafts = nextDrafts(world)) {
+    const state = steps.length === 0 ? 'ready' : 'blocked'
+    for (const draft of drafts) {
+      const id = freeId(draft.action, usedIds)
+      usedIds.add(id)
+      steps.push(stepOf(draft, id, state, failed.has(id)))
+      world = after(world, draft)
+    }
+  }
+  return { done, steps }
+}
+
+/**
+ * What forbids starting a broker, or restarting one that runs. Empty: it may start. Pure.
+ * `changed`: the directories that will not be as declared, or as they were.
+ */
+export function checkStart(
+  view: ClusterView,
+  incident: Incident,
+  broker: number,
+  changed: readonly ChangedDisk[],
+): readonly Blocker[] {
+  const at = view.snapshot.readAt
+  const declarations = changed.map(
+    ({ path, disks }): Declaration => ({
+      broker,
+      disks,
+      logDir: path,
+      mounts: [],
+      at,
+      by: 'operator',
+      phase: 'down',
+      lastLed: null,
+    }),
+  )
+  const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
+  const world = worldOf(view, assumed, skippedKeys(incident))
+  const isRunning = world.hosts.get(broker)?.state === 'up'
+  return blockersOf(isRunning ? afterStop(world, broker) : world, broker)
+}
+
+/** The id of a step that can be skipped is its key, with a number behind it if the step was done before. */
+function skippedKeys({ progress }: Incident): ReadonlySet<string> {
+  return new Set(
+    progress.timeline.flatMap(({ step }) => (step?.result === 'skipped' ? [step.id.split('.')[0] ?? ''] : [])),
+  )
+}
+
+function brokerOf(action: Action): number | null {
+  if (action.kind === 'save') return action.disk?.broker ?? null
+  return 'broker' in action ? action.broker : null
+}
+
+/** `elect`, `elect.2`, `start-3`: a step keeps its id while those before it are done. */
+function freeId(action: Action, used: ReadonlySet<string>): string {
+  const broker = brokerOf(action)
+  const name = action.kind === 'wait' ? stepKey(action) : broker === null ? action.kind : `${action.kind}-${broker}`
+  let id = name
+  for (let number = 2; used.has(id); number += 1) id = `${name}.${number}`
+  return id
+}
+
+function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boolean): Step {
+  const { action, accept = [] } = draft
+  const { kind } = action
+  const isRepair = kind === 'stop' && action.cause === 'repair'
+  return {
+    id,
+    kind,
+    state,
+    ...stepWords(draft),
+    broker: brokerOf(action),
+    partitions: draft.partitions,
+    action,
+    // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
+    accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
+    args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
+    isOptional: OPTIONAL.has(kind) || isRepair,
+    isUrgent:
+      (kind === 'stop' && !isRepair) || (kind === 'disableUnclean' && action.isKnownOn) || kind === 'acknowledgeWiped',
+  }
+}

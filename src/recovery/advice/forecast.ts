@@ -1,0 +1,182 @@
+import { byTopicPartition, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { winnerOfReturn } from '../missing-brokers/return-effect.js'
+import { type Draft, stepKey } from './step.js'
+import type { Case, Copy, Host, World } from './world.js'
+
+/**
+ * The world that is expected after a step. It assumes the best: undeclared disks are intact, and unread logs hold what
+ * their roles promise. Only the list of later steps rests on it; each step is advised again from a fresh reading.
+ */
+export function after(before: World, { action, partitions }: Draft): World {
+  const world: World = { ...before, isForecast: true }
+  const settled = (): World => ({ ...world, settled: new Set([...world.settled, stepKey(action)]) })
+  switch (action.kind) {
+    case 'stop':
+      return afterStop(world, action.broker)
+    case 'start':
+      return afterStart(world, action.broker)
+    case 'save': {
+      const wanted = new Map(action.records.map((records) => [partitionName(records), records.replicas]))
+      const cases = world.cases.map((partition) => {
+        const saved = wanted.get(partitionName(partition.state))?.flatMap(({ ranges }) => ranges)
+        return saved === undefined ? partition : { ...partition, secured: [...partition.secured, ...saved] }
+      })
+      return { ...world, cases, expectedCut: world.expectedCut + action.offsets }
+    }
+    case 'elect':
+    case 'recreate': {
+      const chosen = new Map(action.kind === 'elect' ? action.leaders.map((at) => [partitionName(at), at.leader]) : [])
+      const names = new Set(partitions.map(partitionName))
+      const cases = world.cases.flatMap((partition) => {
+        const name = partitionName(partition.state)
+        if (!names.has(name)) return [partition]
+        const leader = chosen.get(name) ?? partition.copies.find(({ access }) => access === 'live')?.broker
+        return leader === undefined || action.kind === 'recreate' ? [] : [ledBy(partition, leader)]
+      })
+      return { ...(action.kind === 'recreate' ? settled() : world), cases }
+    }
+    case 'inspect':
+    case 'giveUp':
+      return withHost(world, action.broker, (host) => ({
+        ...host,
+        disks: { ...host.disks, unreadMounts: [], isGivenUp: true },
+      }))
+    case 'declare': {
+      const { broker, question } = action
+      const explained = new Set([...world.declared.explained, broker])
+      if (question !== 'mount') return { ...settled(), declared: { ...world.declared, explained } }
+      return withHost(settled(), broker, (host) => ({ ...host, disks: { ...host.disks, isGivenUp: true } }))
+    }
+    case 'disableUnclean':
+      return { ...world, settings: [...world.settings, ...action.topics.map((topic) => ({ topic, before: null }))] }
+    case 'restoreQuorum':
+    case 'fixRecord': {
+      const code = action.kind === 'fixRecord' ? 'memoryFails' : 'noQuorum'
+      return { ...world, view: { ...world.view, alarms: world.view.alarms.filter((alarm) => alarm.code !== code) } }
+    }
+    case 'restoreUnclean':
+    case 'restoreAssignments':
+    case 'acknowledgeWiped':
+    case 'chooseLeader':
+    case 'reassign':
+    case 'wait':
+    case 'produce':
+      return settled()
+  }
+}
+
+function withHost(world: World, broker: number, change: (host: Host) => Host): World {
+  const host = world.hosts.get(broker)
+  return host === undefined ? world : { ...world, hosts: new Map([...world.hosts, [broker, change(host)]]) }
+}
+
+function withCopy(partition: Case, broker: number, change: (copy: Copy) => Copy): Case {
+  return { ...partition, copies: partition.copies.map((copy) => (copy.broker === broker ? change(copy) : copy)) }
+}
+
+/** Live replicas follow the leader, and are expected to catch up before anything else happens. */
+function ledBy(partition: Case, leader: number): Case {
+  const { state, copies } = partition
+  const { log = null } = copies.find(({ broker }) => broker === leader) ?? {}
+  const following = copies.map((copy): Copy => {
+    if (copy.access !== 'live') return copy
+    const own = log === null ? null : { ...log, broker: copy.broker }
+    return { ...copy, log: own, held: own, isRefilled: false, isSuspect: false }
+  })
+  const isr = copies.filter(({ access }) => access === 'live').map(({ broker }) => broker)
+  const led = { ...state, leader, leaderEpoch: state.leaderEpoch + 1, isr, elr: [], lastKnownElr: [] }
+  return { ...partition, state: led, copies: following, evidence: null, isDoubtful: false }
+}
+
+/** The state of a partition after a controlled shutdown of one replica's broker. */
+export function stateAfterStop(state: PartitionState, broker: number): PartitionState {
+  const offlineReplicas = [...new Set([...state.offlineReplicas, broker])]
+  if (state.leader === null || !state.isr.includes(broker)) return { ...state, offlineReplicas }
+  const isr = state.isr.filter((id) => id !== broker)
+  // Without ELR the last leader stays in the ISR, and with it Kafka elects by the same rule.
+  if (isr.length === 0) return { ...state, leader: null, leaderEpoch: state.leaderEpoch + 1, offlineReplicas }
+  return { ...state, leader: state.leader === broker ? (isr[0] ?? null) : state.leader, isr, offlineReplicas }
+}
+
+export function afterStop(world: World, broker: number): World {
+  const cases = [...world.cases, ...soleCases(world, broker)].sort((a, b) => byTopicPartition(a.state, b.state))
+  const stopped = (partition: Case): Case => {
+    if (!partition.state.replicas.includes(broker)) return partition
+    const away = withCopy(partition, broker, (copy) =>
+      copy.access === 'away' ? copy : { ...copy, access: 'away', source: null },
+    )
+    return { ...away, state: stateAfterStop(partition.state, broker), evidence: null }
+  }
+  const down = withHost(world, broker, (host) => ({
+    ...host,
+    state: 'down',
+    disks: { ...host.disks, isAsLastRead: true },
+  }))
+  return {
+    ...down,
+    isForecast: true,
+    settled: new Set([...world.settled, `declare-${broker}-down`]),
+    cases: cases.map(stopped),
+  }
+}
+
+/** Healthy partitions that go offline with this broker, since no other running one is in sync. */
+function soleCases({ view, cases, hosts }: World, broker: number): Case[] {
+  const isUp = (id: number): boolean => hosts.get(id)?.state === 'up'
+  const isSole = ({ leader, isr, replicas, offlineReplicas }: PartitionState): boolean =>
+    leader !== null &&
+    isr.includes(broker) &&
+    // A broker that the forecast has started is expected to be in sync by now.
+    !replicas.some(
+      (id) =>
+        id !== broker &&
+        isUp(id) &&
+        (isr.includes(id) || (offlineReplicas.includes(id) && view.planning.brokers.get(id) !== 'up')),
+    )
+  const sole = view.snapshot.partitions.filter(isSole)
+  const known = new Set(sole.length === 0 ? [] : cases.map(({ state }) => partitionName(state)))
+  return sole
+    .filter((state) => !known.has(partitionName(state)))
+    .map((state): Case => {
+      const copies = state.replicas.map((id): Copy => {
+        const access = isUp(id) && !state.offlineReplicas.includes(id) ? 'live' : 'away'
+        const returns = hosts.get(id)?.disks.returns ?? true
+        const nothing = { log: null, held: null, source: null, isRefilled: false, isSuspect: false, isOwed: false }
+        return { broker: id, access, returns, fate: 'kept', ...nothing }
+      })
+      const alone = { ...state, leader: broker, isr: [broker] }
+      return { state: alone, copies, secured: [], saves: 0, evidence: null, isWatched: false, isDoubtful: false }
+    })
+}
+
+function afterStart(world: World, broker: number): World {
+  const started = (partition: Case): Case => {
+    const { state, copies } = partition
+    if (!copies.some((copy) => copy.broker === broker && copy.access === 'away')) return partition
+    const back = withCopy(partition, broker, (copy) => ({
+      ...copy,
+      access: 'live',
+      fate: 'kept',
+      held: copy.log,
+      source: copy.log === null ? null : 'broker',
+      isOwed: false,
+    }))
+    const online = {
+      ...back,
+      evidence: null,
+      state: { ...state, offlineReplicas: state.offlineReplicas.filter((id) => id !== broker) },
+    }
+    if (typeof state.leader === 'number') return ledBy(online, state.leader)
+    const isLive = (id: number): boolean => copies.some((copy) => copy.broker === id && copy.access !== 'away')
+    const winner = winnerOfReturn(state, { broker, stop: 'clean' }, isLive, 'touch')
+    return winner.kind === 'broker' && state.leader === null ? ledBy(online, winner.broker) : online
+  }
+  const up = withHost(world, broker, (host) => ({
+    ...host,
+    state: 'up',
+    failedDirs: [],
+    disks: { ...host.disks, pending: [] },
+  }))
+  const explained = new Set([...world.declared.explained, broker])
+  return { ...up, declared: { ...world.declared, explained }, cases: world.cases.map(started) }
+}

@@ -1,0 +1,221 @@
+import { INTERNAL_TOPICS, partitionName } from '../../cluster/snapshot.js'
+import { addTo } from '../../lib/groups.js'
+import { isUnderMinIsr } from '../diagnosis/in-sync.js'
+import type { WatchedPartition } from '../incident/record.js'
+import { neededInSync } from '../missing-brokers/stopping-cost.js'
+import type { LostRange } from '../planning/plan.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../planning/ranges.js'
+import {
+  brokersToRepair,
+  brokersToStop,
+  findReadableDisk,
+  missingHosts,
+  startBroker,
+  stopDangerous,
+  unblock,
+} from './broker-rules.js'
+import { alarmOf, doubtedBrokers } from './check-start.js'
+import { chooseLeader, electDecided } from './elect-rules.js'
+import { reassign, recreate } from './move-rules.js'
+import { saveFromBrokers, saveFromDisk } from './save-rules.js'
+import { type Draft, type Question, stepKey } from './step.js'
+import { uncleanTopics } from './unclean-topics.js'
+import type { World } from './world.js'
+
+/** Gives its steps, which may be done in any order; null or empty: it has nothing to say. */
+type Rule = (world: World) => Draft | readonly Draft[] | null
+
+/** The order of a recovery. The first rule that has a step gives the next one. */
+const RULES: readonly Rule[] = [
+  restoreQuorum,
+  fixRecord,
+  // Records can be lost at any moment.
+  disableUnclean,
+  stopDangerous,
+  (world) => saveFromBrokers(world),
+  acknowledgeWiped,
+  // What is known decides the rest.
+  restoreAssignments,
+  awaitAnswers,
+  declare,
+  (world) => inspect(world, true),
+  // Partitions come back.
+  electDecided,
+  saveFromDisk,
+  startBroker,
+  unblock,
+  recreate,
+  (world) => inspect(world, false),
+  findReadableDisk,
+  reassign,
+  chooseLeader,
+  // The cluster is put as it was.
+  awaitMinIsr,
+  produce,
+  restoreUnclean,
+]
+
+/** The steps that can be done next; empty: none is left. */
+export function nextDrafts(world: World): readonly Draft[] {
+  for (const rule of RULES) {
+    const drafts = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
+    if (drafts.length > 0) return drafts
+  }
+  return []
+}
+
+function restoreQuorum(world: World): Draft | null {
+  const alarm = alarmOf(world, 'noQuorum')
+  return alarm === undefined ? null : { action: { kind: 'restoreQuorum', problem: alarm.text }, partitions: [] }
+}
+
+function fixRecord(world: World): Draft | null {
+  const alarm = alarmOf(world, 'memoryFails')
+  return alarm === undefined ? null : { action: { kind: 'fixRecord', problem: alarm.text }, partitions: [] }
+}
+
+function disableUnclean(world: World): Draft | null {
+  const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
+  const { on, unknown } = uncleanTopics(
+    world,
+    new Set([...brokersToStop(world).keys(), ...repaired.map(({ id }) => id)]),
+  )
+  const topics = [...on, ...unknown].sort()
+  return topics.length === 0
+    ? null
+    : { action: { kind: 'disableUnclean', topics, isKnownOn: on.length > 0 }, partitions: [] }
+}
+
+function restoreUnclean({ settings, cases, view }: World): Draft | null {
+  const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => state.topic))
+  const safe = settings.filter(({ topic }) => !offline.has(topic))
+  return safe.length === 0 || !view.isLive
+    ? null
+    : { action: { kind: 'restoreUnclean', settings: safe }, partitions: [] }
+}
+
+function acknowledgeWiped({ incident, view }: World): Draft | null {
+  const { wiped } = incident.remembered
+  return wiped.length === 0 || !view.isLive
+    ? null
+    : { action: { kind: 'acknowledgeWiped' }, partitions: wiped, accept: ['wiped'] }
+}
+
+function restoreAssignments({ view }: World): Draft | null {
+  const { ordersLeft, hasUnfinishedJournal } = view
+  return ordersLeft.length === 0 && !hasUnfinishedJournal
+    ? null
+    : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
+}
+
+/** Longer than a broker session, after which the controller fences a broker that has died. ms */
+const SILENCE_MS = 30_000
+
+function awaitAnswers({ incident, view, cases }: World): Draft[] {
+  return incident.progress.silent
+    .filter(({ since }) => view.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
+    .map(({ broker }) => {
+      const unread = cases.filter(({ copies }) =>
+        copies.some((copy) => copy.broker === broker && copy.access === 'silent'),
+      )
+      return { action: { kind: 'wait', until: 'answers', broker }, partitions: unread.map(({ state }) => state) }
+    })
+}
+
+function declare(world: World): Draft[] {
+  const { hosts, cases, view, incident, declared } = world
+  const ask = (
+    broker: number,
+    question: Question,
+    logDir: string | null,
+    partitions: Draft['partitions'] = [],
+  ): Draft => ({
+    action: { kind: 'declare', broker, question, logDir },
+    partitions,
+  })
+  const doubted = new Map<number, Draft['partitions'][number][]>()
+  for (const partition of cases)
+    for (const broker of doubtedBrokers(world, partition)) addTo(doubted, broker, partition.state)
+  for (const { code, broker, partitions } of view.alarms) {
+    if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
+      doubted.set(broker, [...partitions])
+  }
+  for (const { broker, phase, contradiction } of incident.remembered.declarations ?? []) {
+    if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
+  }
+  const offlineOn = (broker: number): Draft['partitions'] =>
+    cases
+      .filter(({ state }) => state.leader === null && state.offlineReplicas.includes(broker))
+      .map(({ state }) => state)
+  const down = missingHosts(world).filter(({ state, disks }) => state === 'down' && disks.pending.length === 0)
+  const directories = [...hosts.values()]
+    .filter(({ state, disks }) => state === 'up' || disks.isAsLastRead)
+    .flatMap(({ id, failedDirs, disks }) =>
+      failedDirs
+        .filter((path) => !disks.pending.some(({ logDir }) => logDir === path))
+        .map((path) => ask(id, 'directory', path, offlineOn(id))),
+    )
+  return [
+    ...[...doubted]
+      .filter(([broker]) => hosts.get(broker)?.state === 'up')
+      .sort(([a], [b]) => a - b)
+      .map(([broker, partitions]) => ask(broker, 'returned', null, partitions)),
+    ...down.map(({ id }) => ask(id, 'down', null, offlineOn(id))),
+    ...directories,
+  ]
+}
+
+/** The disk of a broker that will start is read before anything can make it truncate. The others can wait for the leaders. */
+function inspect({ hosts, view }: World, returning: boolean): Draft | null {
+  const host = [...hosts.values()].find(({ disks }) => disks.unreadMounts.length > 0 && disks.returns === returning)
+  if (host === undefined || !view.isLive) return null
+  return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
+}
+
+function awaitMinIsr({ view, hosts, isForecast }: World): Draft | null {
+  const { snapshot } = view
+  const behind = (isForecast ? [] : snapshot.partitions).filter((state) => {
+    if (state.leader === null || !isUnderMinIsr(state, snapshot)) return false
+    const running = state.replicas.filter((id) => hosts.get(id)?.state === 'up' && !state.offlineReplicas.includes(id))
+    return (
+      running.length > state.isr.length &&
+      running.length >=
+        Math.min(
+          neededInSync(state, snapshot.topicConfigs) ?? 0,
+          (view.moveTargets.get(partitionName(state)) ?? state.replicas).length,
+        )
+    )
+  })
+  return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
+}
+
+/** The saved offsets of a partition that its leader lacks, and that no run has produced yet. */
+export function toProduce(
+  { topic, cut, saved, produced }: WatchedPartition,
+  missing: ReadonlySet<string>,
+): readonly LostRange[] {
+  if (INTERNAL_TOPICS.has(topic) || cut.length === 0) return []
+  const atHand = saved.filter(({ folder }) => !missing.has(folder)).flatMap(({ ranges }) => ranges)
+  return withoutRanges(commonRanges(cut, atHand), produced)
+}
+
+function produce({ incident, view, cases, expectedCut }: World): Draft | null {
+  const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)))
+  const due = incident.progress.partitions
+    .filter((watched) => !offline.has(partitionName(watched)))
+    .map((watched) => ({ watched, ranges: toProduce(watched, view.missingFolders) }))
+    .filter(({ ranges }) => ranges.length > 0)
+  // Until a partition has a leader, what is cut of its salvages is not known.
+  const isExpected =
+    expectedCut > 0 ||
+    cases.some(({ state, secured, evidence }) => state.leader !== null && evidence === null && secured.length > 0)
+  if (!view.isLive || (due.length === 0 && !isExpected)) return null
+  const folders = due
+    .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))
+    .filter((folder) => !view.missingFolders.has(folder))
+  const offsets = due.reduce((sum, { ranges }) => sum + offsetsIn(ranges), 0)
+  return {
+    action: { kind: 'produce', folders: [...new Set(folders)], offsets },
+    partitions: due.map(({ watched }) => watched),
+  }
+}

@@ -1,0 +1,116 @@
+import { byEpoch, distinctOffsets } from '../planning/loss.js'
+import type { LostRange } from '../planning/plan.js'
+import { mergeRanges, withoutRanges } from '../planning/ranges.js'
+import { lastResortRanges } from './check-start.js'
+import { findingsOf } from './findings.js'
+import type { Draft, WantedRecords } from './step.js'
+import type { Case, Copy, World } from './world.js'
+
+/**
+ * A killed broker can lose records that it had not flushed, and still be elected. So the newest records of the best live
+ * log are saved before an unread replica may lead: this many bytes over all partitions, which takes seconds.
+ */
+const PRECAUTION_BYTES = 64 * 1024 * 1024
+/** Maximum offsets of one partition in that precaution. */
+const PRECAUTION_OFFSETS = 1_000
+/** The size that is assumed for a record where the broker does not report that of the log. Bytes. */
+const ASSUMED_RECORD_BYTES = 10_000
+
+interface Wanted {
+  readonly partition: Case
+  readonly replicas: WantedRecords['replicas']
+  readonly diverged: readonly LostRange[]
+}
+
+/**
+ * diverged: what another log is known to lack, and what was written to an emptied log. doubtful: also what a leader that
+ * was not read may lack above the high watermark. newest: also the precaution below it.
+ */
+type Extent = 'diverged' | 'doubtful' | 'newest'
+
+/** The records that running brokers have to give. `toStop`: only what must not wait until this broker is back. */
+export function saveFromBrokers(world: World, toStop: number | null = null): Draft | null {
+  const isFailing = ({ broker }: Copy): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
+  const isSource = (copy: Copy): boolean => copy.source === 'broker' && (toStop === null || copy.broker === toStop)
+  const extent = toStop === null ? 'newest' : 'diverged'
+  const healthy = wantedFrom(world, (copy) => isSource(copy) && !isFailing(copy), extent)
+  if (healthy.length > 0) return saveDraft(healthy, null, [])
+  // Reading a failing broker is a risk, which the precaution alone does not justify.
+  if (wantedFrom(world, isSource, toStop === null ? 'doubtful' : 'diverged').length === 0) return null
+  const failing = wantedFrom(world, isSource, extent)
+  const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
+  return {
+    ...saveDraft(
+      failing,
+      null,
+      brokers.sort((a, b) => a - b),
+    ),
+    accept: ['readFailingBroker'],
+  }
+}
+
+/** The records that a mounted disk has to give, one broker at a time. */
+export function saveFromDisk(world: World): Draft | null {
+  for (const { id, disks } of world.hosts.values()) {
+    if (disks.mounts.length === 0) continue
+    const wanted = wantedFrom(world, ({ broker, source }) => broker === id && source === 'disk', 'doubtful')
+    if (wanted.length > 0) return saveDraft(wanted, { broker: id, mounts: disks.mounts }, [])
+  }
+  return null
+}
+
+/** All that a mounted disk holds of these partitions: no order of steps lets it lead them. */
+export function saveWholeLogs({ hosts }: World, broker: number, cases: readonly Case[]): Draft {
+  const wanted = cases.map((partition): Wanted => {
+    const ranges = lastResortRanges(partition, broker)
+    return { partition, replicas: [{ broker, ranges }], diverged: ranges }
+  })
+  return saveDraft(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
+}
+
+function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Extent): Wanted[] {
+  const exposedCount =
+    extent !== 'newest' ? 0 : world.cases.filter((partition) => findingsOf(partition).exposed !== null).length
+  const wanted: Wanted[] = []
+  for (const partition of world.cases) {
+    const { unsaved, exposed } = findingsOf(partition)
+    const isExposed = extent === 'newest' && exposed !== null && isSource(exposed)
+    if (unsaved.length === 0 && !isExposed) continue
+    const newest = isExposed ? newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount) : []
+    const entries = unsaved.filter(({ copy }) => isSource(copy))
+    const replicas = partition.copies.flatMap((copy) => {
+      const { diverged = [], doubtful = [] } = entries.find((entry) => entry.copy === copy) ?? {}
+      const tail = extent !== 'diverged' || copy.isRefilled ? doubtful : []
+      const ranges = mergeRanges([...diverged, ...tail, ...(copy === exposed ? newest : [])])
+      return ranges.length === 0 ? [] : [{ broker: copy.broker, ranges }]
+    })
+    if (replicas.length > 0) wanted.push({ partition, replicas, diverged: entries.flatMap(({ diverged }) => diverged) })
+  }
+  return wanted
+}
+
+/** Nothing once the log's last record is saved: the share of each partition grows as others recover. */
+function newestRecords({ secured }: Case, { log }: Copy, bytes: number): readonly LostRange[] {
+  if (log === null) return []
+  const { logStartOffset, logEndOffset, sizeBytes } = log
+  const unsavedFrom = (offset: number): readonly LostRange[] =>
+    withoutRanges(byEpoch(log, offset, logEndOffset), secured)
+  if (unsavedFrom(logEndOffset - 1).length === 0) return []
+  const recordBytes = sizeBytes ? sizeBytes / (logEndOffset - logStartOffset) : ASSUMED_RECORD_BYTES
+  const offsets = Math.max(1, Math.min(PRECAUTION_OFFSETS, Math.floor(bytes / recordBytes)))
+  return unsavedFrom(Math.max(logStartOffset, logEndOffset - offsets))
+}
+
+function saveDraft(
+  wanted: readonly Wanted[],
+  disk: { readonly broker: number; readonly mounts: readonly string[] } | null,
+  failingBrokers: readonly number[],
+): Draft {
+  const records = wanted.map(({ partition: { state }, replicas }) => ({
+    topic: state.topic,
+    partition: state.partition,
+    replicas,
+  }))
+  const offsets = wanted.reduce((sum, { diverged }) => sum + distinctOffsets(diverged), 0)
+  return { action: { kind: 'save', disk, records, offsets, failingBrokers }, partitions: records }
+}

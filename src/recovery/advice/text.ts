@@ -1,0 +1,269 @@
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { brokerList, capitalized, count, counted, offsetsText } from '../../text/wording.js'
+import type { DiskState } from '../missing-brokers/declarations.js'
+import type { Blocker } from './check-start.js'
+import type { Action, ChangedDisk, Draft, Question, Step, StepCode } from './step.js'
+
+type Words = Pick<Step, 'title' | 'reason'>
+type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
+
+/** "ledger-0", "ledger-0 and orders-1", "12 partitions". */
+export function partitionsText(partitions: readonly TopicPartition[]): string {
+  const isFew = partitions.length === 1 || partitions.length === 2
+  return isFew ? partitions.map(partitionName).join(' and ') : counted(partitions.length, 'partition')
+}
+
+function topicsText(topics: readonly string[]): string {
+  return topics.length === 1 ? `topic ${topics.join()}` : counted(topics.length, 'topic')
+}
+
+/** An imperative title, and one sentence that says why. */
+export function stepWords({ action, partitions }: Draft): Words {
+  const names = partitionsText(partitions)
+  switch (action.kind) {
+    case 'restoreQuorum':
+      return { title: 'Bring the controller quorum back.', reason: sentence(action.problem) }
+    case 'fixRecord':
+      return { title: 'Fix the incident record.', reason: sentence(action.problem) }
+    case 'chooseLeader':
+      return { title: `Remove what blocks the election of ${names}.`, reason: sentence(action.problem) }
+    case 'restoreAssignments':
+      return {
+        title: 'Restore the assignments of an interrupted election.',
+        reason: 'No other election can begin while its journal is unfinished.',
+      }
+    case 'acknowledgeWiped':
+      return {
+        title: `Hard-link any *.log.deleted files of ${names} on the followers, then acknowledge the wipe.`,
+        reason: 'An empty log became leader, and Kafka deletes the cut segments after 60 s by default.',
+      }
+    case 'disableUnclean':
+      return {
+        title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
+        reason: action.isKnownOn
+          ? 'Kafka can elect any replica there at any moment, and the others then delete what it lacks.'
+          : "The controllers' setting cannot be read, and if it is on, any start can elect a stale replica.",
+      }
+    case 'restoreUnclean':
+      return {
+        title: `Restore the unclean election setting of ${topicsText(action.settings.map(({ topic }) => topic))}.`,
+        reason: 'It was switched off for this recovery only.',
+      }
+    case 'declare':
+      return declareWords(action, partitions)
+    case 'stop':
+      return stopWords(action, names)
+    case 'start':
+      return startWords(action)
+    case 'inspect':
+      return {
+        title: `Read the logs on the disk of broker ${action.broker}.`,
+        reason: 'They show which records only this disk holds.',
+      }
+    case 'save':
+      return saveWords(action, names)
+    case 'giveUp':
+      return {
+        title: `Give up what only the disk of broker ${action.broker} holds${partitions.length === 0 ? '' : ` of ${names}`}.`,
+        reason: 'The disk cannot be read from here, and the broker deletes these records when it starts.',
+      }
+    case 'elect': {
+      const [only, ...others] = new Set(action.leaders.map(({ leader }) => leader))
+      const leader = only == null || others.length > 0 ? 'the best replica' : `broker ${only}`
+      return {
+        title: `Elect ${leader} for ${names}.`,
+        reason: 'No better copy can come back first, and Kafka elects none by itself.',
+      }
+    }
+    case 'recreate':
+      return {
+        title: `Bring ${names} back EMPTY on running brokers.`,
+        reason: 'No broker with a replica will return, so the offsets start again at 0.',
+      }
+    case 'reassign':
+      return {
+        title: `Move ${names} off the brokers that will not return.`,
+        reason: 'Too few replicas are left for min ISR, so writes with acks=all fail.',
+      }
+    case 'wait':
+      return waitWords(action, names)
+    case 'produce':
+      return {
+        title: `Produce the saved records ${action.offsets === 0 ? 'that were cut' : `of ${names}`} again.`,
+        reason: `The leaders lack ${action.offsets === 0 ? 'them' : offsetsText(action.offsets)}, which consumers then get after newer records.`,
+      }
+  }
+}
+
+function sentence(text: string): string {
+  return `${capitalized(text).replace(/\.$/, '')}.`
+}
+
+function declareWords({ broker, question, logDir }: ActionOf<'declare'>, partitions: readonly TopicPartition[]): Words {
+  const names = partitionsText(partitions)
+  const decides =
+    partitions.length === 0
+      ? 'The answer decides whether it can start.'
+      : `The answer decides how ${names} can be recovered.`
+  switch (question) {
+    case 'down':
+      return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides }
+    case 'directory':
+      return { title: `Declare the state of ${logDir} on broker ${broker}.`, reason: decides }
+    case 'returned':
+      return {
+        title: `Declare whether broker ${broker} still has its original disks.`,
+        reason:
+          partitions.length === 0
+            ? 'The cluster contradicts the last declaration.'
+            : `Its logs of ${names} have no record from before the outage, as after a disk was replaced.`,
+      }
+    case 'mount':
+      return {
+        title: `Declare where this machine can read the disk of broker ${broker}.`,
+        reason: `It may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
+      }
+  }
+}
+
+function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: string): Words {
+  if (cause === 'repair') {
+    return {
+      title: `Stop broker ${broker} for the repair of its disk.`,
+      reason: 'Kafka uses a failed directory again only after a restart.',
+    }
+  }
+  const others = brokerList(endangered.brokers)
+  const [deletes, their] = endangered.brokers.length === 1 ? ['deletes', 'its'] : ['delete', 'their']
+  const amount = endangered.isEmpty && endangered.offsets > 0 ? ` (${offsetsText(endangered.offsets)})` : ''
+  const loss = endangered.isEmpty ? `${deletes} ${their} records${amount}` : `${deletes} what it lacks`
+  const log = endangered.isEmpty ? 'an emptied' : 'a shorter'
+  return {
+    title: `Stop broker ${broker}.`,
+    reason:
+      cause === 'leads'
+        ? `Broker ${broker} serves ${log} log of ${names}, and on returning ${others} ${loss}.`
+        : `Broker ${broker} has ${log} log of ${names}, and if it becomes leader, ${others} ${loss}.`,
+  }
+}
+
+function startWords({ broker, changed, isFenced, recovers, electable }: ActionOf<'start'>): Words {
+  const change = ({ path, disks }: ChangedDisk): string => {
+    if (path === null) return 'with its empty disks'
+    return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
+  }
+  const how = changed.length === 0 ? 'without changing a disk' : changed.map(change).join(' and ')
+  const gains = [
+    ...(recovers === 0 ? [] : [`up to ${counted(recovers, 'partition')} ${recovers === 1 ? 'recovers' : 'recover'}`]),
+    ...(electable === 0
+      ? []
+      : [
+          `its logs of ${recovers === 0 ? counted(electable, 'offline partition') : `${count(electable)} more`} can be compared`,
+        ]),
+  ]
+  return {
+    title:
+      isFenced && changed.length === 0
+        ? `Reconnect broker ${broker} to the controller, or restart it.`
+        : `Start broker ${broker} ${how}.`,
+    reason: gains.length === 0 ? 'It returns as a follower and copies what it lacks.' : sentence(gains.join(', and ')),
+  }
+}
+
+function saveWords({ disk, offsets, failingBrokers }: ActionOf<'save'>, names: string): Words {
+  const source =
+    disk !== null
+      ? ` from the disk of broker ${disk.broker}`
+      : failingBrokers.length > 0
+        ? ` from ${brokerList(failingBrokers)}`
+        : ''
+  if (offsets === 0) {
+    return {
+      title: `Save the newest records of ${names}${source}.`,
+      reason: 'A replica that returns may lack them, and would cut them as leader.',
+    }
+  }
+  return {
+    title: `Save ${count(offsets)}${disk === null ? ' or more' : ''} records of ${names}${source}.`,
+    reason: disk === null ? 'The logs differ, and the next leader cuts what it lacks.' : 'Only this disk holds them.',
+  }
+}
+
+function waitWords({ until, broker }: ActionOf<'wait'>, names: string): Words {
+  switch (until) {
+    case 'answers':
+      return {
+        title: `Wait for broker ${broker} to report its logs.`,
+        reason: 'The controller counts on it, so it answers or is fenced within 30 s.',
+      }
+    case 'caughtUp':
+      return {
+        title: `Wait for the followers of ${names} to catch up.`,
+        reason: 'Until then, the restart for the repair takes these partitions offline.',
+      }
+    case 'minIsr':
+      return {
+        title: `Wait for the followers of ${names} to catch up.`,
+        reason: 'Writes with acks=all fail until min ISR holds.',
+      }
+  }
+}
+
+/** What the operator accepts with each code. */
+export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
+  committedLoss: 'Committed records leave the log. They are saved, and come back at new offsets.',
+  empty: 'An empty log becomes leader, and the partition starts without its records.',
+  unread: 'A running replica could not be read, and loses what only it holds.',
+  unknownEpoch: 'A longer log has no leader epochs, so its loss cannot be worked out.',
+  contested: 'A replica loses most of its log. Those records are saved.',
+  betterMissing: 'A replica that cannot lead now probably holds more.',
+  internalTopic: 'Consumer offsets or transactions can go back to an earlier state.',
+  salvageIncomplete: 'The last attempt failed. What still cannot be read is given up.',
+  readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
+  unsavedDisk: 'Records that only this disk holds are lost for good.',
+  repairDisk: 'You repair or replace the disk while the broker is stopped.',
+  recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
+  fewerReplicas: 'Too few brokers are left, so the partitions get fewer replicas.',
+  wiped: 'The wiped records are reported no more.',
+}
+
+/** The answers to each question, and what they mean there. */
+export const ANSWERS: Readonly<Record<Exclude<Question, 'mount'>, Partial<Record<DiskState, string>>>> = {
+  down: {
+    intact: 'it can start with its original data',
+    emptied: 'it can start, and the data is lost',
+    readable: 'it cannot start, and its disk can be read',
+    gone: 'neither broker nor data will return',
+  },
+  directory: {
+    intact: 'the cause can be fixed, and the data stays',
+    emptied: 'the disk is replaced, and its data is lost',
+    readable: 'the disk is replaced, and the old one can be read',
+  },
+  returned: {
+    intact: 'no disk was replaced or formatted',
+    emptied: 'a disk was replaced or formatted',
+  },
+}
+
+/** Why a broker must not start, one clause for each kind of blocker. */
+export function blockersText(blockers: readonly Blocker[]): string[] {
+  return [...new Set(blockers.map(({ code }) => code))].map((code) => {
+    const same = blockers.filter((blocker) => blocker.code === code)
+    const names = partitionsText([...new Set(same.flatMap(({ partition }) => partition ?? []))])
+    const holders = brokerList([...new Set(same.flatMap(({ holder }) => holder ?? []))].sort((a, b) => a - b))
+    const clauses: Readonly<Record<Blocker['code'], string>> = {
+      noQuorum: 'the controllers have no quorum',
+      record: 'the incident record cannot be read or kept',
+      unclean: 'unclean leader election is on for a topic with offline partitions',
+      danger: `any start can make ${holders} leader of ${names} with a shorter log`,
+      doubt: `${holders} may have come back with an emptied log of ${names}`,
+      wipes: `${names} would get a leader with less than ${holders}`,
+      waitsFor: `${names} would get a leader with less than ${holders} may hold`,
+      emptiedLeader: `it would cut ${names} to the emptied log of ${holders}`,
+      unsaved: `records of ${names} on ${holders} are not saved yet`,
+      unreadDisk: `the disk of ${holders} may hold records of ${names} that are not saved`,
+    }
+    return clauses[code]
+  })
+}

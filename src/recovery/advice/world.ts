@@ -1,0 +1,218 @@
+import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
+import {
+  type BrokerState,
+  byTopicPartition,
+  isCountedOn,
+  type PartitionState,
+  partitionName,
+} from '../../cluster/snapshot.js'
+import { findPartition } from '../diagnosis/diagnosis.js'
+import { type BrokerDisks, disksIn, type Fate } from '../incident/disks.js'
+import type { Incident, Progress, WatchedPartition } from '../incident/record.js'
+import type { ClusterView } from '../incident/view.js'
+import { type Declared, declaredBrokers } from '../missing-brokers/declarations.js'
+import { hasOlderThan } from '../missing-brokers/held-logs.js'
+import { beginning } from '../missing-brokers/led-to-read.js'
+import { emptyLog } from '../missing-brokers/return-effect.js'
+import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
+import { cutByStart } from '../missing-brokers/unread-disks.js'
+import type { LostRange } from '../planning/plan.js'
+import { isEmptyLog } from '../planning/rank.js'
+
+/** One replica of a partition, with all that the cluster and the record know of it. */
+export interface Copy {
+  readonly broker: number
+  /** silent: the controller counts on it, and it did not report its log. away: down, fenced or in a failed directory. */
+  readonly access: 'live' | 'silent' | 'away'
+  /** Whether it is there, or its broker can start. */
+  readonly returns: boolean
+  readonly fate: Fate
+  /** The log with which it would lead. Null: unknown. */
+  readonly log: ReplicaLog | null
+  /** The records that it was last seen with, if it may still hold them. */
+  readonly held: ReplicaLog | null
+  /** Where its records can be read now. Null: nowhere. */
+  readonly source: 'broker' | 'disk' | null
+  /** Its log began again from nothing, or may have. */
+  readonly isRefilled: boolean
+  /** It is refilled or has shrunk: a role no longer proves that it has the committed records. */
+  readonly isSuspect: boolean
+  /** It may hold records that no one has read and that the leader lacks. */
+  readonly isOwed: boolean
+}
+
+/** A partition that some step may be about. */
+export interface Case {
+  readonly state: PartitionState
+  readonly copies: readonly Copy[]
+  /** Offsets that are saved, or given up. */
+  readonly secured: readonly LostRange[]
+  /** The number of salvages taken under its present leader. */
+  readonly saves: number
+  /** Its logs as they were read. Null: they were not, or the state is a forecast. */
+  readonly evidence: PartitionEvidence | null
+  /** The record keeps its logs. */
+  readonly isWatched: boolean
+  /** Its leader's log, or that of the replica that would lead, may have been emptied. */
+  readonly isDoubtful: boolean
+}
+
+export interface Host {
+  readonly id: number
+  readonly state: BrokerState
+  readonly disks: BrokerDisks
+  readonly failedDirs: readonly string[]
+}
+
+/** The cluster as the rules see it: as it is, or as it is expected to be after some steps. */
+export interface World {
+  readonly view: ClusterView
+  readonly incident: Incident
+  readonly declared: Declared
+  /** Brokers that hold replicas or could. */
+  readonly hosts: ReadonlyMap<number, Host>
+  readonly cases: readonly Case[]
+  /** Keys of steps that need not be given again: the forecast has done them, or the operator has skipped them. */
+  readonly settled: ReadonlySet<string>
+  readonly settings: Progress['settings']
+  /** Offsets that the forecast has saved and expects to be cut. */
+  readonly expectedCut: number
+  readonly isForecast: boolean
+}
+
+export function worldOf(view: ClusterView, incident: Incident, settled: ReadonlySet<string>): World {
+  const { snapshot, alarms, doubts } = view
+  const { remembered, progress } = incident
+  const disks = disksIn(incident)
+  const hosts = new Map(
+    snapshot.brokers.map(({ id, state }): [number, Host] => [
+      id,
+      { id, state, disks: disks(id), failedDirs: disks(id).failedDirs },
+    ]),
+  )
+  const namesOf = (lists: readonly { readonly partitions: readonly { topic: string; partition: number }[] }[]) =>
+    new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
+  const unread = cutByStart(remembered.unreadDisks, snapshot)
+  const facts: Facts = {
+    view,
+    hosts,
+    disks,
+    declared: declaredBrokers(remembered.declarations),
+    seenEmpty: seenEmptyIndex(remembered.seenEmpty),
+    owed: new Set(
+      unread.flatMap(({ broker, partitions }) => partitions.map((log) => `${broker} ${partitionName(log)}`)),
+    ),
+    leadsEmpty: namesOf(alarms.filter(({ code }) => code === 'emptyLogLeads')),
+    doubtful: namesOf(doubts.filter(({ why }) => why !== 'unread')),
+  }
+  const watched = new Map(progress.partitions.map((partition) => [partitionName(partition), partition]))
+  const states = new Set(snapshot.partitions.filter(({ leader }) => leader === null))
+  for (const partition of [...progress.partitions, ...[...unread, ...doubts].flatMap(({ partitions }) => partitions)]) {
+    const state = findPartition(snapshot.partitions, partition)
+    if (state !== undefined) states.add(state)
+  }
+  const cases = [...states]
+    .sort(byTopicPartition)
+    .map((state) => caseOf(state, watched.get(partitionName(state)), facts))
+  const { declared } = facts
+  return {
+    view,
+    incident,
+    declared,
+    hosts,
+    cases,
+    settled,
+    settings: progress.settings,
+    expectedCut: 0,
+    isForecast: false,
+  }
+}
+
+interface Facts {
+  readonly view: ClusterView
+  readonly hosts: ReadonlyMap<number, Host>
+  readonly disks: (broker: number) => BrokerDisks
+  readonly declared: Declared
+  readonly seenEmpty: ReturnType<typeof seenEmptyIndex>
+  /** "broker partitionName" of the logs that an election left unread. */
+  readonly owed: ReadonlySet<string>
+  readonly leadsEmpty: ReadonlySet<string>
+  readonly doubtful: ReadonlySet<string>
+}
+
+const NOTHING: readonly LostRange[] = []
+
+function caseOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Case {
+  const name = partitionName(state)
+  const evidence = facts.view.logs.get(name) ?? null
+  const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? []
+  return {
+    state,
+    copies: state.replicas.map((broker) => copyOf(broker, state, name, evidence, watched, facts)),
+    secured: watched === undefined ? NOTHING : [...watched.givenUp, ...saved.flatMap(({ ranges }) => ranges)],
+    saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
+    evidence,
+    isWatched: watched !== undefined,
+    isDoubtful: facts.doubtful.has(name),
+  }
+}
+
+function copyOf(
+  broker: number,
+  state: PartitionState,
+  name: string,
+  evidence: PartitionEvidence | null,
+  watched: WatchedPartition | undefined,
+  facts: Facts,
+): Copy {
+  const replica = evidence?.replicas.find((candidate) => candidate.broker === broker)
+  const reported = reportedLog(replica) ?? null
+  const seen = watched?.logs.find(({ log }) => log.broker === broker)
+  const isAway =
+    !isCountedOn(facts.hosts.get(broker)?.state) ||
+    state.offlineReplicas.includes(broker) ||
+    (replica?.kind === 'notRead' && replica.cause === 'offlineLogDir')
+  const disks = facts.disks(broker)
+  const fate = isAway && reported === null ? disks.fateOf(state, seen) : 'kept'
+  const held = reported ?? (isAway && fate !== 'lost' ? (seen?.log ?? null) : null)
+  const isOnDisk = reported === null && seen?.source === 'disk' && disks.mounts.length > 0
+  const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
+  const log = fate === 'kept' ? (isTrusted ? held : null) : fate === 'unsure' ? null : emptyLog(broker)
+  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, facts)
+  return {
+    broker,
+    access: isAway ? 'away' : reported === null && evidence !== null ? 'silent' : 'live',
+    returns: !isAway || disks.returns,
+    fate,
+    log,
+    held,
+    source: reported !== null ? 'broker' : isOnDisk ? 'disk' : null,
+    isRefilled,
+    isSuspect: isRefilled || seen?.hasShrunk === true,
+    // Producers may have written to an emptied leader between its last salvage and its stop.
+    isOwed:
+      isAway &&
+      fate !== 'lost' &&
+      !isOnDisk &&
+      (facts.owed.has(`${broker} ${name}`) || (isRefilled && seen?.isGrowing === true)),
+  }
+}
+
+function showsRefill(
+  broker: number,
+  state: PartitionState,
+  name: string,
+  log: ReplicaLog | null,
+  facts: Facts,
+): boolean {
+  if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
+  const seen = facts.seenEmpty(broker, state)
+  if (seen !== undefined && isSurelyEmpty(seen)) return log === null || !hasOlderThan(seen.leaderEpoch, log)
+  // Under a leader the detectors have weighed the declarations already (led-by-emptied.ts).
+  if (log === null || state.leader !== null || log.logStartOffset > 0) return false
+  const { emptied } = facts.declared
+  if (isEmptyLog(log)) return emptied.has(broker)
+  const [first] = log.epochs
+  const beginsLate = first !== undefined && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
+  return beginsLate && state.replicas.some((id) => emptied.has(id))
+}
