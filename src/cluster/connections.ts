@@ -15,6 +15,8 @@ interface ConnectAttempt {
   readonly reason: string
   /** It did answer, with what cannot be decoded. */
   readonly answered: boolean
+  /** Nothing runs there, or nothing gets through. A refused login or certificate shows that the broker is up. */
+  readonly isDown: boolean
 }
 
 /** No broker could be reached: which were tried, and why each failed. */
@@ -121,7 +123,14 @@ export class BrokerConnections {
         const address = formatAddress(link.address)
         const reason = errorText(error)
         const answered = error instanceof TransportError && ANSWERED.has(error.failure)
-        attempts.push({ address, reason: reason.includes(address) ? reason : `${address}: ${reason}`, answered })
+        const isDown =
+          error instanceof TransportError && (error.failure === 'connection' || error.failure === 'timeout')
+        attempts.push({
+          address,
+          reason: reason.includes(address) ? reason : `${address}: ${reason}`,
+          answered,
+          isDown,
+        })
         throw error
       }
     })

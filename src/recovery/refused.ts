@@ -12,6 +12,10 @@ export type RefusalReason =
   | 'malformedPlan'
   /** Saved records that do not fit this cluster, or that must not be produced. */
   | 'notProducible'
+  /** A step of the guided recovery is not acknowledged, cannot be skipped, or cannot run on this cluster. */
+  | 'step'
+  /** A declaration that the cluster contradicts. */
+  | 'contradicted'
 
 /** Refused as a whole, before anything was sent that writes (exit 4). The message is one line: what, and what to do. */
 export class RefusedError extends Error {

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import { sameState } from '../../cluster/same-reads.js'
-import { type ClusterSnapshot, isCountedOn, partitionName } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, isCountedOn, type PartitionState, partitionName } from '../../cluster/snapshot.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
 import { findOvertaken, keepLogs, proofOfWipe } from '../live/overtaken-logs.js'
 import { type LedCluster, readLedLogs } from '../live/read-led-logs.js'
@@ -21,6 +21,8 @@ export interface SituationOptions {
   readonly durationMs: number
   /** What was read already, of any partitions. */
   readonly known?: readonly PartitionEvidence[]
+  /** Partitions whose logs are wanted beside those that decide the alarms. */
+  readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
   /** Absent: nothing is remembered from run to run. */
   readonly memory?: SeenEmptyStorage
 }
@@ -28,9 +30,11 @@ export interface SituationOptions {
 export type SituationCluster = LedCluster & Pick<Cluster, 'snapshot' | 'readPartitions'>
 
 /** A situation with the snapshot that it describes. */
-interface SituationRead {
+export interface SituationRead {
   readonly snapshot: ClusterSnapshot
   readonly situation: Situation
+  /** All logs that were read, of partitions with and without a leader. */
+  readonly logs: readonly PartitionEvidence[]
 }
 
 /** Maximum reads for one situation: a cluster whose leaders keep changing must still be reported. */
@@ -52,16 +56,18 @@ export async function readSituation(
 /** Reads the cluster, and its situation as it is at this moment. Sends nothing that writes. */
 export async function readSituationNow(
   cluster: SituationCluster,
-  { logDirs = false, ...options }: Omit<SituationOptions, 'known'> & { readonly logDirs?: boolean },
+  { logDirs = false, known = [], ...options }: SituationOptions & { readonly logDirs?: boolean },
 ): Promise<SituationRead> {
-  return readConsistently(cluster, await takeSnapshot(cluster, logDirs), options)
+  const snapshot = await takeSnapshot(cluster, logDirs)
+  return readConsistently(cluster, snapshot, { ...options, known: known.filter((log) => isUnchanged(log, snapshot)) })
 }
 
 function takeSnapshot(cluster: SituationCluster, logDirs: boolean): Promise<ClusterSnapshot> {
   return cluster.snapshot({ logDirs, elr: true, configs: true, quorum: true })
 }
 
-async function readConsistently(
+/** As readSituation, with the snapshot and the logs that the situation rests on. */
+export async function readConsistently(
   cluster: SituationCluster,
   first: ClusterSnapshot,
   options: SituationOptions,
@@ -72,25 +78,31 @@ async function readConsistently(
   let before = await recall(memory, snapshot.clusterId)
   for (let reads = 1; ; reads += 1) {
     const have = new Set(known.map(({ state }) => partitionName(state)))
-    const missing = toReadForSituation(snapshot, before).filter((state) => !have.has(partitionName(state)))
+    const wanted = new Set([...toReadForSituation(snapshot, before), ...(options.alsoRead?.(snapshot) ?? [])])
+    const missing = [...wanted].filter((state) => !have.has(partitionName(state)))
     const [read, led] = await Promise.all([
       missing.length === 0 ? [] : cluster.readReplicaLogs(missing, { durationMs, history: true }),
       readLedLogs(cluster, snapshot, before, durationMs),
     ])
-    const all = [...known, ...read].filter(({ state }) => state.leader === null)
+    const all = [...known.filter(({ state }) => state.leader === null), ...read]
     const overtaken = await findOvertaken(cluster, all)
-    const proofs = [...overtaken].flatMap(([evidence, now]) => proofOfWipe(evidence, now) ?? [])
+    const proofs = [...overtaken].flatMap(([evidence, now]) =>
+      evidence.state.leader === null ? (proofOfWipe(evidence, now) ?? []) : [],
+    )
     if (proofs.length > 0) {
       before = await remember(memory, before, { alarms: [], doubtful: [] }, snapshot, logsOf(proofs, NO_LED))
     }
     const again = reads < MAX_READS && (overtaken.size > 0 || hasUnlistedLeader(snapshot))
     const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null).catch(() => null) : null
     if (next !== null) {
-      known = all.filter((evidence) => !overtaken.has(evidence) && isUnchanged(evidence, next))
+      known = all.filter(
+        (evidence) => evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next),
+      )
       snapshot = next
       continue
     }
-    const offline = all.map((evidence) => (overtaken.has(evidence) ? keepLogs(evidence, () => false) : evidence))
+    const checked = all.map((evidence) => (overtaken.has(evidence) ? keepLogs(evidence, () => false) : evidence))
+    const offline = checked.filter(({ state }) => state.leader === null)
     const logs = logsOf(offline, led)
     const { remembered } = await rememberAll(
       memory,
@@ -99,7 +111,8 @@ async function readConsistently(
       () => logs,
       snapshot,
     )
-    return { snapshot, situation: situationOf(snapshot, { offline, led, remembered }) }
+    const situation = situationOf(snapshot, { offline, led, remembered })
+    return { snapshot, situation, logs: [...led.suspects, ...checked] }
   }
 }
 

@@ -29,11 +29,12 @@ export async function readStatus(
   logDurationMs: number,
   memory?: SeenEmptyStorage,
 ): Promise<ClusterStatus> {
-  const { snapshot, situation } = await readSituationNow(cluster, {
-    logDirs: true,
-    durationMs: logDurationMs,
-    ...(memory ? { memory } : {}),
-  })
+  const options = { logDirs: true, durationMs: logDurationMs, ...(memory ? { memory } : {}) }
+  const { snapshot, situation } = await readSituationNow(cluster, options)
+  return statusOf(snapshot, situation)
+}
+
+export function statusOf(snapshot: ClusterSnapshot, situation: Situation): ClusterStatus {
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
   const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')

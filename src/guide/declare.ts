@@ -1,0 +1,141 @@
+import { resolve } from 'node:path'
+import { InputFileError } from '../lib/input-file-error.js'
+import { type BrokerDisks, disksIn } from '../recovery/incident/disks.js'
+import type { IncidentEvent } from '../recovery/incident/event.js'
+import { ledLastBy } from '../recovery/incident/observe-brokers.js'
+import type { Declaration, DiskState } from '../recovery/missing-brokers/declarations.js'
+import { RefusedError } from '../recovery/refused.js'
+import { errorText } from '../text/error-text.js'
+import { type IncidentStores, record } from './incident-stores.js'
+import type { Guide } from './read-guide.js'
+
+/** What the operator says about a broker. */
+export interface Statement {
+  readonly broker: number
+  readonly disks: DiskState
+  /** Each is a log directory's path on the broker, or the path at which this machine can read one. */
+  readonly logDirs: readonly string[]
+  /** The broker's original disks are back in place, although it was seen with empty logs. */
+  readonly isOldDiskBack: boolean
+}
+
+export interface DeclarePorts extends IncidentStores {
+  /** The broker and cluster that a directory of this machine belongs to. Rejects with one line if it is no log directory. */
+  identify(path: string): Promise<{ readonly broker: number; readonly clusterId: string | null }>
+}
+
+/**
+ * Records a statement. It writes nothing to the cluster.
+ * @returns the declarations that were recorded
+ * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts it
+ */
+export async function declare(
+  guide: Guide,
+  statement: Statement,
+  ports: DeclarePorts,
+): Promise<readonly Declaration[]> {
+  const { view, incident, steps } = guide
+  const { snapshot } = view
+  const { broker, disks, isOldDiskBack } = statement
+  const state = snapshot.brokers.find(({ id }) => id === broker)?.state
+  if (state === undefined) {
+    const ids = snapshot.brokers.map(({ id }) => id).join(', ')
+    throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
+  }
+  const known = disksIn(incident)(broker)
+  const { mounts, named } = await sortPaths(statement, known.failedDirs, snapshot.clusterId, ports)
+  const questions = steps.filter((step) => step.kind === 'declare' && step.broker === broker && step.state === 'ready')
+  const isAsked = (question: string): boolean =>
+    questions.some(({ action }) => action.kind === 'declare' && action.question === question)
+  const isUp = state === 'up'
+  const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
+  // A broker that runs, or was stopped for a repair, has no disk in question but those that failed.
+  const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
+  const scopes: readonly (string | null)[] =
+    named.length > 0 ? named : isAboutFailed ? failedInQuestion(open, known, disks) : [null]
+  const at = snapshot.readAt
+  const declarations = scopes.map((logDir): Declaration => {
+    const isFailed = logDir !== null && known.failedDirs.includes(logDir)
+    if (isUp && !isFailed && (disks === 'gone' || disks === 'readable')) {
+      throw new RefusedError(
+        'contradicted',
+        `broker ${broker} is up, so it is not ${disks}: stop it first; nothing was recorded`,
+      )
+    }
+    const earlier = known.pending.find((fact) => fact.logDir === logDir && fact.disks === disks)
+    return {
+      broker,
+      disks,
+      logDir,
+      mounts: [...new Set([...(isAsked('mount') ? (earlier?.mounts ?? []) : []), ...mounts])],
+      at,
+      by: 'operator',
+      phase: !isUp ? 'down' : isFailed ? 'failed' : 'returned',
+      lastLed: ledLastBy(broker, view),
+    }
+  })
+  // The place of a disk is no news about its state: what is known of the broker's logs stays.
+  const isOnlyPlace = isAsked('mount') && known.pending.some((fact) => fact.by === 'stop' || fact.disks === disks)
+  const recorded = isOnlyPlace && !isOldDiskBack && disks !== 'gone' ? withMounts(known.pending, mounts) : declarations
+  const answered = isAsked('mount') ? recorded.map((fact): Declaration => ({ ...fact, mountAsked: true })) : recorded
+  const done = questions.filter(
+    ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
+  )
+  const text = `Declared: ${declarationText(statement)}.`
+  const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
+  const events: IncidentEvent[] = [
+    { type: 'declared', declarations: answered, isOldDiskBack, at },
+    ...(done.length > 0 ? done : [note]).map(
+      (step): IncidentEvent => ({ type: 'step', step, result: 'done', text, at }),
+    ),
+  ]
+  await record(ports, snapshot.clusterId, ...events)
+  return answered
+}
+
+/** Those that are not answered yet; else those that were answered alike, or all. */
+function failedInQuestion(
+  open: readonly string[],
+  { failedDirs, pending }: BrokerDisks,
+  disks: DiskState,
+): readonly string[] {
+  if (open.length > 0) return open
+  const alike = failedDirs.filter((path) => pending.some((fact) => fact.logDir === path && fact.disks === disks))
+  return alike.length > 0 ? alike : failedDirs
+}
+
+function withMounts(pending: readonly Declaration[], mounts: readonly string[]): Declaration[] {
+  return pending.map((fact) => ({ ...fact, mounts: [...new Set([...fact.mounts, ...mounts])] }))
+}
+
+/** "broker 3 intact", "broker 3 emptied (/data/b)". */
+export function declarationText({ broker, disks, logDirs }: Statement): string {
+  return `broker ${broker} ${disks}${logDirs.length === 0 ? '' : ` (${logDirs.join(', ')})`}`
+}
+
+/** Separates the paths that this machine can read from those that only name a directory on the broker. */
+async function sortPaths(
+  { broker, disks, logDirs }: Statement,
+  failedDirs: readonly string[],
+  clusterId: string,
+  { identify }: DeclarePorts,
+): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
+  const mounts: string[] = []
+  const named: string[] = []
+  for (const path of logDirs) {
+    const found = disks === 'gone' || disks === 'emptied' ? null : await identify(path).catch(errorText)
+    const isOwn =
+      found !== null &&
+      typeof found !== 'string' &&
+      found.broker === broker &&
+      (found.clusterId ?? clusterId) === clusterId
+    if (isOwn) mounts.push(resolve(path))
+    if (failedDirs.includes(path) || found === null) named.push(path)
+    else if (typeof found === 'string') throw new InputFileError(`--log-dir ${found}; nothing was recorded`)
+    else if (!isOwn) {
+      const owner = `broker ${found.broker} of cluster ${found.clusterId ?? clusterId}`
+      throw new InputFileError(`--log-dir ${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
+    }
+  }
+  return { mounts, named }
+}

@@ -1,0 +1,107 @@
+import { randomUUID } from 'node:crypto'
+import { partitionName } from '../cluster/snapshot.js'
+import { keepRun } from '../history/keep-run.js'
+import { leaderChoice, stepPlanning } from '../recovery/advice/elect-rules.js'
+import { runPlan } from '../recovery/apply/apply-plan.js'
+import { isDone } from '../recovery/apply/report.js'
+import { electionRefusal } from '../recovery/confirm/election-refusal.js'
+import type { ClusterView } from '../recovery/incident/view.js'
+import { findRestorable, unfinishedOn } from '../recovery/journal/found.js'
+import { applyNotingDisks, keepUnreadDisks } from '../recovery/missing-brokers/unread-disks-memory.js'
+import { leadershipOf, NO_PLACEMENT } from '../recovery/planning/equal-logs.js'
+import { makePlan } from '../recovery/planning/make-plan.js'
+import type { RecoveryPlan } from '../recovery/planning/plan.js'
+import { rankReplicas } from '../recovery/planning/rank.js'
+import { RefusedError } from '../recovery/refused.js'
+import { RESTORE_DEFAULTS, restoreOrders } from '../recovery/restore/restore.js'
+import { count, counted } from '../text/wording.js'
+import type { Job, Performer, StepOutcome } from './performing.js'
+
+/** How often an election that Kafka answers with a retriable error is sent. */
+const ELECTION_ATTEMPTS = 3
+
+/** The plan of an election step, from the logs that the step was advised from. Pure but for its id. */
+export function planOfStep(
+  { snapshot, logs, planning }: ClusterView,
+  { leaders }: Job<'elect'>['action'],
+): RecoveryPlan {
+  const context = stepPlanning(planning)
+  const chosen = leaders.flatMap(({ leader, ...partition }) => {
+    const evidence = logs.get(partitionName(partition))
+    return evidence === undefined || leader === null ? [] : [{ evidence, leader }]
+  })
+  // Where the step follows the rank, the plan may spread the leaders over equal logs.
+  const overruling = chosen.filter(
+    ({ evidence, leader }) => rankReplicas(evidence, context).eligible[0]?.broker !== leader,
+  )
+  return makePlan({
+    clusterId: snapshot.clusterId,
+    evidences: chosen.map(({ evidence }) => evidence),
+    skippedAlready: [],
+    context,
+    now: snapshot.readAt,
+    planId: randomUUID(),
+    choices: new Map(overruling.map(({ evidence, leader }) => [partitionName(evidence.state), leaderChoice(leader)])),
+    spread: { ...leadershipOf(snapshot), placement: NO_PLACEMENT },
+  })
+}
+
+export async function elect({ guide, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, memory, journals, clock, readOnly, requestTimeoutMs, stop } = performer
+  const { view } = guide
+  const capabilities = guide.capabilities ?? (await cluster.capabilities())
+  const refusal = electionRefusal(view.snapshot, capabilities, {
+    readOnly,
+    method: 'auto',
+    unfinished: [],
+    whileDown: null,
+  })
+  if (refusal !== null) throw new RefusedError('step', refusal.text)
+  const plan = planOfStep(view, action)
+  const options = {
+    context: stepPlanning(view.planning),
+    mode: capabilities.mode,
+    readOnly,
+    electionAttempts: ELECTION_ATTEMPTS,
+    recoveryDurationMs: requestTimeoutMs,
+    requestTimeoutMs,
+    timeLimitMs: null,
+    salvageFolder: null,
+    stop,
+  }
+  const report = await applyNotingDisks(memory, plan, () =>
+    runPlan(cluster, plan, { journals, clock }, options, (event) => performer.onEvent({ type: 'election', event })),
+  )
+  const run = { clusterName: performer.clusterName, report, plan, salvage: null, endedAt: clock.now() }
+  const kept = await keepRun(performer.folders.reports, run)
+  await keepUnreadDisks(memory, plan, report, 'path' in kept ? kept.path : null)
+  const open = report.outcome.filter((outcome) => !isDone(outcome))
+  const total = action.leaders.length
+  const led = report.outcome.length - open.length
+  return {
+    isDone: led === total,
+    text: `${led === total ? counted(total, 'partition') : `${count(led)} of ${counted(total, 'partition')}`} ${total === 1 ? 'has' : 'have'} a leader.`,
+    notes: [
+      ...open.map((outcome) => `${partitionName(outcome)}: ${outcome.error ?? outcome.result}`),
+      ...('problem' in kept ? [`the report could not be kept: ${kept.problem}`] : []),
+    ],
+    election: { plan, report },
+  }
+}
+
+export async function restoreAssignments(
+  { guide }: Job<'restoreAssignments'>,
+  performer: Performer,
+): Promise<StepOutcome> {
+  const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
+  const { clusterId, topicConfigs } = guide.view.snapshot
+  const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)
+  const options = { clusterId, readOnly, requestTimeoutMs, ...RESTORE_DEFAULTS, topicConfigs }
+  const { restored, left, unknown, notes, complete } = await restoreOrders(cluster, found, { journals, clock }, options)
+  const open = [...left, ...unknown]
+  return {
+    isDone: open.length === 0 && complete,
+    text: `Restored ${counted(restored.length, 'assignment')}${open.length === 0 ? '' : `; ${count(open.length)} left`}.`,
+    notes: [...open.map((partition) => `${partitionName(partition)}: ${partition.reason}`), ...notes],
+  }
+}

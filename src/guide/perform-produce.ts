@@ -1,0 +1,70 @@
+import { partitionName } from '../cluster/snapshot.js'
+import { toProduce } from '../recovery/advice/rules.js'
+import { hangingTransactions } from '../recovery/consumers/hanging-transactions.js'
+import { rememberedSalvages, rememberSalvage } from '../salvage/produce/known-salvages.js'
+import { findingsIn, produceSaved } from '../salvage/produce/produce.js'
+import { type ProducePlan, planProduce } from '../salvage/produce/produce-plan.js'
+import { counted } from '../text/wording.js'
+import type { Job, Performer, StepOutcome } from './performing.js'
+
+/** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
+export function planOfProduce(
+  { guide, step, action }: Job<'produce'>,
+  { cluster, clock, folders }: Pick<Performer, 'cluster' | 'clock' | 'folders'>,
+): Promise<ProducePlan> {
+  const choice = {
+    topic: [...new Set(step.partitions.map(({ topic }) => topic))],
+    partition: [...new Set(step.partitions.map(({ partition }) => partition))],
+    to: null,
+    includeUncommitted: false,
+    includeDeleted: false,
+  }
+  const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
+    rememberedSalvages(folders.salvageIndex, clusterId)
+  return planProduce(cluster, guide.view.snapshot.clusterId, action.folders, choice, { clock, knownSalvages })
+}
+
+export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, clock, journals, requestTimeoutMs, stop, folders } = performer
+  const { view, incident } = job.guide
+  const plan = await planOfProduce(job, performer)
+  let done = 0
+  const onStored = (records: number): void => {
+    done += records
+    performer.onEvent({ type: 'count', done, total: plan.records, unit: 'record' })
+  }
+  const report = await produceSaved(
+    cluster,
+    plan,
+    { clock, processes: journals.processes },
+    { requestTimeoutMs, stop, onStored },
+  )
+  for (const folder of job.action.folders) await rememberSalvage(folders.salvageIndex, view.snapshot.clusterId, folder)
+  const failures = report.partitions.filter(({ failure }) => failure !== null)
+  const stored = new Map([
+    ...plan.finished.map(({ to, stored: records }): [string, number] => [partitionName(to), records]),
+    ...report.partitions.flatMap(({ to, records, failure }): [string, number][] =>
+      failure === null ? [[partitionName(to), records]] : [],
+    ),
+  ])
+  const partitions = incident.progress.partitions.flatMap((watched) => {
+    const records = stored.get(partitionName(watched))
+    const { topic, partition } = watched
+    return records === undefined ? [] : [{ topic, partition, records, ranges: toProduce(watched, view.missingFolders) }]
+  })
+  const hanging = await hangingTransactions(cluster, job.step.partitions).catch(() => [])
+  const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
+  return {
+    isDone: open.length === 0,
+    text: `Produced ${counted(done, 'record')} again${open.length === 0 ? '' : `; ${counted(open.length, 'partition')} left`}.`,
+    notes: [
+      ...failures.map(({ from, failure }) => `${partitionName(from)}: ${failure}`),
+      ...plan.warnings,
+      ...hanging.map(
+        (transaction) => `${partitionName(transaction)}: an open transaction holds back read_committed consumers`,
+      ),
+    ],
+    events: [{ type: 'produced', partitions, at: clock.now() }],
+    produced: { plan, findings: findingsIn(plan, report) },
+  }
+}

@@ -1,0 +1,177 @@
+import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
+import { freeName } from '../folders/free-name.js'
+import { makeFolder } from '../folders/make-folder.js'
+import type { WantedRecords } from '../recovery/advice/step.js'
+import { partitionsText } from '../recovery/advice/text.js'
+import { findPartition } from '../recovery/diagnosis/diagnosis.js'
+import type { ElectedPartition } from '../recovery/files/report-file.js'
+import type { DiskLog, IncidentEvent } from '../recovery/incident/event.js'
+import { missingFrom, rangesOf } from '../recovery/incident/observe-partitions.js'
+import { readLog } from '../recovery/missing-brokers/held-logs.js'
+import { distinctOffsets } from '../recovery/planning/loss.js'
+import type { Loss } from '../recovery/planning/plan.js'
+import { offsetsIn, withoutRanges } from '../recovery/planning/ranges.js'
+import { type LostOnDisk, lostOnDisk } from '../salvage/log-dir/lost-on-disk.js'
+import { openLogDirs, refuseOutputInside } from '../salvage/log-dir/mounted-log-dir.js'
+import { readManifest } from '../salvage/manifest-file.js'
+import { rememberSalvage } from '../salvage/produce/known-salvages.js'
+import type { PartitionLoss } from '../salvage/take/partition-salvage.js'
+import type { ClusterToSave } from '../salvage/take/take.js'
+import { takeSalvage } from '../salvage/take/take-salvage.js'
+import { counted } from '../text/wording.js'
+import type { Job, Performer, StepOutcome } from './performing.js'
+import { rangesByPartition, savedEvent } from './record-salvage.js'
+
+/** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
+export async function save({ guide, action }: Job<'save'>, performer: Performer): Promise<StepOutcome> {
+  const { folders, clock, journals, stop, requestTimeoutMs, accepted } = performer
+  const { snapshot } = guide.view
+  const { clusterId } = snapshot
+  for (const path of action.disk?.mounts ?? []) await refuseOutputInside(path, folders.salvages)
+  const source = await sourceOf({ guide, action }, performer)
+  const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
+  const partitions = source.partitions.flatMap((partition) => {
+    const records = wanted.get(partitionName(partition))
+    return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
+  })
+  makeFolder(folders.salvages)
+  const name = `salvage-${clock
+    .now()
+    .toISOString()
+    .replace(/[-:]|\.\d+/g, '')}`
+  const folder = freeName(join(folders.salvages, name))
+  const options = {
+    maxBytesPerSecond: action.disk === null ? performer.maxBytesPerSecond : null,
+    requestTimeoutMs,
+    timeLimitMs: null,
+    stop,
+    acceptedBrokers: new Set(action.failingBrokers),
+  }
+  const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
+  const report = await takeSalvage(
+    source.cluster,
+    plan,
+    folder,
+    { clock, processes: journals.processes },
+    options,
+    (event) => performer.onEvent({ type: 'salvage', event }),
+  )
+  const manifest = await readManifest(folder)
+  await rememberSalvage(folders.salvageIndex, clusterId, folder)
+  const held = new Map(rangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
+  const lacking = rangesByPartition(
+    action.records.flatMap((records) => records.replicas.map(({ ranges }) => ({ ...records, ranges }))),
+  )
+    .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
+    .filter(({ ranges }) => ranges.length > 0)
+  const isGivenUp = lacking.length > 0 && accepted.has('salvageIncomplete') && !stop.aborted
+  const at = clock.now()
+  const events: IncidentEvent[] = [
+    savedEvent(folder, manifest, at),
+    ...(isGivenUp ? [{ type: 'recordsGivenUp' as const, partitions: lacking, at }] : []),
+  ]
+  const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
+  const missing = counted(offsetsIn(lacking.flatMap(({ ranges }) => ranges)), 'offset')
+  const rest =
+    lacking.length === 0 ? '' : `; ${isGivenUp ? 'gave up' : 'could not read'} ${missing} of ${partitionsText(lacking)}`
+  return {
+    isDone: lacking.length === 0 || isGivenUp,
+    text: `Saved ${counted(records, 'record')} to ${folder}${rest}.`,
+    notes: report.partitions.flatMap((partition) =>
+      partition.incomplete === null ? [] : [`${partitionName(partition)}: ${partition.incomplete}`],
+    ),
+    events,
+  }
+}
+
+function lossOfWanted({ replicas }: WantedRecords): Loss {
+  const atLeast = distinctOffsets(replicas.flatMap(({ ranges }) => ranges))
+  const perReplica = replicas.map(({ broker, ranges }) => ({ broker, offsets: offsetsIn(ranges), ranges }))
+  return { known: atLeast, atLeast, perReplica }
+}
+
+interface Source {
+  readonly cluster: ClusterToSave
+  readonly partitions: readonly Omit<PartitionLoss, 'loss'>[]
+}
+
+async function sourceOf({ guide, action }: Omit<Job<'save'>, 'step'>, { cluster }: Performer): Promise<Source> {
+  const { snapshot, logs } = guide.view
+  if (action.disk !== null) {
+    const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
+    const { disk, plan } = await openDisk(action.disk.mounts, snapshot, states)
+    return { cluster: disk, partitions: plan.partitions }
+  }
+  const partitions = action.records.flatMap(({ topic, partition }) => {
+    const evidence = logs.get(partitionName({ topic, partition }))
+    return evidence === undefined ? [] : [{ topic, partition, topicId: evidence.state.topicId, evidence }]
+  })
+  return { cluster, partitions }
+}
+
+/** Opens the logs of these partitions on mounted directories. They are compared with an empty log, so none is left out. */
+async function openDisk(
+  mounts: readonly string[],
+  snapshot: ClusterSnapshot,
+  states: readonly PartitionState[],
+): Promise<LostOnDisk> {
+  const elected = states.map(({ topic, topicId, partition }): ElectedPartition => {
+    const config = snapshot.topicConfigs.get(topic)
+    return {
+      topic,
+      partition,
+      leader: Number.NaN,
+      leaderLog: { topicId, logStartOffset: 0, logEndOffset: 0, epochs: [], epochCoverage: 'whole' },
+      ...(config?.cleanupPolicy?.includes('compact') === true ? { isCompacted: true } : {}),
+      ...(config?.remoteStorage === true ? { isTiered: true } : {}),
+    }
+  })
+  return lostOnDisk(await openLogDirs(mounts), { clusterId: snapshot.clusterId, elected })
+}
+
+/** Reads the logs of a broker's unavailable replicas from its mounted directories, and compares them with their leaders'. */
+export async function inspect({ guide, action }: Job<'inspect'>, performer: Performer): Promise<StepOutcome> {
+  const { broker, mounts } = action
+  const { snapshot, planning } = guide.view
+  const isUp = planning.brokers.get(broker) === 'up'
+  const states = snapshot.partitions.filter(({ replicas, offlineReplicas }) =>
+    (isUp ? offlineReplicas : replicas).includes(broker),
+  )
+  const { replicas, warnings } = await openDisk(mounts, snapshot, states)
+  const found = new Map(replicas.map((replica) => [partitionName(replica.elected), replica]))
+  const onDisk = states.filter((state) => found.has(partitionName(state)))
+  const led = onDisk.filter(({ leader }) => leader !== null)
+  const options = { durationMs: performer.requestTimeoutMs, history: true, placements: false }
+  const evidences = led.length === 0 ? [] : await performer.cluster.readReplicaLogs(led, options)
+  const leaders = new Map(
+    evidences.map((read) => [partitionName(read.state), readLog(Number(read.state.leader), read)]),
+  )
+  const notes = [...warnings]
+  const logs = onDisk.flatMap((state): DiskLog[] => {
+    const name = partitionName(state)
+    const { logs: stored = [], unreadable = [], hasCurrent = false } = found.get(name) ?? {}
+    const [current] = stored
+    const problems = [
+      ...unreadable,
+      ...stored.flatMap(({ doubt }) => doubt ?? []),
+      ...(hasCurrent && stored.length <= 1
+        ? []
+        : ['it has a -stray, -future or -delete folder: save that with salvage take --log-dir']),
+    ]
+    notes.push(...problems.map((problem) => `${name}: ${problem}`))
+    const leader = leaders.get(name) ?? null
+    const matters = current !== undefined && (leader === null || missingFrom(leader, rangesOf(current.log)).length > 0)
+    return [
+      ...(current === undefined ? [] : [{ state, log: current.log, matters }]),
+      ...(problems.length === 0 ? [] : [{ state, log: null, matters: true }]),
+    ]
+  })
+  return {
+    isDone: true,
+    text: `Read ${counted(onDisk.length, 'log')} of broker ${broker}'s ${counted(states.length, 'unavailable replica')}.`,
+    notes,
+    events: [{ type: 'diskRead', broker, mounts, logs, at: performer.clock.now() }],
+  }
+}

@@ -1,0 +1,178 @@
+import { partitionName } from '../cluster/snapshot.js'
+import type { Action, Step } from '../recovery/advice/step.js'
+import { moveReplicas } from '../recovery/apply/move-replicas.js'
+import { recreateEmpty } from '../recovery/apply/recreate-empty.js'
+import { readUncleanOverrides, setUncleanOverrides } from '../recovery/apply/unclean-setting.js'
+import { acknowledgeWiped } from '../recovery/missing-brokers/remembered.js'
+import { RefusedError } from '../recovery/refused.js'
+import { errorText } from '../text/error-text.js'
+import { count, counted, readOnlyText } from '../text/wording.js'
+import { type IncidentStores, record } from './incident-stores.js'
+import { elect, restoreAssignments } from './perform-elect.js'
+import { produce } from './perform-produce.js'
+import { inspect, save } from './perform-save.js'
+import type { Job, Performer, StepOutcome } from './performing.js'
+import type { Guide, LiveGuide } from './read-guide.js'
+
+const WRITING: ReadonlySet<Action['kind']> = new Set([
+  'restoreAssignments',
+  'disableUnclean',
+  'restoreUnclean',
+  'elect',
+  'recreate',
+  'reassign',
+  'produce',
+])
+
+/** Whether the step sends something that changes the cluster. */
+export function writesToCluster({ kind }: Step): boolean {
+  return WRITING.has(kind)
+}
+
+/** The confirmed step in a fresh reading. Null: it is no longer next, or now goes beyond what was confirmed. */
+export function stillAdvised(confirmed: Step, { steps }: Guide): Step | null {
+  const step = steps.find(({ id, state }) => id === confirmed.id && state === 'ready')
+  if (step === undefined || step.accept.some((code) => !confirmed.accept.includes(code))) return null
+  if (step.kind === 'save') return step
+  const scope = ({ action, partitions }: Step): string[] => {
+    if (action.kind === 'elect') return action.leaders.map((at) => `${partitionName(at)} ${at.leader}`)
+    if ('moves' in action) return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
+    return action.kind === 'disableUnclean' ? [...action.topics] : partitions.map(partitionName)
+  }
+  const shown = new Set(scope(confirmed))
+  return scope(step).every((entry) => shown.has(entry)) ? step : null
+}
+
+/**
+ * Does a step that has `args`, and notes its beginning and its result in the incident record.
+ * `guide`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
+ */
+export async function performStep(guide: LiveGuide, step: Step, performer: Performer): Promise<StepOutcome> {
+  const { clusterId } = guide.view.snapshot
+  const { clock } = performer
+  const missing = step.accept.filter((code) => !performer.accepted.has(code))
+  if (missing.length > 0) throw new RefusedError('step', `not acknowledged: ${missing.join(', ')}`)
+  if (writesToCluster(step)) {
+    if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
+    await performer.cluster.refuseMixedClusters()
+    await record(performer, clusterId, { type: 'step', step, result: 'begun', text: step.title, at: clock.now() })
+  }
+  const accepted = step.accept.length === 0 ? '' : ` Acknowledged: ${step.accept.join(', ')}.`
+  const outcome = await run(guide, step, { ...performer, accepted: new Set(step.accept) }).catch(
+    async (error: unknown) => {
+      const text = `${step.title} Failed: ${errorText(error)}`
+      await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(
+        () => {},
+      )
+      throw error
+    },
+  )
+  // An interrupted salvage has not failed: the next attempt must not give up what this one had no time for.
+  const result = outcome.isDone ? 'done' : performer.stop.aborted ? 'begun' : 'failed'
+  const text = `${outcome.text}${accepted}`
+  await record(performer, clusterId, ...(outcome.events ?? []), { type: 'step', step, result, text, at: clock.now() })
+  return outcome
+}
+
+/** Leaves an optional step out for the rest of this incident. */
+export async function skipStep({ view }: Guide, step: Step, stores: IncidentStores): Promise<void> {
+  if (!step.isOptional)
+    throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)
+  const text = `Skipped: ${step.title}`
+  await record(stores, view.snapshot.clusterId, { type: 'step', step, result: 'skipped', text, at: new Date() })
+}
+
+async function run(guide: LiveGuide, step: Step, performer: Performer): Promise<StepOutcome> {
+  const { action } = step
+  const job = { guide, step }
+  switch (action.kind) {
+    case 'save':
+      return save({ ...job, action }, performer)
+    case 'inspect':
+      return inspect({ ...job, action }, performer)
+    case 'elect':
+      return elect({ ...job, action }, performer)
+    case 'produce':
+      return produce({ ...job, action }, performer)
+    case 'restoreAssignments':
+      return restoreAssignments({ ...job, action: { kind: action.kind } }, performer)
+    case 'disableUnclean':
+      return disableUnclean({ ...job, action }, performer)
+    case 'restoreUnclean':
+      return restoreUnclean({ ...job, action }, performer)
+    case 'recreate':
+    case 'reassign':
+      return move({ ...job, action }, performer)
+    case 'giveUp': {
+      const events = [{ type: 'diskGivenUp' as const, broker: action.broker, at: performer.clock.now() }]
+      return { isDone: true, text: `Gave up what only the disk of broker ${action.broker} holds.`, notes: [], events }
+    }
+    case 'acknowledgeWiped': {
+      const wiped = await acknowledgeWiped(performer.memory, guide.view.snapshot.clusterId)
+      return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
+    }
+    case 'restoreQuorum':
+    case 'fixRecord':
+    case 'chooseLeader':
+    case 'declare':
+    case 'stop':
+    case 'start':
+    case 'wait':
+      throw new TypeError(`step ${step.id} is not one that this program performs`)
+  }
+}
+
+async function disableUnclean({ guide, action }: Job<'disableUnclean'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, requestTimeoutMs, clock } = performer
+  const before = await readUncleanOverrides(cluster, action.topics)
+  const settings = [...before].map(([topic, value]) => ({ topic, before: value }))
+  await record(performer, guide.view.snapshot.clusterId, { type: 'settingsChanged', settings, at: clock.now() })
+  const results = await setUncleanOverrides(
+    cluster,
+    new Map(action.topics.map((topic) => [topic, false])),
+    requestTimeoutMs,
+  )
+  return settingOutcome(results, 'Switched unclean leader election off for')
+}
+
+async function restoreUnclean({ action }: Job<'restoreUnclean'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, requestTimeoutMs, clock } = performer
+  const values = new Map(action.settings.map(({ topic, before }) => [topic, before]))
+  const results = await setUncleanOverrides(cluster, values, requestTimeoutMs)
+  const topics = results.filter(({ problem }) => problem === null).map(({ topic }) => topic)
+  return {
+    ...settingOutcome(results, 'Restored the setting of'),
+    events: [{ type: 'settingsRestored', topics, at: clock.now() }],
+  }
+}
+
+function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>, did: string): StepOutcome {
+  const notes = results.flatMap(({ topic, problem }) => (problem === null ? [] : [`${topic}: ${problem}`]))
+  return {
+    isDone: notes.length === 0,
+    text: `${did} ${share(results.length - notes.length, results.length, 'topic')}.`,
+    notes,
+  }
+}
+
+async function move({ guide, action }: Job<'recreate' | 'reassign'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
+  const total = action.moves.length
+  const onProgress = (done: number): void => performer.onEvent({ type: 'count', done, total, unit: 'partition' })
+  const options = { clusterId: guide.view.snapshot.clusterId, timeoutMs, stop, onProgress }
+  const results = await (action.kind === 'recreate' ? recreateEmpty : moveReplicas)(cluster, action.moves, options)
+  const notes = results.flatMap((result) =>
+    result.problem === null ? [] : [`${partitionName(result)}: ${result.problem}`],
+  )
+  const moved = share(total - notes.length, total, 'partition')
+  return {
+    isDone: notes.length === 0,
+    text: action.kind === 'recreate' ? `Brought ${moved} back empty.` : `Reassigned ${moved}.`,
+    notes,
+  }
+}
+
+/** "3 topics", or "2 of 3 topics". */
+function share(done: number, total: number, unit: string): string {
+  return done === total ? counted(total, unit) : `${count(done)} of ${counted(total, unit)}`
+}

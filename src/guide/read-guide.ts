@@ -1,0 +1,168 @@
+import type { Capabilities, Cluster } from '../cluster/cluster.js'
+import type { PartitionEvidence } from '../cluster/replica-log.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
+import { advise } from '../recovery/advice/advise.js'
+import type { Advice } from '../recovery/advice/step.js'
+import { readMoveTargets } from '../recovery/apply/move-replicas.js'
+import type { IncidentEvent } from '../recovery/incident/event.js'
+import { WATCH_LIMIT } from '../recovery/incident/observe-partitions.js'
+import { type Incident, NO_PROGRESS, type Progress } from '../recovery/incident/record.js'
+import { isOpen, update } from '../recovery/incident/update.js'
+import type { ClusterView } from '../recovery/incident/view.js'
+import type { Alarm } from '../recovery/missing-brokers/alarm.js'
+import { contradictionAlarms, declaredBrokers } from '../recovery/missing-brokers/declarations.js'
+import { unavailable } from '../recovery/missing-brokers/led-to-read.js'
+import { type Situation, situationContext } from '../recovery/missing-brokers/situation.js'
+import { electionsBy } from '../recovery/planning/election-method.js'
+import { reportsReassignments } from '../recovery/use-cases/plan-recovery.js'
+import { readConsistently, type SituationCluster } from '../recovery/use-cases/read-situation.js'
+import { errorText } from '../text/error-text.js'
+import { type IncidentStores, record } from './incident-stores.js'
+
+export type GuideCluster = SituationCluster & Pick<Cluster, 'capabilities' | 'pendingMoves'>
+
+/** What the guide needs of this machine. */
+export interface GuidePorts extends IncidentStores {
+  /** The addresses at which the cluster is reached. */
+  readonly servers: readonly string[]
+  /** What interrupted elections have left on a cluster. Never rejects. */
+  leftByElections(clusterId: string): Promise<Pick<ClusterView, 'ordersLeft' | 'hasUnfinishedJournal'>>
+  hasSalvage(folder: string): Promise<boolean>
+}
+
+export interface GuideOptions {
+  /** How long logs may take. ms */
+  readonly durationMs: number
+  /** A snapshot that was just read, with ELR, configurations and quorum. It is used if it has the log directories. */
+  readonly snapshot?: ClusterSnapshot
+  /** Logs that were read already. Those of offline partitions that have not changed are not read again. */
+  readonly known?: readonly PartitionEvidence[]
+  readonly capabilities?: Capabilities
+}
+
+/** The steps, with what they follow from. */
+export interface Guide extends Advice {
+  readonly view: ClusterView
+  readonly incident: Incident
+}
+
+export interface LiveGuide extends Guide {
+  readonly situation: Situation
+  /** Null: no partition is offline, or the brokers did not report them. */
+  readonly capabilities: Capabilities | null
+}
+
+/** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
+export async function readGuide(cluster: GuideCluster, ports: GuidePorts, options: GuideOptions): Promise<LiveGuide> {
+  const { durationMs, snapshot: given, known = [] } = options
+  const parts = { logDirs: true, elr: true, configs: true, quorum: true }
+  const first = given?.logDirs == null ? await cluster.snapshot(parts) : given
+  const stored = await ports.progress.load(first.clusterId).then(
+    (progress) => ({ progress, trouble: null }),
+    (error: unknown) => ({ progress: NO_PROGRESS, trouble: errorText(error) }),
+  )
+  const alsoRead = (snapshot: ClusterSnapshot): PartitionState[] => toRead(snapshot, stored.progress)
+  const read = await readConsistently(cluster, first, { durationMs, memory: ports.memory, known, alsoRead })
+  const { snapshot, situation } = read
+  const offline = snapshot.partitions.filter(({ leader }) => leader === null)
+  const { withoutRecords } = declaredBrokers(situation.remembered.declarations)
+  const mayMove = snapshot.partitions.filter(
+    ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
+  )
+  const capabilities =
+    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
+  const [moveTargets, left, missingFolders] = await Promise.all([
+    capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
+      ? readMoveTargets(cluster, mayMove).catch(() => NO_MOVES)
+      : NO_MOVES,
+    ports.leftByElections(snapshot.clusterId),
+    missingFoldersOf(stored.progress, ports),
+  ])
+  const view: ClusterView = {
+    snapshot,
+    isLive: true,
+    logs: new Map(read.logs.map((evidence) => [partitionName(evidence.state), evidence])),
+    alarms: situation.alarms,
+    doubts: situation.unsureLeaders,
+    planning: {
+      ...situationContext(snapshot),
+      elections: capabilities === null || offline.length === 0 ? 'stock' : electionsBy('auto', capabilities),
+      strategy: 'rank',
+      accepted: new Set(),
+      reassigning: new Set(moveTargets.keys()),
+      internalTopics: snapshot.internalTopics,
+      emptyBrokers: situation.emptyBrokers,
+    },
+    moveTargets,
+    ...left,
+    missingFolders,
+  }
+  const guide = await guideOf(
+    view,
+    { remembered: situation.remembered, progress: stored.progress },
+    ports,
+    stored.trouble,
+  )
+  // A declaration is found contradicted only once this reading is in the record.
+  const alarms = [
+    ...situation.alarms.filter(({ code }) => code !== 'declarationContradicted'),
+    ...contradictionAlarms(guide.incident.remembered.declarations),
+  ]
+  return { ...guide, situation: { ...situation, alarms }, capabilities }
+}
+
+const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
+
+/** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */
+export async function guideOf(
+  view: ClusterView,
+  before: Incident,
+  ports: IncidentStores & Pick<GuidePorts, 'servers'>,
+  trouble: string | null = null,
+): Promise<Guide> {
+  const at = view.snapshot.readAt
+  const observed: IncidentEvent = { type: 'observed', view, servers: ports.servers, at }
+  const incident = update(before, observed)
+  const troubled = (problem: string): Guide => {
+    const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`
+    const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
+    const alarmed = { ...view, alarms: [...view.alarms, alarm] }
+    return { ...advise(alarmed, incident), view: alarmed, incident }
+  }
+  if (trouble !== null) return troubled(trouble)
+  const advice = advise(view, incident)
+  if (before.remembered.trouble !== undefined) return { ...advice, view, incident }
+  if (advice.steps.length === 0 && !isOpen(before.progress)) {
+    return { ...advice, view, incident: { ...incident, progress: before.progress } }
+  }
+  return record(ports, view.snapshot.clusterId, observed, { type: 'advised', next: advice.steps[0] ?? null, at }).then(
+    (recorded) => ({ ...advice, view, incident: recorded }),
+    (error: unknown) => troubled(errorText(error)),
+  )
+}
+
+/**
+ * Every offline partition. Of those with a leader: the watched ones, those whose fenced replica can still be read, and
+ * those whose only replica in sync could come back shorter while the others are unavailable.
+ */
+function toRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
+  const { brokers } = situationContext(snapshot)
+  const watched = new Map(partitions.map((partition) => [partitionName(partition), partition]))
+  let room = WATCH_LIMIT - watched.size
+  return snapshot.partitions.filter((state) => {
+    if (state.leader === null) return true
+    const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
+    if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
+    if (room <= 0 || state.isr.length === state.replicas.length) return false
+    const away = unavailable(state, brokers)
+    const isAtRisk = away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))
+    if (isAtRisk) room -= 1
+    return isAtRisk
+  })
+}
+
+async function missingFoldersOf({ partitions }: Progress, { hasSalvage }: GuidePorts): Promise<ReadonlySet<string>> {
+  const folders = [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))]
+  const found = await Promise.all(folders.map(hasSalvage))
+  return new Set(folders.filter((_, index) => found[index] !== true))
+}
