@@ -20,7 +20,19 @@ export function commandLines(words: readonly string[], width: number | null): st
       lines.push(`${current} \\`)
       current = '   '
     }
-    current += ` ${word}`
+    current += ' '
+    // A list of servers can be wider than the terminal. A shell joins its parts if the next line has no indent.
+    const parts =
+      width !== null && !word.startsWith("'") && displayWidth(current + word) + 2 > width
+        ? word.split(/(?<=,)/)
+        : [word]
+    for (const [place, part] of parts.entries()) {
+      if (place > 0 && width !== null && displayWidth(`${current}${part} \\`) > width) {
+        lines.push(`${current}\\`)
+        current = ''
+      }
+      current += part
+    }
   }
   return [...lines, current]
 }

@@ -57,7 +57,7 @@ export async function walkThrough(
     interruption.whileReading(readStatus(connected.cluster, connected.requestTimeoutMs, connected.memory))
   const show = (status: ClusterStatus) => {
     const heading = clusterHeading(status.snapshot, null, false)
-    say(...statusText(status, heading, { width: output.columns, all: false, seen: [] }))
+    say(...statusText(status, heading, { width: output.columns, seen: [] }))
   }
   const waitFor = async (done: (status: ClusterStatus) => boolean) => {
     const until = performance.now() + LONGEST_WAIT_MS

@@ -1,22 +1,24 @@
-import { partitionName, type ReadProblem, type TopicPartition } from '../../cluster/snapshot.js'
+import { partitionName, type ReadProblem } from '../../cluster/snapshot.js'
+import { record } from '../../guide/incident-stores.js'
+import type { LiveGuide } from '../../guide/read-guide.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import { acknowledgeWiped } from '../../recovery/missing-brokers/remembered.js'
-import { acknowledgeUnread } from '../../recovery/missing-brokers/unread-disks-memory.js'
-import { type ClusterStatus, readStatus } from '../../recovery/use-cases/read-status.js'
+import { type ClusterStatus, statusOf } from '../../recovery/use-cases/read-status.js'
 import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
 import { noteFailures, type SeenFailure } from '../../repair/use-cases/note-failures.js'
 import { statusToJson } from '../json/status-json.js'
+import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
+import { plainText, type TextLine } from '../process/lines.js'
 import { watch } from '../process/watch.js'
-import { type Connected, withCluster } from '../tasks/connected.js'
-import { ordersLeftOn, seenFolder } from '../tasks/journals.js'
+import { type GuideSession, type Reading, withGuide } from '../tasks/guide-session.js'
 import { clusterHeading } from '../text/cluster-heading.js'
-import { nextLines } from '../text/command-line.js'
-import { afterStatus } from '../text/next-steps.js'
 import { noteProblems } from '../text/noted.js'
+import { statusScreen } from '../text/status-screen.js'
 import { statusText } from '../text/status-text.js'
+import { nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
 
 export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly watch?: boolean
@@ -28,27 +30,34 @@ export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption 
 }
 
 export const status: CommandHandler<StatusOptions> = (context, options) =>
-  withCluster(context, options, async (connected) => {
+  withGuide(context, options, async (session) => {
     const watching = options.watch === true || options.untilHealthy === true
     // Once: no one has seen yet what comes later.
-    if (options.acknowledgeWiped === true) await acknowledge(context, connected)
-    for (const broker of new Set(options.acknowledgeUnsaved)) await giveUp(context, connected, broker)
-    let shown = ''
+    if (options.acknowledgeWiped === true) await acknowledge(context, session)
+    for (const broker of new Set(options.acknowledgeUnsaved)) await giveUp(context, session, broker)
+    let shown: string | null = null
     return watch(context, async () => {
-      const current = await readOnce(context, connected, watching)
-      if (current !== null) shown = show(context, connected, current, shown, options)
-      const healthy = current?.status.healthy === true
+      // A watch outlives a cluster that is unavailable for a while, but not one that never answered.
+      const current = await readOnce(context, session, watching && shown !== null)
+      if (current !== null) shown = show(context, session, current, shown, options)
+      const healthy = current?.status?.healthy === true
       if (watching && !context.output.closed && !(options.untilHealthy === true && healthy)) return null
+      if (current?.reading.connected === null) return EXIT.unreachable
       return options.exitCode === true && !healthy ? EXIT.failed : EXIT.done
     })
   })
 
+async function liveGuide(session: GuideSession): Promise<LiveGuide> {
+  const reading = await session.read()
+  if (reading.connected === null) throw reading.error
+  return reading.guide
+}
+
 /** What is wiped by now is read first, so that no partition is acknowledged that was never reported. */
-async function acknowledge(context: CommandContext, connected: Connected): Promise<void> {
-  const current = await readOnce(context, connected, false)
-  if (current === null) return
-  const known = await acknowledgeWiped(connected.memory, current.status.snapshot.clusterId)
-  context.output.note(
+async function acknowledge({ output }: CommandContext, session: GuideSession): Promise<void> {
+  const { view } = await liveGuide(session)
+  const known = await acknowledgeWiped(session.ports.memory, view.snapshot.clusterId)
+  output.note(
     known.length === 0
       ? 'nothing to acknowledge: no wiped partition is remembered'
       : `acknowledged, and reported no more: ${known.map(partitionName).join(' ')}`,
@@ -56,38 +65,48 @@ async function acknowledge(context: CommandContext, connected: Connected): Promi
 }
 
 /** Its start is no longer held up by what only its disk holds. */
-async function giveUp({ output }: CommandContext, { cluster, memory }: Connected, broker: number): Promise<void> {
-  const { clusterId } = await cluster.readPartitions([])
-  const known = (await acknowledgeUnread(memory, clusterId, broker)).flatMap(({ partitions }) => partitions)
-  output.note(
-    known.length === 0
-      ? `nothing to acknowledge: no election left a log of broker ${broker} unread`
-      : `acknowledged: what only the disk of broker ${broker} holds of ${someNames(known)} may be deleted`,
+async function giveUp({ output }: CommandContext, session: GuideSession, broker: number): Promise<void> {
+  const { view, incident, steps } = (await session.read()).guide
+  const asked = steps.filter(
+    ({ action, broker: about }) =>
+      about === broker && (action.kind === 'giveUp' || (action.kind === 'declare' && action.question === 'mount')),
   )
+  const unread = incident.remembered.unreadDisks.filter((disk) => disk.broker === broker)
+  if (asked.length + unread.length === 0) {
+    return output.note(`nothing to acknowledge: no election left a log of broker ${broker} unread`)
+  }
+  const known = new Map(
+    [...unread, ...asked].flatMap(({ partitions }) => partitions.map((at) => [partitionName(at), at])),
+  )
+  const text = `acknowledged: what only the disk of broker ${broker} holds of ${someNames([...known.values()])} may be deleted`
+  await record(session.ports, view.snapshot.clusterId, { type: 'diskGivenUp', broker, at: new Date() })
+  output.note(text)
 }
 
-/** What was read, and what is remembered of directories whose broker is down. */
 interface Current {
-  readonly status: ClusterStatus
+  readonly reading: Reading
+  /** Null: no broker answers. */
+  readonly status: ClusterStatus | null
+  /** What is remembered of directories whose broker is down. */
   readonly seen: readonly SeenFailure[]
-  readonly ordersLeft: readonly TopicPartition[]
 }
-/** What the table of brokers and its lines say already. */
+
+/** What the lines about the brokers say already. */
 const SHOWN_ABOVE: ReadonlySet<ReadProblem['code']> = new Set(['brokerDown', 'unreachable', 'notOnListener'])
 
-/** Null: not read this time. A watch outlives a cluster that is away for a while. */
-async function readOnce(context: CommandContext, connected: Connected, watching: boolean): Promise<Current | null> {
+/** Null: not read this time, which `tolerant` allows. */
+async function readOnce(context: CommandContext, session: GuideSession, tolerant: boolean): Promise<Current | null> {
   try {
-    const status = await context.interruption.whileReading(
-      readStatus(connected.forWholeRead(), connected.requestTimeoutMs, connected.memory),
-    )
-    const { seenEmpty } = status.situation.remembered
-    const { seen, problem } = await noteFailures(status.snapshot, nodeSeenPlacementsStorage(seenFolder()), seenEmpty)
+    const reading = await session.read()
+    if (reading.connected === null) return { reading, status: null, seen: [] }
+    const { view, situation } = reading.guide
+    const status = statusOf(view.snapshot, situation)
+    const storage = nodeSeenPlacementsStorage(session.folder)
+    const { seen, problem } = await noteFailures(view.snapshot, storage, situation.remembered.seenEmpty)
     if (problem !== null) context.output.note(`warning: ${problem}`)
-    const ordersLeft = await ordersLeftOn(connected.journals, status.snapshot.clusterId)
-    return { status: { ...status, healthy: status.healthy && ordersLeft.length === 0 }, seen, ordersLeft }
+    return { reading, status: { ...status, healthy: status.healthy && view.ordersLeft.length === 0 }, seen }
   } catch (error) {
-    if (!watching || context.interruption.exit !== null) throw error
+    if (!tolerant || context.interruption.exit !== null) throw error
     context.output.note(`not read: ${messageOf(error)}`)
     return null
   }
@@ -95,31 +114,43 @@ async function readOnce(context: CommandContext, connected: Connected, watching:
 
 /** JSON each time, text when it says something new. Returns what now stands there. */
 function show(
-  context: CommandContext,
-  connected: Connected,
-  { status: current, seen, ordersLeft }: Current,
-  shown: string,
+  { output, program }: CommandContext,
+  { target }: GuideSession,
+  { reading, status: current, seen }: Current,
+  shown: string | null,
   options: StatusOptions,
 ): string {
-  const { output } = context
+  const { guide, connection } = reading
+  const { snapshot, ordersLeft } = guide.view
   if (output.json) {
-    output.document({ ...statusToJson(current, connected.name, seen), ordersLeft })
-    return shown
+    const steps = stepsToJson(guide)
+    if (reading.connected === null)
+      output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, steps })
+    else if (current !== null)
+      output.document({ ...statusToJson(current, target.name, seen, guide.steps), ordersLeft, steps })
+    return ''
   }
-  const [heading = '', ...lines] = statusText(
-    current,
-    clusterHeading(current.snapshot, connected.name, connected.readOnly),
-    { width: output.columns, all: options.all === true, seen, ordersLeft: ordersLeft.length },
-  )
-  lines.push(...afterStatus(current, seen).flatMap((step) => nextLines(options, step, output.columns)))
-  const block = lines.join('\n')
+  const { name, readOnly } = target
+  const width = output.columns
+  const problems = snapshot.problems.filter(({ code }) => !SHOWN_ABOVE.has(code))
+  const [heading = '', ...lines]: TextLine[] =
+    options.all === true && current !== null
+      ? [
+          ...statusText(current, clusterHeading(snapshot, name, readOnly), {
+            width,
+            seen,
+            ordersLeft: ordersLeft.length,
+          }),
+          ...(guide.steps.length === 0 ? [] : ['', ...wholePathLines(guide, screenWidth(width)), '']),
+          ...nextStepLines(guide, connection, width),
+        ]
+      : statusScreen(current, guide, { name, readOnly, connection, columns: width, used: 2 * problems.length })
+  const block = lines.map(plainText).join('\n')
   if (block !== shown) {
-    // Before the text, whose last lines are the sum.
-    noteProblems(
-      output,
-      current.snapshot.problems.filter(({ code }) => !SHOWN_ABOVE.has(code)),
-    )
-    output.text(shown === '' ? [heading, ...lines] : ['', heading, ...lines])
+    // Before the text, whose last lines are the next step.
+    if (reading.connected === null) output.note(`${program}: ${messageOf(reading.error)}`)
+    noteProblems(output, problems)
+    output.text(shown === null ? [heading, ...lines] : ['', heading, ...lines])
   }
   return block
 }

@@ -1,4 +1,5 @@
 import type { ClusterSnapshot, LogDir, TopicPartition } from '../../cluster/snapshot.js'
+import type { Step } from '../../recovery/advice/step.js'
 import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
 import { electionsBeforeStarts } from '../../recovery/missing-brokers/seen-empty-advice.js'
 import type { StartAdvice } from '../../recovery/missing-brokers/start-advice.js'
@@ -6,7 +7,12 @@ import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import type { SeenFailure } from '../../repair/use-cases/note-failures.js'
 
 /** docs/commands.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
-export function statusToJson(status: ClusterStatus, name: string | null, seen: readonly SeenFailure[]) {
+export function statusToJson(
+  status: ClusterStatus,
+  name: string | null,
+  seen: readonly SeenFailure[],
+  steps: readonly Step[] = [],
+) {
   const { snapshot } = status
   return {
     cluster: clusterToJson(snapshot, name),
@@ -34,7 +40,7 @@ export function statusToJson(status: ClusterStatus, name: string | null, seen: r
       isr,
     })),
     alarms: status.alarms.flatMap(alarmToJson),
-    start: status.situation.starts.map((start) => startToJson(start, status.situation)),
+    start: inOrderOf(steps, status.situation.starts).map((start) => startToJson(start, status.situation)),
     seenEmpty: status.situation.seenEmpty.map(({ broker, seenAt, partitions }) => ({ broker, seenAt, partitions })),
     refills: status.situation.refills.map(({ broker, seenAt, elected }) => ({ broker, seenAt, partitions: elected })),
     unreadDisks: status.situation.unreadDisks,
@@ -62,6 +68,14 @@ export function alarmToJson({ code, text, broker, partitions, alsoStop, commands
     ...(alsoStop ? { alsoStop } : {}),
     ...(commands ? { commands } : {}),
   }))
+}
+
+/** Without the brokers that the steps never start, such as those that were declared gone. */
+function inOrderOf(steps: readonly Step[], starts: readonly StartAdvice[]): StartAdvice[] {
+  const brokers = new Set(steps.filter(({ kind }) => kind === 'start').map(({ broker }) => broker))
+  return [...brokers]
+    .flatMap((id) => starts.filter(({ broker }) => broker === id))
+    .map((start, index) => ({ ...start, order: index + 1 }))
 }
 
 /** In the order in which to start them; none while an alarm is active. Numbers are of partitions. */

@@ -6,7 +6,7 @@ import {
   type Placement,
   type Strategy,
 } from '../../recovery/planning/plan.js'
-import { acceptedCodes, integer, milliseconds, option, repeatable, repeatableBroker } from './values.js'
+import { codesAmong, integer, milliseconds, option, repeatable, repeatableBroker } from './values.js'
 
 export type ElectionMethodOption = 'auto' | 'designated' | 'reorder' | 'unclean'
 
@@ -109,7 +109,9 @@ export function consumersOption() {
 
 /** --accept, for every command that elects or plans. */
 export function acceptOption() {
-  return option('--accept <code,...>', `acknowledge these: ${ACKNOWLEDGED_CODES.join(', ')}`).argParser(acceptedCodes)
+  return option('--accept <code,...>', `acknowledge these: ${ACKNOWLEDGED_CODES.join(', ')}`).argParser(
+    codesAmong(ACKNOWLEDGED_CODES),
+  )
 }
 
 export function withSelection(command: Command): Command {

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import type { Command } from 'commander'
+import type { Command, Option } from 'commander'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import { integer, option } from './values.js'
 
@@ -16,14 +16,16 @@ export interface SalvageBeforeOption extends SalvageOptions {
 
 const ID = integer(0, 2_147_483_647)
 
+export function maxBytesOption(): Option {
+  return option('--max-bytes-per-second <n>', 'read at most so much from each broker; 0: no limit')
+    .argParser(integer(0, 999_999_999_999))
+    .default(DEFAULT_MAX_BYTES_PER_SECOND)
+}
+
 /** How much a salvage may ask of the brokers. */
 export function withSalvageLimits(command: Command): Command {
   return command
-    .addOption(
-      option('--max-bytes-per-second <n>', 'read at most so much from each broker; 0: no limit')
-        .argParser(integer(0, 999_999_999_999))
-        .default(DEFAULT_MAX_BYTES_PER_SECOND),
-    )
+    .addOption(maxBytesOption())
     .addOption(
       option(
         '--read-failing-broker <id>',

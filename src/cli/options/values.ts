@@ -1,6 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { isTopicName } from '../../cluster/topic-name.js'
-import { ACKNOWLEDGED_CODES, type AcknowledgedCode } from '../../recovery/planning/plan.js'
 import { type Change, parseChange } from '../../rehearsal/what-if/change.js'
 import { DURATION_FORM, durationFrom } from '../../text/duration.js'
 
@@ -26,13 +25,17 @@ export function duration(text: string): number {
 }
 
 /** --accept: codes separated by commas; may be given again. */
-export function acceptedCodes(text: string, before: readonly AcknowledgedCode[] | undefined): AcknowledgedCode[] {
-  const codes = text.split(',').map((code) => {
-    const known = ACKNOWLEDGED_CODES.find((one) => one === code.trim())
-    if (known !== undefined) return known
-    throw new InvalidArgumentError(`'${code.trim()}' cannot be accepted, only ${ACKNOWLEDGED_CODES.join(', ')}.`)
-  })
-  return [...new Set([...(before ?? []), ...codes])]
+export function codesAmong<Code extends string>(
+  known: readonly Code[],
+): (text: string, before: readonly Code[] | undefined) => Code[] {
+  return (text, before) => {
+    const codes = text.split(',').map((word) => {
+      const code = known.find((one) => one === word.trim())
+      if (code !== undefined) return code
+      throw new InvalidArgumentError(`'${word.trim()}' cannot be accepted, only ${known.join(', ')}.`)
+    })
+    return [...new Set([...(before ?? []), ...codes])]
+  }
 }
 
 /** --then: a change of the copy that a plan is rehearsed on; may be given again. */

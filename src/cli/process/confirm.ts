@@ -32,11 +32,12 @@ export function refuseWithoutTerminal({ output }: CommandContext): void {
   )
 }
 
-function mismatch(answer: string, phrase: string): CliError {
+export function mismatch(answer: string, phrase: string): CliError {
   return new CliError(EXIT.refused, mismatchText(terminalText(answer), terminalText(phrase)))
 }
 
-async function ask({ interruption }: CommandContext, question: string): Promise<string> {
+/** One line from the terminal; empty at the end of the input. */
+export async function ask({ interruption }: CommandContext, question: string): Promise<string> {
   const lines = createInterface({ input: process.stdin, output: process.stderr })
   // readline takes ctrl-c for itself while it asks.
   lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'))

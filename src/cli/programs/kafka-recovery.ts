@@ -25,6 +25,7 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { guideCommands } from './guide.js'
 import { incidentCommands } from './incident.js'
 import { salvageCommands } from './salvage.js'
 
@@ -56,7 +57,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
 
   run(
     withAll(withJson(withConnection(program.command('status'))))
-      .description('brokers, offline partitions, failed log directories, partitions under min ISR, alarms')
+      .description('what is wrong, and the steps back to a healthy cluster')
       .addOption(option('--watch', 'refresh until interrupted'))
       .addOption(option('--until-healthy', 'refresh until --exit-code would exit 0'))
       .addOption(option('--exit-code', 'exit 1 on any problem except under-replication at or above min ISR'))
@@ -69,6 +70,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       ),
     async () => (await import('../commands/status.js')).status,
   )
+  guideCommands(program, run)
   run(
     withRecoveryDuration(withAll(withJson(withConnection(withSelection(program.command('replicas'))))))
       .description("every replica's log of the chosen partitions, side by side")

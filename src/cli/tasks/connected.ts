@@ -4,14 +4,21 @@ import { type ConnectedCluster, connectCluster } from '../../cluster/connect.js'
 import { NoBrokerReachableError } from '../../cluster/connections.js'
 import { sessionOptions } from '../../cluster/session-options.js'
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import { endpointText } from '../../config/endpoint.js'
+import { type Endpoint, endpointText } from '../../config/endpoint.js'
 import type { RepairCommands } from '../../config/profile-schema.js'
-import { resolveConnection } from '../../config/resolve-connection.js'
+import { type ResolvedConnection, resolveConnection } from '../../config/resolve-connection.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
 import { serversToAdd, type ToolConnection } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
-import { type Journals, journalsIn, noteRemembered, noteUnfinishedJournals, seenEmptyIn } from './journals.js'
+import {
+  type Journals,
+  journalsIn,
+  noteRemembered,
+  noteUnfinishedJournals,
+  seenEmptyIn,
+  seenFolder,
+} from './journals.js'
 
 /** docs/commands.md, --request-timeout-ms: a whole read by status and check takes at most so many of them. */
 const WHOLE_READ_TIMEOUTS = 3
@@ -28,6 +35,10 @@ export interface Connected {
   readonly journals: Journals
   /** Brokers that were seen with empty logs, from run to run. */
   readonly memory: SeenEmptyStorage
+  /** The folder of the incident record. */
+  readonly recordFolder: string
+  /** `host:port` of the bootstrap servers. */
+  readonly servers: readonly string[]
   /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
   /** For printed commands of Kafka's own tools. Its servers are completed as those of `connection`. */
@@ -48,7 +59,33 @@ export async function withCluster<T>(
   use: (connected: Connected) => Promise<T>,
   journalFolder?: string,
 ): Promise<T> {
-  const { output, interruption } = context
+  const target = await resolveTarget(context, options, journalFolder)
+  const connected = await target.connect().catch(async (error: unknown) => {
+    // The broker that an alarm says to stop may be the last one up: what is remembered still says what to start.
+    if (error instanceof NoBrokerReachableError) await noteRemembered(context, target.servers, journalFolder)
+    throw error
+  })
+  try {
+    return await use(connected)
+  } finally {
+    await connected.cluster.close()
+  }
+}
+
+/** A cluster as the options name it, whether or not it answers. */
+export interface Target
+  extends Pick<Connected, 'name' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'servers' | 'recordFolder'> {
+  /** `others`: brokers to try beside the bootstrap servers. The caller closes the cluster. */
+  connect(others?: readonly Endpoint[]): Promise<Connected>
+}
+
+/** Reads the profile and the properties, and says what is wrong with them. */
+export async function resolveTarget(
+  context: CommandContext,
+  options: ConnectionOptions,
+  journalFolder?: string,
+): Promise<Target> {
+  const { output } = context
   const { settings, warnings, ignored, profile } = await resolveConnection({
     brokerEndpoints: options.brokerEndpoint ?? [],
     readOnly: options.readOnly === true,
@@ -63,29 +100,55 @@ export async function withCluster<T>(
   const commandConfig = options.commandConfig ?? profile?.commandConfig
   const journals = journalsIn(journalFolder)
   await noteUnfinishedJournals(context, journals, options)
+  const servers = settings.bootstrapServers.map(({ host, port }) => `${host}:${port}`)
+  const name = profile?.label ?? profile?.name ?? null
+  const repairCommands = profile?.repair?.commands ?? null
+  const local = {
+    name,
+    readOnly: settings.readOnly,
+    journals,
+    memory: seenEmptyIn(servers, journalFolder),
+    repairCommands,
+    servers,
+    recordFolder: journalFolder ?? seenFolder(),
+  }
+  return {
+    ...local,
+    connect(others = []) {
+      const bootstrapServers = [...settings.bootstrapServers, ...others]
+      return connect(context, options, settings, bootstrapServers, commandConfig, local)
+    },
+  }
+}
 
+async function connect(
+  { output, interruption }: CommandContext,
+  options: ConnectionOptions,
+  settings: ResolvedConnection['settings'],
+  bootstrapServers: readonly Endpoint[],
+  commandConfig: string | undefined,
+  local: Omit<Target, 'connect'>,
+): Promise<Connected> {
+  const verbose = options.verbose === true
   const startedAt = performance.now()
   const connecting = connectCluster(
-    sessionOptions(settings, {
-      ...(verbose
-        ? {
-            onExchange: ({ address, api, version, durationMs, error }) =>
-              output.note(
-                `${address} ${api} ${version} ${durationMs.toFixed(0)} ms${error === null ? '' : ` ${error}`}`,
-              ),
-          }
-        : {}),
-    }),
+    sessionOptions(
+      { ...settings, bootstrapServers },
+      {
+        ...(verbose
+          ? {
+              onExchange: ({ address, api, version, durationMs, error }) =>
+                output.note(
+                  `${address} ${api} ${version} ${durationMs.toFixed(0)} ms${error === null ? '' : ` ${error}`}`,
+                ),
+            }
+          : {}),
+      },
+    ),
   )
-  const servers = settings.bootstrapServers.map(({ host, port }) => `${host}:${port}`)
-  const cluster = await interruption.whileReading(connecting).catch(async (error: unknown) => {
-    // The broker that an alarm says to stop may be the last one up: what is remembered still says what to start.
-    if (error instanceof NoBrokerReachableError) await noteRemembered(context, servers, journalFolder)
-    throw error
-  })
+  const cluster = await interruption.whileReading(connecting)
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs
   let withinMs = wholeReadMs - (performance.now() - startedAt)
-  const name = profile?.label ?? profile?.name ?? null
   const given = settings.bootstrapServers.map(endpointText)
   const redirected = new Set(settings.brokerEndpoints.keys())
   let added: readonly string[] = []
@@ -98,39 +161,31 @@ export async function withCluster<T>(
     },
   })
   const { bootstrapServer } = options
-  try {
-    return await use({
-      cluster: noting(cluster),
-      forWholeRead() {
-        const bounded = noting(cluster.within(withinMs))
-        withinMs = wholeReadMs
-        return bounded
+  return {
+    ...local,
+    cluster: noting(cluster),
+    forWholeRead() {
+      const bounded = noting(cluster.within(withinMs))
+      withinMs = wholeReadMs
+      return bounded
+    },
+    reportName: local.name ?? bootstrapServer ?? null,
+    requestTimeoutMs: settings.requestTimeoutMs,
+    // Getters, because commands take these two objects before they read their snapshot.
+    tools: {
+      get servers(): string {
+        return [...given, ...added].join(',')
       },
-      name,
-      reportName: name ?? bootstrapServer ?? null,
-      readOnly: settings.readOnly,
-      requestTimeoutMs: settings.requestTimeoutMs,
-      journals,
-      memory: seenEmptyIn(servers, journalFolder),
-      repairCommands: profile?.repair?.commands ?? null,
-      // Getters, because commands take these two objects before they read their snapshot.
-      tools: {
-        get servers(): string {
-          return [...given, ...added].join(',')
-        },
-        commandConfig: commandConfig === undefined ? null : resolve(commandConfig),
-      },
-      connection:
-        bootstrapServer === undefined
-          ? options
-          : {
-              ...options,
-              get bootstrapServer(): string {
-                return [bootstrapServer, ...added].join(',')
-              },
+      commandConfig: commandConfig === undefined ? null : resolve(commandConfig),
+    },
+    connection:
+      bootstrapServer === undefined
+        ? options
+        : {
+            ...options,
+            get bootstrapServer(): string {
+              return [bootstrapServer, ...added].join(',')
             },
-    })
-  } finally {
-    await cluster.close()
+          },
   }
 }

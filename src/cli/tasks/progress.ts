@@ -21,6 +21,8 @@ export interface Progress {
   readonly readingLogs: (progress: LogReadProgress) => void
   readonly event: (event: RecoveryEvent) => void
   readonly salvage: (event: SalvageEvent) => void
+  /** A job that only counts. */
+  readonly count: (phase: string, done: number, total: number) => void
   /** A line for the operator while the job goes on: the bar makes room for it. */
   readonly note: (line: string) => void
   readonly stop: () => void
@@ -109,6 +111,9 @@ function bar(output: Output, width: number): Progress {
   return {
     stop,
     note: say,
+    count(name, done, all) {
+      show({ phase: name, amount: `${numberText(done)}/${numberText(all)}`, share: done / all, remainingMs: null })
+    },
     readingLogs({ answered, failed, asked }) {
       const done = answered + failed
       if (done >= asked) return stop()
@@ -178,6 +183,12 @@ function lines(output: Output): Progress {
     stop: () => {},
     note: output.note,
     readingLogs: () => {},
+    count(name, done, all) {
+      const now = performance.now()
+      if (noted !== 0 && now - noted < LINE_EVERY_MS) return
+      if (noted !== 0) output.note(`${name}: ${numberText(done)} of ${numberText(all)}`)
+      noted = now
+    },
     salvage(event) {
       const now = performance.now()
       saved = salvageAfter(saved, event)

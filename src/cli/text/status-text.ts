@@ -1,65 +1,49 @@
-import {
-  type ClusterSnapshot,
-  controllerRole,
-  lastLeader,
-  type PartitionState,
-  partitionName,
-} from '../../cluster/snapshot.js'
-import { addTo, countUp } from '../../lib/groups.js'
+import { type ClusterSnapshot, controllerRole, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { addTo } from '../../lib/groups.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import type { SeenFailure } from '../../repair/use-cases/note-failures.js'
 import { brokerList, utcText } from '../../text/wording.js'
 import type { TextLine } from '../process/lines.js'
-import { adviceText } from './advice-text.js'
+import { alarmText } from './advice-text.js'
 import { columns } from './columns.js'
-import { byTopic, examplesOf, listsEach, namesText } from './grouping.js'
+import { byTopic, namesText } from './grouping.js'
 import { counted, ids, numberText, times } from './words.js'
 
 export interface StatusTextOptions {
   /** Of the terminal; null: a pipe. */
   readonly width: number | null
-  /** Every partition and broker, however many. */
-  readonly all: boolean
   /** What is remembered of directories whose broker is down. */
   readonly seen: readonly SeenFailure[]
   /** Assignments that earlier runs have left re-ordered; absent: none. */
   readonly ordersLeft?: number
 }
 
-/** Brokers beyond so many are listed only where something is wrong with them. */
-const BROKERS = 12
-const TOPICS = 10
-
-/** What is wrong, the most urgent first; the sum comes last, where a terminal stops scrolling. */
+/** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then their sum. */
 export function statusText(
   status: ClusterStatus,
   heading: string,
-  { width, all, seen, ordersLeft = 0 }: StatusTextOptions,
+  { width, seen, ordersLeft = 0 }: StatusTextOptions,
 ): TextLine[] {
-  const advice = adviceText(status.situation)
   return [
     heading,
-    ...(status.alarms.length === 0 ? [] : advice),
+    ...alarmText(status.alarms),
     '',
-    ...brokerLines(status.snapshot, width, all),
+    ...brokerLines(status.snapshot, width),
     '',
-    ...offlineLines(status, width, all),
+    ...offlineLines(status, width),
     ...unsureLeaderLines(status),
     ...failedLogDirLines(status, width),
     ...seenFailureLines(seen),
-    ...(status.alarms.length === 0 ? advice : []),
     ...underReplicatedLines(status),
     ...summaryLines(status, seen.length, ordersLeft),
   ]
 }
 
-function brokerLines(snapshot: ClusterSnapshot, width: number | null, all: boolean): string[] {
+function brokerLines(snapshot: ClusterSnapshot, width: number | null): string[] {
   const { brokers } = snapshot
   const roles = new Map(brokers.map(({ id }) => [id, controllerRole(id, snapshot)]))
   // Controllers are mostly nodes of their own.
   const hasRoles = [...roles.values()].some((role) => role !== null)
-  const listed = listsEach(brokers.length, all, BROKERS) ? brokers : brokers.filter(({ state }) => state !== 'up')
-  const up = brokers.length - listed.length
   const errors = new Map<string, number[]>()
   // The reason without the address: that stands in the table.
   for (const { id, host, port, error } of brokers) {
@@ -67,53 +51,32 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null, all: boole
     addTo(errors, error.replace(`${host}:${port}: `, ''), id)
   }
   return [
-    ...(listed.length === 0
-      ? []
-      : columns(
-          [
-            { title: 'BROKER', align: 'right' },
-            { title: 'STATE' },
-            { title: 'ADDRESS', mayCut: true },
-            { title: 'RACK', mayCut: true, drop: 1 },
-            ...(hasRoles ? [{ title: 'CONTROLLER', drop: 2 }] : []),
-          ],
-          listed.map(({ id, state, host, port, rack }) => [
-            String(id),
-            state === 'up' ? state : state.toUpperCase(),
-            host === null || host === '' ? '?' : `${host}:${port}`,
-            rack ?? '-',
-            ...(hasRoles ? [roles.get(id) ?? '-'] : []),
-          ]),
-          width,
-        )),
-    ...(up === 0 ? [] : [`${counted(up, 'other')} ${up === 1 ? 'is' : 'are'} up (--all lists them)`]),
+    ...columns(
+      [
+        { title: 'BROKER', align: 'right' },
+        { title: 'STATE' },
+        { title: 'ADDRESS', mayCut: true },
+        { title: 'RACK', mayCut: true, drop: 1 },
+        ...(hasRoles ? [{ title: 'CONTROLLER', drop: 2 }] : []),
+      ],
+      brokers.map(({ id, state, host, port, rack }) => [
+        String(id),
+        state === 'up' ? state : state.toUpperCase(),
+        host === null || host === '' ? '?' : `${host}:${port}`,
+        rack ?? '-',
+        ...(hasRoles ? [roles.get(id) ?? '-'] : []),
+      ]),
+      width,
+    ),
     ...[...errors].map(([text, of]) => `${brokerList(of)}: ${text}`),
   ]
 }
 
-function offlineLines({ offline, snapshot }: ClusterStatus, width: number | null, all: boolean): string[] {
+function offlineLines({ offline, snapshot }: ClusterStatus, width: number | null): string[] {
   if (offline.length === 0) return [`offline partitions: none of ${numberText(snapshot.partitions.length)}`]
   const topics = byTopic(offline)
   const total = `OFFLINE: ${numberText(offline.length)} of ${counted(snapshot.partitions.length, 'partition')}, in ${counted(topics.length, 'topic')}`
-  if (listsEach(offline.length, all)) return [total, ...partitionRows(offline, width)]
-  const shown = topics.slice(0, TOPICS)
-  return [
-    total,
-    ...columns(
-      [
-        { title: 'TOPIC', mayCut: true },
-        { title: 'OFFLINE', align: 'right' },
-        { title: 'LED LAST BY BROKER (PARTITIONS)', short: 'LED LAST BY' },
-      ],
-      shown.map(([topic, states]) => [topic, numberText(states.length), lastLeadersText(states)]),
-      width,
-    ),
-    ...(topics.length > shown.length
-      ? [`and ${counted(topics.length - shown.length, 'other topic')} (--all lists every partition)`]
-      : []),
-    `for instance (--all lists every one):`,
-    ...partitionRows(examplesOf(offline), width),
-  ]
+  return [total, ...partitionRows(offline, width)]
 }
 
 /** Partitions that the metadata calls led, and that may not be served, or not to clients of this listener. */
@@ -134,15 +97,6 @@ function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] 
           'They are not offline: a broker leads them that has no address on the listener that was asked. Connect through one that it has.',
         ]),
   ]
-}
-
-/** `1 (134) 2 (133) ? (1)`: who led last, where the metadata shows; ? where it does not. */
-function lastLeadersText(states: readonly PartitionState[]): string {
-  const counts = new Map<string, number>()
-  for (const state of states) countUp(counts, String(lastLeader(state) ?? '?'))
-  const most = [...counts].sort(([, a], [, b]) => b - a)
-  const shown = most.slice(0, 4).map(([broker, number]) => `${broker} (${numberText(number)})`)
-  return [...shown, ...(most.length > 4 ? ['...'] : [])].join(' ')
 }
 
 function partitionRows(states: readonly PartitionState[], width: number | null): string[] {

@@ -1,0 +1,55 @@
+import { declarationText, declare, type Statement } from '../../guide/declare.js'
+import type { Guide } from '../../guide/read-guide.js'
+import { partitionsText } from '../../recovery/advice/text.js'
+import type { DiskState } from '../../recovery/missing-brokers/declarations.js'
+import { surelyEmptyOn } from '../../recovery/missing-brokers/seen-empty.js'
+import { stepsToJson } from '../json/steps-json.js'
+import type { ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { CommandHandler } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { withGuide } from '../tasks/guide-session.js'
+import { nextStepLines } from '../text/steps-text.js'
+
+export interface DeclareOptions extends ConnectionOptions, JsonOption {
+  readonly broker: number
+  readonly disks: DiskState
+  readonly logDir?: readonly string[]
+  readonly oldDiskBack?: boolean
+}
+
+export const declareCommand: CommandHandler<DeclareOptions> = (context, options) => {
+  const { broker, disks, logDir: logDirs = [], oldDiskBack: isOldDiskBack = false } = options
+  if (isOldDiskBack && disks !== 'intact') throw new CliError(EXIT.usage, '--old-disk-back goes with --disks intact')
+  const statement = { broker, disks, logDirs, isOldDiskBack }
+  return withGuide(context, options, async (session) => {
+    const { output } = context
+    const declared = await declare((await session.read()).guide, statement, session.ports)
+    const { guide, connection } = await session.read()
+    const dispute = disputeText(statement, guide)
+    if (dispute !== null) output.note(`warning: ${dispute}`)
+    if (output.json) {
+      const declarations = declared.map(({ disks: state, logDir, mounts, at }) => ({
+        broker,
+        disks: state,
+        logDir,
+        mounts,
+        at,
+      }))
+      output.document({ declarations, steps: stepsToJson(guide) })
+    } else {
+      const next = nextStepLines(guide, connection, output.columns)
+      output.text([
+        `Recorded: ${declarationText(statement)}.`,
+        ...(next.length === 0 ? ['No recovery step is left.'] : next),
+      ])
+    }
+    return EXIT.done
+  })
+}
+
+/** Null: nothing that was seen speaks against the statement. */
+function disputeText({ broker, disks }: Statement, { incident }: Guide): string | null {
+  const empty = disks === 'intact' ? surelyEmptyOn(broker, incident.remembered.seenEmpty) : []
+  if (empty.length === 0) return null
+  return `broker ${broker} was seen with an empty log of ${partitionsText(empty)}, and the steps still allow for that. If you have put its original disks in place since, add --old-disk-back`
+}

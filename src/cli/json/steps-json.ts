@@ -1,0 +1,48 @@
+import type { TopicPartition } from '../../cluster/snapshot.js'
+import type { Advice, Step, StepCode } from '../../recovery/advice/step.js'
+import type { StepSummary } from '../../recovery/incident/record.js'
+
+/** docs/commands.md, "Steps". */
+export interface StepJson {
+  readonly id: string
+  readonly state: Step['state'] | 'done'
+  readonly kind: string
+  readonly title: string
+  readonly reason: string
+  readonly broker: number | null
+  readonly partitions: readonly TopicPartition[]
+  readonly args: readonly string[] | null
+  readonly accept: readonly StepCode[]
+  readonly optional: boolean
+  readonly question?: string
+  readonly logDir?: string | null
+  readonly disks?: readonly { readonly path: string | null; readonly disks: string }[]
+}
+
+export function stepsToJson({ done, steps }: Advice): StepJson[] {
+  return [
+    ...done.map((step): StepJson => ({ ...common(step), state: 'done', args: null, accept: [], optional: false })),
+    ...steps.map(
+      ({ state, args, accept, isOptional, action, ...step }): StepJson => ({
+        ...common(step),
+        state,
+        args,
+        accept,
+        optional: isOptional,
+        ...(action.kind === 'declare' ? { question: action.question, logDir: action.logDir } : {}),
+        ...(action.kind === 'start' ? { disks: action.changed } : {}),
+      }),
+    ),
+  ]
+}
+
+function common({ id, kind, title, reason, broker, partitions }: StepSummary): StepSummary {
+  return {
+    id,
+    kind,
+    title,
+    reason,
+    broker,
+    partitions: partitions.map(({ topic, partition }) => ({ topic, partition })),
+  }
+}

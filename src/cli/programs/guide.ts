@@ -1,0 +1,62 @@
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import { STEP_CODES } from '../../recovery/advice/step.js'
+import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
+import { withAll, withConnection, withJson } from '../options/connection.js'
+import { maxBytesOption } from '../options/salvage.js'
+import { codesAmong, integer, milliseconds, option, repeatable } from '../options/values.js'
+import type { CommandHandler } from '../process/context.js'
+
+type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
+
+const DECLARE_HELP = `
+States:
+  intact    the broker can start with its original data
+  emptied   it can start, and the data is lost
+  readable  it cannot start, and its disk can be read
+  gone      neither broker nor data will return
+
+Not sure whether a disk was replaced? On the broker's host, run "ls -l" in a
+directory of log.dirs. The original has partition folders from before the outage.`
+
+/** `recover` and `declare`: the guided recovery. */
+export function guideCommands(program: Command, run: Run): void {
+  run(
+    withAll(withJson(withConnection(program.command('recover'))))
+      .description('walk through the steps that status lists, from any point')
+      .addOption(option('--dry-run', 'print the whole path; send nothing that writes'))
+      .addOption(option('--yes', 'do not ask; stop at the first step that needs a decision'))
+      .addOption(
+        option('--accept <code,...>', `acknowledge these: ${STEP_CODES.join(', ')}`).argParser(codesAmong(STEP_CODES)),
+      )
+      .addOption(option('--step <id>', 'do only this step, if it is the next one'))
+      .addOption(option('--skip', 'with --step: leave this optional step out'))
+      .addOption(
+        option('--salvage <dir>', 'save records below this folder, not in the state folder', (dir) => resolve(dir)),
+      )
+      .addOption(maxBytesOption())
+      .addOption(
+        option('--time-limit-ms <n>', "time limit of a profile's command, and with --yes of a wait")
+          .argParser(milliseconds)
+          .default(300_000),
+      ),
+    async () => (await import('../commands/recover.js')).recover,
+  )
+  run(
+    withJson(withConnection(program.command('declare')))
+      .description("record the state of a broker's disks; writes nothing to the cluster")
+      .addOption(option('--broker <id>', 'the broker').argParser(integer(0, 2_147_483_647)).makeOptionMandatory())
+      .addOption(option('--disks <state>', 'the state of its disks').choices(DISK_STATES).makeOptionMandatory())
+      .addOption(
+        option(
+          '--log-dir <path>',
+          'the one directory that failed or was emptied, or where this machine can read the disk; repeatable',
+        ).argParser(repeatable),
+      )
+      .addOption(
+        option('--old-disk-back', 'with intact: the original disks are back, after the broker ran with empty ones'),
+      )
+      .addHelpText('after', DECLARE_HELP),
+    async () => (await import('../commands/declare.js')).declareCommand,
+  )
+}

@@ -1,0 +1,102 @@
+import { NoBrokerReachableError } from '../../cluster/connections.js'
+import type { Endpoint } from '../../config/endpoint.js'
+import type { DeclarePorts } from '../../guide/declare.js'
+import { nodeGuidePorts } from '../../guide/node-ports.js'
+import { type Guide, type GuideOptions, type GuidePorts, type LiveGuide, readGuide } from '../../guide/read-guide.js'
+import { rememberedGuide } from '../../guide/remembered-guide.js'
+import type { Progress } from '../../recovery/incident/record.js'
+import { progressAt } from '../../recovery/incident/store.js'
+import { isOpen } from '../../recovery/incident/update.js'
+import type { ConnectionOptions } from '../options/connection.js'
+import type { CommandContext } from '../process/context.js'
+import { type Connected, resolveTarget, type Target } from './connected.js'
+import { noteRemembered } from './journals.js'
+
+/** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
+export type Reading = { readonly connection: ConnectionOptions } & (
+  | { readonly guide: LiveGuide; readonly connected: Connected }
+  | { readonly guide: Guide; readonly connected: null; readonly error: NoBrokerReachableError }
+)
+
+/** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
+export interface GuideSession {
+  readonly target: Target
+  readonly ports: GuidePorts & DeclarePorts
+  /** The folder of the incident record. */
+  readonly folder: string
+  /** @throws NoBrokerReachableError if no broker answers and no incident is open */
+  read(): Promise<Reading>
+}
+
+/** The steps, for a command that is connected and has read some of the cluster already. */
+export function guideFor(connected: Connected, options: Partial<GuideOptions> = {}): Promise<LiveGuide> {
+  const { cluster, requestTimeoutMs } = connected
+  return readGuide(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
+}
+
+export function guidePortsOf({
+  memory,
+  journals,
+  servers,
+  recordFolder,
+}: Omit<Target, 'connect'>): GuidePorts & DeclarePorts {
+  return nodeGuidePorts({ folder: recordFolder, memory, journals, servers })
+}
+
+/** `stateFolder`: for journals and the record, instead of this user's. */
+export async function withGuide<T>(
+  context: CommandContext,
+  options: ConnectionOptions,
+  use: (session: GuideSession) => Promise<T>,
+  stateFolder?: string,
+): Promise<T> {
+  const target = await resolveTarget(context, options, stateFolder)
+  const ports = guidePortsOf(target)
+  const folder = target.recordFolder
+  let connected: Connected | null = null
+  const readLive = async (others: readonly Endpoint[]): Promise<Reading> => {
+    connected ??= await target.connect(others)
+    const options = { durationMs: connected.requestTimeoutMs }
+    const guide = await context.interruption.whileReading(readGuide(connected.forWholeRead(), ports, options))
+    return { guide, connected, connection: connected.connection }
+  }
+  const disconnect = async (): Promise<void> => {
+    await connected?.cluster.close()
+    connected = null
+  }
+  const read = async (): Promise<Reading> => {
+    const first = await readLive([]).catch(onlyIfAllDown)
+    if (!(first instanceof NoBrokerReachableError)) return first
+    await disconnect()
+    const [known, ...others] = (await progressAt(folder, target.servers)).filter(({ progress }) => isOpen(progress))
+    // A step may have stopped the only broker that the operator named.
+    const addresses = known === undefined || others.length > 0 ? [] : addressesOf(known.progress, target.servers)
+    const second = addresses.length === 0 ? first : await readLive(addresses).catch(onlyIfAllDown)
+    if (!(second instanceof NoBrokerReachableError)) return second
+    await disconnect()
+    const guide =
+      known === undefined || others.length > 0 ? null : await rememberedGuide(ports, known.clusterId, new Date())
+    if (guide === null) {
+      await noteRemembered(context, target.servers, stateFolder)
+      throw first
+    }
+    return { guide, connected: null, connection: options, error: first }
+  }
+  try {
+    return await use({ target, ports, folder, read })
+  } finally {
+    await disconnect()
+  }
+}
+
+/** A broker that refuses the login is up, and no advice to start one applies. */
+function onlyIfAllDown(error: unknown): NoBrokerReachableError {
+  if (error instanceof NoBrokerReachableError && error.attempts.every(({ isDown }) => isDown)) return error
+  throw error
+}
+
+function addressesOf({ brokers }: Progress, tried: readonly string[]): Endpoint[] {
+  return brokers.flatMap(({ host, port }) =>
+    host && port !== null && !tried.includes(`${host}:${port}`) ? [{ host, port }] : [],
+  )
+}

@@ -1,0 +1,93 @@
+import type { Statement } from '../../guide/declare.js'
+import type { Guide } from '../../guide/read-guide.js'
+import type { Step, StepCode } from '../../recovery/advice/step.js'
+import { ANSWERS } from '../../recovery/advice/text.js'
+import { disksIn } from '../../recovery/incident/disks.js'
+import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
+import { terminalText } from '../../text/terminal-text.js'
+import { isTyped } from '../../text/wording.js'
+import { ask, mismatch } from '../process/confirm.js'
+import type { CommandContext } from '../process/context.js'
+import { answerLines } from '../text/steps-text.js'
+
+/** Makes the decisions of a recovery: a person at a terminal, the options of an unattended run, or the demo. */
+export interface Operator {
+  /** Whether someone is there who can do a step on a broker's host, and wait as long as it takes. */
+  readonly isPresent: boolean
+  /** Whether a confirmation takes time, so that the cluster has to be read again after it. */
+  readonly deliberates: boolean
+  /** The answer to a `declare` step. Null: there is none, and the recovery stops here. */
+  answer(step: Step, guide: Guide): Promise<Statement | null>
+  /** `phrase`: what confirms a write; null: only the step's codes are to be acknowledged. */
+  confirm(step: Step, phrase: string | null): Promise<'yes' | 'skip' | 'no'>
+}
+
+/** With --yes, or without a terminal: it decides nothing that the options have not decided. */
+export function unattended(yes: boolean, accepted: ReadonlySet<StepCode>): Operator {
+  return {
+    isPresent: false,
+    deliberates: false,
+    answer: async () => null,
+    confirm: async ({ accept }, phrase) =>
+      accept.every((code) => accepted.has(code)) && (yes || phrase === null) ? 'yes' : 'no',
+  }
+}
+
+const HOW_TO_CHECK =
+  'On the broker\'s host, run "ls -l" in each directory of log.dirs. The original disk has partition folders from before the outage, and a replaced one has none. If the host does not answer and you cannot wait, say gone, and keep that broker stopped.'
+
+export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCode>): Operator {
+  const { output } = context
+  const line = async (question: string): Promise<string> => (await ask(context, question)).trim()
+  const typed = async (phrase: string, isOptional: boolean): Promise<'yes' | 'skip' | 'no'> => {
+    const answer = await line(`Type "${terminalText(phrase)}" to go on${isOptional ? ', or "skip"' : ''}: `)
+    if (isTyped(answer, phrase)) return 'yes'
+    if (isOptional && answer === 'skip') return 'skip'
+    if (answer === '') return 'no'
+    throw mismatch(answer, phrase)
+  }
+  const paths = async (question: string): Promise<string[]> =>
+    (await line(question))
+      .split(',')
+      .map((path) => path.trim())
+      .filter((path) => path !== '')
+  const mounts = (): Promise<string[]> =>
+    paths('Paths of its log directories on this machine, with commas (Enter: none): ')
+  return {
+    isPresent: true,
+    deliberates: true,
+    async answer(step, { incident }) {
+      const { action } = step
+      if (action.kind !== 'declare') return null
+      const { broker, question, logDir } = action
+      if (question === 'mount') {
+        output.note(`Mount or copy the disk here, read-only, and keep broker ${broker} stopped.`)
+        const disks = disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact'
+        return { broker, disks, logDirs: await mounts(), isOldDiskBack: false }
+      }
+      for (const text of answerLines(step)) output.note(text)
+      for (;;) {
+        const answer = await line('Answer (? if you are not sure): ')
+        if (answer === '') return null
+        const disks = DISK_STATES.find((state) => state === answer && state in ANSWERS[question])
+        if (disks === undefined) {
+          output.note(answer === '?' ? HOW_TO_CHECK : `Answer ${Object.keys(ANSWERS[question]).join(', ')} or ?.`)
+          continue
+        }
+        const isPartial = disks === 'emptied' && question === 'down'
+        const more =
+          disks === 'readable'
+            ? await mounts()
+            : isPartial
+              ? await paths('The emptied directories, with commas (Enter: all): ')
+              : []
+        return { broker, disks, logDirs: [...(logDir === null ? [] : [logDir]), ...more], isOldDiskBack: false }
+      }
+    },
+    async confirm({ accept, isOptional }, phrase) {
+      const missing = accept.filter((code) => !accepted.has(code))
+      const acknowledged = missing.length === 0 ? 'yes' : await typed(`accept ${missing.join(' ')}`, isOptional)
+      return acknowledged !== 'yes' || phrase === null ? acknowledged : typed(phrase, isOptional)
+    },
+  }
+}

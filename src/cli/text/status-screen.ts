@@ -1,0 +1,120 @@
+import type { ClusterSnapshot, TopicPartition } from '../../cluster/snapshot.js'
+import type { Guide } from '../../guide/read-guide.js'
+import { partitionsText } from '../../recovery/advice/text.js'
+import { alarmSubject } from '../../recovery/missing-brokers/alarm.js'
+import { declaredBrokers } from '../../recovery/missing-brokers/declarations.js'
+import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
+import { brokerList, count, counted, utcText } from '../../text/wording.js'
+import type { ConnectionOptions } from '../options/connection.js'
+import type { TextLine } from '../process/lines.js'
+import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
+
+export interface ScreenOptions {
+  /** Of the saved profile; null: connected without one. */
+  readonly name: string | null
+  readonly readOnly: boolean
+  readonly connection: ConnectionOptions
+  /** Of the terminal; null: a pipe. */
+  readonly columns: number | null
+  /** Lines that are on the screen already. */
+  readonly used?: number
+}
+
+const LABEL_WIDTH = 12
+/** The path keeps this many rows however long the rest is. */
+const LEAST_ROWS = 2
+/** Beyond this many, brokers are counted and not named. */
+const NAMED_BROKERS = 6
+
+/** What is wrong, the path and the next step on one screen. `status` null: no broker answers. */
+export function statusScreen(status: ClusterStatus | null, guide: Guide, options: ScreenOptions): TextLine[] {
+  const width = screenWidth(options.columns)
+  const facts = (
+    status === null ? [['Brokers', 'none answers; these steps come from the incident record']] : factsOf(status, guide)
+  ).flatMap(([label = '', text = '']) => labelled(label, text, LABEL_WIDTH, width))
+  const top = [...headingOf(guide.view.snapshot, options, width), ...facts]
+  if (guide.steps.length === 0) return [...top, ...(status === null ? [] : labelled('', verdictOf(status), 0, width))]
+  const next = nextStepLines(guide, options.connection, options.columns)
+  const title = 'THE WAY BACK (status --all has every reason and partition)'
+  // One row is left for the prompt.
+  const rows = SCREEN.rows - 1 - (options.used ?? 0) - top.length - next.length - 3
+  return [...top, '', title, ...pathLines(guide, width, Math.max(LEAST_ROWS, rows)), '', ...next]
+}
+
+function headingOf(
+  { clusterId, simulated, readAt }: ClusterSnapshot,
+  { name, readOnly }: ScreenOptions,
+  width: number,
+): string[] {
+  const marks = [...(simulated ? ['SIMULATED'] : []), ...(readOnly ? ['READ-ONLY'] : [])]
+  return labelled('', [...(name === null ? [] : [name]), clusterId, ...marks, utcText(readAt)].join('  '), 0, width)
+}
+
+function someBrokers(ids: readonly number[]): string {
+  return ids.length > NAMED_BROKERS ? counted(ids.length, 'broker') : brokerList(ids)
+}
+
+function factsOf(status: ClusterStatus, { incident, steps }: Guide): string[][] {
+  const { snapshot, offline, underMinIsr, underReplicated, failedLogDirs, reachability, alarms } = status
+  const total = snapshot.partitions.length
+  const some = (partitions: readonly TopicPartition[], what: string): string[] =>
+    partitions.length === 0 ? [] : [`${partitionsText(partitions)} ${what}`]
+  const led = underMinIsr.filter(({ leader }) => leader !== null)
+  const partitions = [
+    offline.length === 0 ? `all ${count(total)} have a leader` : `${count(offline.length)} of ${count(total)} OFFLINE`,
+    ...some(reachability.ledByUnreachable, 'with a leader that does not answer'),
+    ...some(reachability.notOnListener, 'led on another listener'),
+    ...some(led, 'under min ISR'),
+    ...(underReplicated.length === 0 || offline.length > 0
+      ? []
+      : [`${count(underReplicated.length)} under-replicated`]),
+  ]
+  const brokers = (['down', 'fenced', 'unreachable', 'up'] as const).flatMap((state) => {
+    const ids = snapshot.brokers.filter((broker) => broker.state === state).map(({ id }) => id)
+    if (state === 'up') return [`${count(ids.length)} of ${count(snapshot.brokers.length)} up`]
+    return ids.length === 0 ? [] : [`${someBrokers(ids)} ${state.toUpperCase()}`]
+  })
+  const failed = [
+    ...failedLogDirs,
+    ...incident.progress.failedDirs.filter((dir) => !failedLogDirs.some(({ broker }) => broker === dir.broker)),
+  ]
+  const [first] = failed
+  const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
+  const disks = [
+    ...(first === undefined
+      ? []
+      : [
+          failed.length === 1
+            ? `${first.path} on broker ${first.broker} FAILED`
+            : `${counted(failed.length, 'directory', 'directories')} FAILED`,
+        ]),
+    ...(withoutRecords.size === 0
+      ? []
+      : [`${someBrokers([...withoutRecords].sort((a, b) => a - b))} will not return with data`]),
+  ]
+  const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
+  const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
+  const rows = [
+    ['Partitions', partitions.join('; ')],
+    ['Brokers', brokers.join('; ')],
+    ['Disks', disks.join('; ')],
+    [
+      'Consumers',
+      stuck === 0 ? '' : `some groups are stuck: ${counted(stuck, 'partition')} of __consumer_offsets offline`,
+    ],
+    ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (--all explains)`],
+    ['Unsure', reachability.viewIsOld ?? ''],
+  ]
+  return rows.filter(([, text]) => text !== '')
+}
+
+function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus): string {
+  if (healthy && underReplicated.length === 0) {
+    return `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+  }
+  const rest =
+    offline.length > 0
+      ? 'The steps for the offline partitions were skipped.'
+      : 'status --all shows what is not healthy yet.'
+  return `No recovery step is left. ${rest}`
+}

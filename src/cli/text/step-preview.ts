@@ -1,0 +1,93 @@
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { planOfStep } from '../../guide/perform-elect.js'
+import type { Guide } from '../../guide/read-guide.js'
+import type { Step } from '../../recovery/advice/step.js'
+import { CODE_MEANINGS } from '../../recovery/advice/text.js'
+import { lossText } from '../../text/wording.js'
+import { columns } from './columns.js'
+import { listsEach, namesText } from './grouping.js'
+import { labelled } from './steps-text.js'
+import { counted, ids } from './words.js'
+
+/** Rows of a preview without --all. */
+const ROWS = 8
+
+interface PreviewOptions {
+  readonly width: number
+  readonly all: boolean
+}
+
+/** What a step changes, and what each of its codes means. */
+export function previewLines(step: Step, guide: Guide, options: PreviewOptions): string[] {
+  const indent = Math.max(...step.accept.map(({ length }) => length)) + 4
+  return [
+    ...detailLines(step, guide, options),
+    ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
+  ]
+}
+
+function detailLines({ action, partitions, state }: Step, { view }: Guide, options: PreviewOptions): string[] {
+  switch (action.kind) {
+    case 'elect': {
+      const planned = state === 'ready' ? [...planOfStep(view, action).partitions] : []
+      planned.sort((a, b) => b.loss.atLeast - a.loss.atLeast)
+      const lines = table(
+        planned,
+        ['LEADER', 'CUT (OFFSETS)'],
+        ({ designatedLeader, loss }) => [`broker ${designatedLeader}`, lossText(loss, 'cell')],
+        options,
+      )
+      return planned.some(({ loss }) => loss.known === null)
+        ? [...lines, '  ? is what unavailable replicas may hold.']
+        : lines
+    }
+    case 'recreate':
+    case 'reassign':
+      return [
+        ...table(action.moves, ['REPLICAS NOW', 'NEW REPLICAS'], ({ from, to }) => [ids(from), ids(to)], options),
+        ...(action.moves.some((move) => view.moveTargets.has(partitionName(move)))
+          ? ['  Their pending reassignments are replaced.']
+          : []),
+      ]
+    case 'disableUnclean':
+      return [
+        `  Sets unclean.leader.election.enable=false on ${topicNames(action.topics, options)}. A later step restores it.`,
+      ]
+    case 'restoreUnclean':
+      return [true, false, null].flatMap((value) => {
+        const topics = action.settings.filter(({ before }) => before === value).map(({ topic }) => topic)
+        const change = value === null ? 'Removes the override from' : `Sets unclean.leader.election.enable=${value} on`
+        return topics.length === 0 ? [] : [`  ${change} ${topicNames(topics, options)}.`]
+      })
+    case 'restoreAssignments':
+    case 'giveUp':
+    case 'acknowledgeWiped':
+      return partitions.length > 2 ? [`  ${namesText(partitions, options.all)}`] : []
+    default:
+      return []
+  }
+}
+
+function topicNames(topics: readonly string[], { all }: PreviewOptions): string {
+  if (listsEach(topics.length, all, ROWS)) return topics.join(', ')
+  return `${topics.slice(0, ROWS).join(', ')} and ${counted(topics.length - ROWS, 'more topic')}`
+}
+
+function table<Row extends TopicPartition>(
+  rows: readonly Row[],
+  titles: readonly string[],
+  cells: (row: Row) => string[],
+  { width, all }: PreviewOptions,
+): string[] {
+  if (rows.length === 0) return []
+  const shown = listsEach(rows.length, all, ROWS) ? rows : rows.slice(0, ROWS)
+  const lines = columns(
+    [{ title: 'PARTITION', mayCut: true }, ...titles.map((title) => ({ title }))],
+    shown.map((row) => [partitionName(row), ...cells(row)]),
+    width - 2,
+  )
+  const rest = rows.length - shown.length
+  return [...lines, ...(rest === 0 ? [] : [`and ${counted(rest, 'more partition')} (--all lists them)`])].map(
+    (line) => `  ${line}`,
+  )
+}

@@ -1,0 +1,125 @@
+import type { Guide } from '../../guide/read-guide.js'
+import type { Step } from '../../recovery/advice/step.js'
+import { ANSWERS } from '../../recovery/advice/text.js'
+import { displayWidth } from '../../text/display-width.js'
+import { brokerList, count, counted } from '../../text/wording.js'
+import type { ConnectionOptions } from '../options/connection.js'
+import type { TextLine } from '../process/lines.js'
+import { wrapLine } from '../process/wrap.js'
+import { runLines } from './command-line.js'
+
+/** The steps are laid out for a terminal of this size, also in a pipe. */
+export const SCREEN = { columns: 80, rows: 24 } as const
+
+export function screenWidth(columns: number | null): number {
+  return Math.min(columns ?? SCREEN.columns, SCREEN.columns)
+}
+
+/** A text behind a label, with its further lines below its first word. */
+export function labelled(label: string, text: string, indent: number, width: number): string[] {
+  return wrapLine(text, width - indent).map(
+    (line, index) => `${(index === 0 ? label : '').padEnd(indent)}${line.trimStart()}`,
+  )
+}
+
+/** What a step brings, in a few words. */
+function gainText({ action, partitions }: Step): string {
+  if (action.kind === 'start') return action.recovers === 0 ? '' : `recovers up to ${count(action.recovers)}`
+  if (action.kind === 'stop') return action.goOffline === 0 ? '' : `${count(action.goOffline)} more offline`
+  return action.kind === 'elect' || action.kind === 'recreate' ? `recovers ${count(partitions.length)}` : ''
+}
+
+interface Row {
+  readonly first: number
+  readonly steps: Step[]
+}
+
+/** The path, one row for each step and one for a run of questions, in at most `most` rows. */
+export function pathLines({ done, steps }: Pick<Guide, 'done' | 'steps'>, width: number, most: number): string[] {
+  const rows: Row[] = []
+  for (const [index, step] of steps.entries()) {
+    const last = rows.at(-1)
+    if (step.kind === 'declare' && last?.steps[0]?.kind === 'declare' && last.steps[0].state === step.state)
+      last.steps.push(step)
+    else rows.push({ first: done.length + index + 1, steps: [step] })
+  }
+  const shown = rows.length <= most ? rows : rows.slice(0, Math.max(1, most - 1))
+  const numbers = shown.map(({ first, steps: same }) =>
+    same.length === 1 ? `${first}` : `${first}-${first + same.length - 1}`,
+  )
+  const numberWidth = Math.max(...numbers.map(({ length }) => length))
+  const lines = shown.map(({ steps: same }, index) => {
+    const [step] = same
+    const brokers = [...new Set(same.flatMap(({ broker }) => broker ?? []))].sort((a, b) => a - b)
+    const title =
+      same.length > 1
+        ? `Declare the state of the disks of ${brokerList(brokers)}`
+        : (step?.title.replace(/\.$/, '') ?? '')
+    const head = `${index === 0 ? '>' : ' '} ${numbers[index]?.padStart(numberWidth)}  ${title}`
+    const gain = step === undefined ? '' : gainText(step)
+    const gap = width - displayWidth(head) - gain.length
+    if (gain !== '' && gap >= 2) return `${head}${' '.repeat(gap)}${gain}`
+    return displayWidth(head) <= width ? head : `${wrapLine(head, width - 4)[0]} ...`
+  })
+  const hidden = rows.slice(shown.length).reduce((sum, row) => sum + row.steps.length, 0)
+  return hidden === 0 ? lines : [...lines, `  ${' '.repeat(numberWidth)}  and ${counted(hidden, 'more step')}`]
+}
+
+/** Every step with its reason, and the codes that it needs acknowledged. */
+export function wholePathLines({ done, steps }: Pick<Guide, 'done' | 'steps'>, width: number): string[] {
+  const indent = String(done.length + steps.length).length + 2
+  return [
+    ...done.flatMap(({ title }, index) => labelled(`${index + 1}`, `Done: ${title}`, indent, width)),
+    ...steps.flatMap((step, index) => [
+      ...labelled(`${done.length + index + 1}`, step.title, indent, width),
+      ...labelled(
+        '',
+        `${step.reason}${step.accept.length === 0 ? '' : ` To acknowledge: ${step.accept.join(', ')}.`}`,
+        indent,
+        width,
+      ),
+    ]),
+  ]
+}
+
+const LABEL_WIDTH = 8
+
+/** What can cost records at any moment; nothing if there is no such thing. */
+export function dangerLines({ steps }: Pick<Guide, 'steps'>, width: number): TextLine[] {
+  const urgent = steps.find(({ isUrgent }) => isUrgent)
+  if (urgent === undefined) return []
+  return labelled('DANGER', urgent.reason, LABEL_WIDTH, width).map((text) => ({ text, look: 'alarm' }))
+}
+
+/** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
+export function hostAdvice({ action }: Step, { view }: Pick<Guide, 'view'>): string {
+  if (action.kind !== 'stop' && action.kind !== 'start') return ''
+  const host = view.snapshot.brokers.find(({ id }) => id === action.broker)?.host
+  const where = host ? `Its host is ${host}.` : ''
+  if (action.kind === 'start') return where
+  const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
+  const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
+  return `${where} ${hold}${pause}${action.cause === 'repair' ? '' : ' Start no other broker.'}`.trim()
+}
+
+/** The danger, then the next step and the command that leads through it. It belongs at the end, next to the prompt. */
+export function nextStepLines(guide: Guide, connection: ConnectionOptions, columns: number | null): TextLine[] {
+  const [step] = guide.steps
+  if (step === undefined) return []
+  const width = screenWidth(columns)
+  const danger = dangerLines(guide, width)
+  const words = [step.title, step.isUrgent ? '' : step.reason, hostAdvice(step, guide)].filter((part) => part !== '')
+  const isByHand = step.args === null && step.kind !== 'declare' && step.kind !== 'wait'
+  const lead = isByHand ? 'Then run:' : step.kind === 'declare' ? 'This command asks:' : 'Run:'
+  return [
+    ...danger,
+    ...labelled('DO NOW', `${words.join(' ')} ${lead}`, LABEL_WIDTH, width),
+    ...runLines(connection, ['recover'], width),
+  ]
+}
+
+/** The possible answers to a `declare` step, one line each. */
+export function answerLines({ action }: Step): string[] {
+  if (action.kind !== 'declare' || action.question === 'mount') return []
+  return Object.entries(ANSWERS[action.question]).map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`)
+}
