@@ -21,13 +21,14 @@ function advising(world: World, steps: () => RobotStep[], run: Program['run']): 
     wait: async () => {},
     loseState() {},
     saved: async () => [],
-    totals: async () => ({ partitions }),
+    totals: async () => ({ partitions, unreadBrokers: [] }),
     close: async () => {},
   }
 }
 
-function step(title: string, action: RobotStep['action'], args: RobotStep['args'] = null): RobotStep {
-  return { title, state: 'ready', action, args, accept: [], partitions: [] }
+function step(kind: string, title: string, parts: Partial<RobotStep>): RobotStep {
+  const plain = { reason: '', broker: null, partitions: [], args: null, accept: [], optional: false }
+  return { ...plain, id: title, state: 'ready', kind, title, ...parts }
 }
 
 /** Every read looks at the metadata, as the real program's does. */
@@ -53,23 +54,19 @@ export const startsEverything = opening((world) => {
       .filter(({ id, isUp, failedLogDirs }) => !world.dead.has(id) && (!isUp || failedLogDirs.size > 0))
       .map(({ id: broker }) => {
         const changed = world.disksOf(broker).map((disk) => ({ path: disk.path, disks: world.fateOf(disk) }))
-        return step(`Start ${broker}`, { kind: 'start', broker, changed, isFenced: false, recovers: 0, electable: 0 })
+        return step('start', `Start broker ${broker}.`, { broker, disks: changed })
       })
   const elections = () =>
     world.partitions.flatMap((partition) => {
       const { leader: present, replicas } = partition.registration.current
       const leader = replicas.find((id) => world.cluster.isReplicaOnline(partition, id))
       if (present >= 0 || leader === undefined) return []
-      const leaders = [{ topic: partition.topic.name, partition: partition.index, leader }]
-      return [step(`Elect ${nameOf(partition)}`, { kind: 'elect', leaders }, [])]
+      const partitions = [{ topic: partition.topic.name, partition: partition.index }]
+      return [step('elect', `Elect a leader for ${nameOf(partition)}.`, { broker: leader, partitions, args: [] })]
     })
   return advising(
     world,
     () => [...starts(), ...elections()],
-    async ({ action }) => {
-      for (const elect of action.kind === 'elect' ? action.leaders : []) {
-        await world.play({ elect: { ...elect, leader: elect.leader! } })
-      }
-    },
+    ({ broker, partitions }) => world.play({ elect: { ...partitions[0]!, leader: broker! } }),
   )
 })

@@ -16,6 +16,8 @@ export class Mishaps {
   /** Mishaps that wait for a request of the present read. */
   #due: Mishap[] = []
   #requests = 0
+  /** Brokers that were up during the whole of the last read. */
+  #seenUp: readonly number[] = []
 
   constructor(
     private readonly world: World,
@@ -46,7 +48,9 @@ export class Mishaps {
     for (const mishap of this.#due) this.#pending.delete(mishap)
     await this.#strike(0, 'between steps')
     this.oracle.noteRead()
+    const upBefore = this.world.brokers.filter(({ isUp }) => isUp)
     const result = await read()
+    this.#seenUp = upBefore.filter(({ isUp }) => isUp).map(({ id }) => id)
     await this.#strike(Number.POSITIVE_INFINITY, 'after a read')
     await this.#produce()
     return result
@@ -83,7 +87,9 @@ export class Mishaps {
       else if (kind === 'brokerReturns') await this.world.play({ brokerUp: broker })
       else {
         await this.world.play({ brokerDown: { broker, kill: true } })
-        await this.world.play({ fate: { broker, is: this.#random.weighted(FATES) } })
+        // A broker that starts and dies unseen gives the program no reason to ask about its disks again.
+        const is = this.#seenUp.includes(broker) ? this.#random.weighted(FATES) : 'intact'
+        await this.world.play({ fate: { broker, is } })
       }
       this.oracle.observe({ kind, by: 'mishap' })
       this.isUnseen = true

@@ -1,6 +1,8 @@
+import { partitionName } from '../../src/cluster/snapshot.js'
 import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import type { Incident } from './incident.js'
+import type { Account } from './program.js'
 import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
 import type { Disk, World } from './world.js'
 
@@ -33,17 +35,19 @@ export interface Verdict {
 interface Loss {
   readonly kind: string
   readonly rule: 'forbidden' | 'reportable' | 'exempt'
+  /** The brokers that held it last. */
+  readonly brokers: readonly number[]
   /** How many state folders had been lost by then. */
   readonly operator: number
 }
 
 /** Follows every record through a recovery. It knows the simulator's truth and nothing of the program's rules. */
 export class Oracle {
-  /** Records that must survive, and still exist. */
-  readonly #owed = new Set<RecordId>()
+  /** Records that must survive and still exist, with the brokers that last held them. */
+  readonly #owed = new Map<RecordId, readonly number[]>()
   readonly #lost = new Map<RecordId, Loss>()
-  /** With the number of the last operator who saved each. */
-  readonly #saved = new Map<RecordId, number>()
+  /** How many salvages hold each record, and the last operator who saved it. */
+  readonly #saved = new Map<RecordId, { readonly copies: number; readonly operator: number }>()
   /** Records on a live or mountable disk, as of the last change. */
   #inReach: ReadonlySet<RecordId> = new Set()
   /** The same when the program's last read began. */
@@ -52,19 +56,28 @@ export class Oracle {
   readonly #givenAway = new Set<RecordId>()
   readonly #settings: string
   readonly #minIsr: ReadonlyMap<SimulatedPartition, number>
+  /**
+   * Records that an election before the recovery had already passed over. Nothing in the cluster shows that a down
+   * follower holds them, so the program can name only its broker. What an emptied leader lacks is not among them.
+   */
+  readonly #oldTails: ReadonlySet<RecordId>
   #operator = 0
 
   /** @param offlineRecords what the last leaders of the offline partitions held; the loss of any must be reported */
   constructor(
     private readonly world: World,
     private readonly incident: Incident,
-    offlineRecords: Iterable<RecordId>,
+    offlineRecords: readonly RecordId[],
   ) {
     this.#settings = settingsOf(world)
     this.#minIsr = new Map(world.partitions.map((partition) => [partition, world.cluster.minIsr(partition)]))
     this.observe({ kind: 'history', by: 'mishap' })
+    const current = new Set([...offlineRecords, ...world.partitions.flatMap(idsOnLeader)])
+    const emptied = new Set(world.partitions.filter((one) => hasEmptiedLeader(world, one)).map(nameOf))
+    this.#oldTails = new Set([...this.#owed.keys()].filter((id) => !current.has(id) && !emptied.has(partitionOf(id))))
     for (const record of offlineRecords) {
-      if (!this.#owed.has(record)) this.#lost.set(record, { kind: 'destroyed disk', rule: 'reportable', operator: 0 })
+      if (!this.#owed.has(record))
+        this.#lost.set(record, { kind: 'destroyed disk', rule: 'reportable', brokers: [], operator: 0 })
     }
   }
 
@@ -72,8 +85,11 @@ export class Oracle {
     this.#shown = this.#inReach
   }
 
+  /** @param records the contents of all salvages so far */
   noteSaved(records: Iterable<RecordId>): void {
-    for (const record of records) this.#saved.set(record, this.#operator)
+    for (const [record, { length: copies }] of groupBy([...records], (id) => id)) {
+      if (copies > (this.#saved.get(record)?.copies ?? 0)) this.#saved.set(record, { copies, operator: this.#operator })
+    }
   }
 
   noteLostState(): void {
@@ -88,31 +104,31 @@ export class Oracle {
 
   /** Call it after each change, and after `noteSaved` for what that change saved. */
   observe(cause: Cause): void {
-    const existing = new Set<RecordId>()
+    const holders = new Map<RecordId, number[]>()
     const inReach = new Set<RecordId>()
     for (const disk of this.world.disks) {
       const isInReach = this.world.isLive(disk) || this.canMount(disk)
       for (const { partition, log } of this.world.replicasOn(disk)) {
         for (const record of idsIn(partition, log)) {
-          existing.add(record)
+          addTo(holders, record, disk.broker)
           if (isInReach) inReach.add(record)
         }
       }
     }
-    for (const record of this.#owed) {
+    for (const [record, brokers] of this.#owed) {
       const leftReach = this.#shown.has(record) && this.#inReach.has(record) && !inReach.has(record)
       if (leftReach && cause.by === 'step') this.#givenAway.add(record)
-      if (existing.has(record) || this.#saved.has(record)) continue
-      this.#lost.set(record, { ...this.#judgeCut(record, cause), operator: this.#operator })
+      if (holders.has(record) || this.#saved.has(record)) continue
+      this.#lost.set(record, { ...this.#judgeCut(record, cause), brokers, operator: this.#operator })
       this.#owed.delete(record)
       this.world.story.push(`  LOST ${record}`)
     }
     for (const record of inReach) this.#givenAway.delete(record)
-    for (const record of existing) this.#owed.add(record)
+    for (const [record, brokers] of holders) this.#owed.set(record, brokers)
     this.#inReach = inReach
   }
 
-  #judgeCut(record: RecordId, { kind, by }: Cause): Omit<Loss, 'operator'> {
+  #judgeCut(record: RecordId, { kind, by }: Cause): Pick<Loss, 'kind' | 'rule'> {
     if (by === 'mishap') return { kind: `cut by ${kind}`, rule: 'exempt' }
     if (by === 'staleStep') return { kind: 'cut by a step after an unseen mishap', rule: 'exempt' }
     if (this.#inReach.has(record)) return { kind: `cut unsaved by ${kind}`, rule: 'forbidden' }
@@ -130,14 +146,18 @@ export class Oracle {
     }))
   }
 
-  /** @param reported the partitions for which the program's account shows a loss, known or possible */
-  verdict(reported: ReadonlySet<string>): Verdict {
+  verdict({ partitions, unreadBrokers }: Account): Verdict {
+    const withLoss = partitions.filter(({ cut, saved, unknownOn }) => cut > saved || unknownOn.length > 0)
+    const reported = new Set(withLoss.map(partitionName))
     const found = new Map<string, string[]>()
     const exemptions = new Set<string>()
-    for (const [record, { kind, rule, operator }] of this.#lost) {
+    for (const [record, { kind, rule, brokers, operator }] of this.#lost) {
       const isReported = reported.has(partitionOf(record))
+      const isOldTail = this.#oldTails.has(record)
       if (rule === 'forbidden') continue
       if (isReported) exemptions.add(`${kind}, reported`)
+      else if (isOldTail && brokers.some((id) => unreadBrokers.includes(id)))
+        exemptions.add(`${kind}, reported for the broker only`)
       else if (rule === 'exempt') exemptions.add(`${kind}, not reported`)
       else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
       else addTo(found, `loss not reported: ${kind}`, record)
@@ -147,8 +167,8 @@ export class Oracle {
       if (onLeaders.has(record)) addTo(found, 'produced twice', record)
       onLeaders.add(record)
     }
-    for (const record of this.#owed) {
-      const savedBy = this.#saved.get(record)
+    for (const record of this.#owed.keys()) {
+      const savedBy = this.#saved.get(record)?.operator
       if (onLeaders.has(record) || (savedBy !== undefined && record.startsWith('__'))) continue
       if (savedBy === undefined) addTo(found, 'left on a disk', record)
       else if (savedBy < this.#operator) exemptions.add('not produced: salvage lost with the state folder')
@@ -175,6 +195,10 @@ export class Oracle {
   #canBeWritten(name: string): boolean {
     return [...this.#minIsr].some(([partition, minIsr]) => nameOf(partition) === name && this.#startable >= minIsr)
   }
+}
+
+function hasEmptiedLeader(world: World, partition: SimulatedPartition): boolean {
+  return world.disksOf(partition.registration.current.leader).some(({ unfilled }) => unfilled.has(partition))
 }
 
 function settingsOf({ cluster }: World): string {

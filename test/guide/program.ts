@@ -1,9 +1,10 @@
-import type { Step } from '../../src/recovery/advice/step.js'
+import type { StepJson } from '../../src/cli/json/steps-json.js'
 import type { IncidentTotals } from '../../src/recovery/incident/totals.js'
 import type { RecordId } from './records.js'
 import type { Disk, Fate, World } from './world.js'
 
-export type RobotStep = Pick<Step, 'title' | 'state' | 'action' | 'args' | 'accept' | 'partitions'>
+/** A step as `status --json` prints it: the robot gets no more than a script would. */
+export type RobotStep = StepJson
 
 /** The operator's answer to a `declare` step. */
 export interface Answer {
@@ -13,6 +14,9 @@ export interface Answer {
   readonly logDir: string | null
   readonly mounted: readonly Disk[]
 }
+
+/** What the program reports as lost. */
+export type Account = Pick<IncidentTotals, 'partitions' | 'unreadBrokers'>
 
 /** The program under test, behind one transport. */
 export interface Program {
@@ -26,7 +30,7 @@ export interface Program {
   loseState(): void
   /** The records in all salvages so far, those of earlier operators included. */
   saved(): Promise<Iterable<RecordId>>
-  totals(): Promise<Pick<IncidentTotals, 'partitions'>>
+  totals(): Promise<Account>
   close(): Promise<void>
 }
 

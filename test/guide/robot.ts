@@ -1,5 +1,3 @@
-import { partitionName } from '../../src/cluster/snapshot.js'
-import type { Action } from '../../src/recovery/advice/step.js'
 import { type Incident, played } from './incident.js'
 import { Mishaps } from './mishaps.js'
 import { type Cause, type Failure, Oracle, type Verdict } from './oracle.js'
@@ -42,10 +40,9 @@ export async function runRobot(
   let verdict: Verdict
   try {
     await robot.recover()
-    const { partitions } = await program.totals()
-    const reported = partitions.filter(({ cut, saved, unknownOn }) => cut > saved || unknownOn.length > 0)
-    world.story.push(`totals ${JSON.stringify(partitions)}`)
-    verdict = oracle.verdict(new Set(reported.map(partitionName)))
+    const account = await program.totals()
+    world.story.push(`totals ${JSON.stringify(account)}`)
+    verdict = oracle.verdict(account)
   } catch (error) {
     verdict = { failures: [...oracle.forbiddenLosses(), failureOf(error)], exemptions: [] }
   } finally {
@@ -75,15 +72,16 @@ class Robot {
   async recover(): Promise<void> {
     const titles: string[] = []
     for (let step = await this.#next(); step !== undefined; step = await this.#next()) {
-      const { kind } = step.action
+      const { kind } = step
       titles.push(step.title)
       if (titles.length > MAX_STEPS) throw new Stuck('too many steps', this.done.slice(-8).join(' '))
       if (titles.length > MAX_REPEATS && new Set(titles.slice(-MAX_REPEATS - 1)).size === 1) {
         throw new Stuck(`repeats ${kind}`, step.title)
       }
-      this.world.story.push(`step ${titles.length}: ${step.title}  ${JSON.stringify(step.action).replaceAll('"', '')}`)
-      const cause: Cause = { kind, by: this.mishaps.isUnseen ? 'staleStep' : 'step' }
+      this.world.story.push(`step ${titles.length}: ${step.title} ${step.reason}`)
       await this.#perform(step)
+      // A step that the program runs reads the cluster again, and so has seen the mishap.
+      const cause: Cause = { kind, by: this.mishaps.isUnseen ? 'staleStep' : 'step' }
       this.done.push(kind)
       this.world.noteRefills()
       this.oracle.noteSaved(await this.program.saved())
@@ -104,46 +102,48 @@ class Robot {
     const ready = steps.find(({ state }) => state === 'ready')
     if (ready !== undefined) return ready
     if (this.mishaps.isUnseen) return this.#next()
-    const [blocked] = steps
-    if (blocked !== undefined) throw new Stuck(`no step is ready: ${blocked.action.kind}`, blocked.title)
+    const blocked = steps.find(({ state }) => state === 'blocked')
+    if (blocked !== undefined) throw new Stuck(`no step is ready: ${blocked.kind}`, blocked.title)
     return undefined
   }
 
   async #perform(step: RobotStep): Promise<void> {
-    const { action } = step
-    if (action.kind === 'declare') {
-      const answer = this.#answer(action)
+    const { kind } = step
+    if (kind === 'declare') {
+      const answer = this.#answer(step.broker!, step)
       const { broker, disks, logDir, mounted } = answer
       this.world.story.push(
         `  broker ${broker} ${logDir ?? 'all'} ${disks}, mounted [${mounted.map(({ path }) => path)}]`,
       )
       await this.program.declare(answer)
-    } else if (action.kind === 'stop') {
-      this.mishaps.keptDown.add(action.broker)
-      await this.world.play({ brokerDown: action.broker })
-    } else if (action.kind === 'start') await this.#start(action)
-    else if (action.kind === 'wait') await this.program.wait()
+    } else if (kind === 'stop') {
+      this.mishaps.keptDown.add(step.broker!)
+      await this.world.play({ brokerDown: step.broker! })
+    } else if (kind === 'start') await this.#start(step.broker!, step)
+    else if (kind === 'wait') await this.program.wait()
     else if (step.args !== null) await this.program.run(step, this.mishaps.take('killedRun', this.done.length))
-    else throw new Stuck(`no one can do ${action.kind}`, step.title)
+    else throw new Stuck(`no one can do ${kind}`, step.title)
   }
 
   /** The truth about the directory that the step asks about, or else about the broker. */
-  #answer({ broker, logDir, question }: Extract<Action, { kind: 'declare' }>): Answer {
+  #answer(broker: number, { logDir = null, question }: RobotStep): Answer {
     const { world, oracle } = this
     const asked = world.disksOf(broker, logDir ?? undefined)
     // A failed directory of a running broker has a question of its own.
     const disks =
       question === 'returned' ? asked.filter((disk) => world.fateOf(disk) === 'emptied' || world.isLive(disk)) : asked
-    const mounted = disks.filter((disk) => !world.isLive(disk) && oracle.canMount(disk))
+    const mountable = disks.filter((disk) => !world.isLive(disk) && oracle.canMount(disk))
     const changed = disks.filter((disk) => world.fateOf(disk) !== 'intact')
     const [first] = changed
-    if (first === undefined) return { broker, disks: 'intact', logDir, mounted }
-    if (logDir !== null || world.dead.has(broker)) return { broker, disks: world.fateOf(first), logDir, mounted }
-    if (changed.length < asked.length) return { broker, disks: world.fateOf(first), logDir: first.path, mounted }
-    return { broker, disks: 'emptied', logDir: null, mounted }
+    if (first === undefined) return { broker, disks: 'intact', logDir, mounted: mountable }
+    const isWhole = logDir === null && changed.length === asked.length
+    const fate = isWhole && !world.dead.has(broker) ? 'emptied' : world.fateOf(first)
+    // The other directory of an emptied one is intact, but one answer has one state: it is offered only when asked for.
+    const mounted = fate === 'readable' || question === 'mount' ? mountable : []
+    return { broker, disks: fate, logDir: isWhole ? null : first.path, mounted }
   }
 
-  async #start({ broker, changed }: Extract<Action, { kind: 'start' }>): Promise<void> {
+  async #start(broker: number, { disks: changed = [] }: RobotStep): Promise<void> {
     const { world } = this
     if (world.dead.has(broker)) throw new Stuck('starts a broker that cannot start', `broker ${broker}`)
     for (const { path, disks } of changed) {

@@ -17,15 +17,13 @@ export class Survey {
   readonly exemptions = new Map<string, number>()
   readonly steps = new Map<string, number>()
   readonly mishaps = new Map<string, number>()
-  firstStory: string | null = null
   #mostSteps = 0
   readonly #startedAt = performance.now()
 
-  add({ seed, failures, exemptions, steps, mishaps, story }: Outcome): void {
+  add({ seed, failures, exemptions, steps, mishaps }: Outcome): void {
     this.incidents += 1
     if (failures.length > 0) {
       this.failed += 1
-      this.firstStory ??= story
     }
     for (const { kind } of failures) addTo(this.failures, kind, seed)
     for (const kind of exemptions) countUp(this.exemptions, kind, 1)
@@ -52,4 +50,26 @@ export class Survey {
       ...table('Mishaps', this.mishaps),
     ].join('\n')
   }
+}
+
+/**
+ * Runs the seeds, and throws the story of the first that fails. With ROBOT_SURVEY set it runs them all and prints the
+ * survey. With ROBOT_SEED set it prints that incident's story, failed or not.
+ */
+export async function checkIncidents(
+  seeds: readonly number[],
+  run: (seed: number) => Promise<Outcome>,
+): Promise<Survey> {
+  const { ROBOT_SURVEY, ROBOT_SEED } = process.env
+  const survey = new Survey()
+  for (const seed of seeds) {
+    const outcome = await run(seed)
+    survey.add(outcome)
+    if (ROBOT_SEED !== undefined) process.stdout.write(`${outcome.story}\n`)
+    else if (outcome.failures.length > 0 && ROBOT_SURVEY === undefined) {
+      throw new Error(`ROBOT_SEED=${seed} replays this incident\n${outcome.story}`)
+    }
+  }
+  if (ROBOT_SURVEY !== undefined) process.stdout.write(`${survey.text()}\n`)
+  return survey
 }

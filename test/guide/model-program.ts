@@ -1,0 +1,154 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { stepsToJson } from '../../src/cli/json/steps-json.js'
+import type { Cluster } from '../../src/cluster/cluster.js'
+import { NoBrokerReachableError } from '../../src/cluster/connections.js'
+import { declare } from '../../src/guide/declare.js'
+import { record } from '../../src/guide/incident-stores.js'
+import { performStep } from '../../src/guide/perform.js'
+import type { Performer } from '../../src/guide/performing.js'
+import { type Guide, type GuidePorts, type LiveGuide, readGuide } from '../../src/guide/read-guide.js'
+import { rememberedGuide } from '../../src/guide/remembered-guide.js'
+import type { Clock } from '../../src/lib/clock.js'
+import type { Step } from '../../src/recovery/advice/step.js'
+import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
+import { totalsOf } from '../../src/recovery/incident/totals.js'
+import { findRestorable, isUnfinished, unfinishedOn } from '../../src/recovery/journal/found.js'
+import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import { memoryStore } from '../memory-store.js'
+import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
+import { modelCluster } from './model-cluster.js'
+import { ModelSalvages, mountOf } from './model-salvages.js'
+import type { OpenProgram } from './program.js'
+import { Stuck } from './robot.js'
+import type { World } from './world.js'
+
+const TIMEOUT_MS = 200
+
+/**
+ * The real guide on the simulator's model, with its stores and journals in memory. It performs each step itself, except
+ * those that move records: model-salvages.ts does these.
+ */
+export const modelProgram: OpenProgram = async (world, beforeRequest) => {
+  const { clusterId } = world.cluster
+  const cluster = modelCluster(world, beforeRequest)
+  const salvages = new ModelSalvages(world)
+  const clock: Clock = {
+    monotonicMs: () => world.clock.now(),
+    now: () => new Date(world.clock.now()),
+    sleep: async (ms) => world.clock.advance(ms),
+  }
+  const reports = mkdtempSync(join(tmpdir(), 'robot-'))
+  let ports = stateFolder(salvages)
+
+  const readLive = (): Promise<LiveGuide> => {
+    world.clock.advance(1_000)
+    return readGuide(cluster, ports, { durationMs: TIMEOUT_MS })
+  }
+  const read = (): Promise<Guide> =>
+    readLive().catch(async (error: unknown) => {
+      if (!(error instanceof NoBrokerReachableError)) throw error
+      const remembered = await rememberedGuide(ports, clusterId, clock.now())
+      if (remembered === null) throw new Stuck('no broker answers, and no incident is open', '')
+      return remembered
+    })
+
+  const perform = async (guide: LiveGuide, step: Step, isKilled: boolean): Promise<void> => {
+    let onKill = (): void => {}
+    const killed = new Promise<null>((resolve) => {
+      onKill = () => resolve(null)
+    })
+    const performer: Performer = {
+      ...ports,
+      // Only the steps that move records use the record requests, which the model lacks.
+      cluster: (isKilled ? dyingAfterWrite(world, cluster, onKill) : cluster) as Performer['cluster'],
+      clock,
+      folders: { reports, salvages: reports, salvageIndex: reports },
+      clusterName: null,
+      readOnly: false,
+      requestTimeoutMs: TIMEOUT_MS,
+      maxBytesPerSecond: null,
+      accepted: new Set(step.accept),
+      stop: new AbortController().signal,
+      onEvent() {},
+    }
+    const outcome = await Promise.race([performStep(guide, step, performer), killed])
+    world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
+  }
+
+  return {
+    steps: async () => stepsToJson(await read()),
+    async declare({ broker, disks, logDir, mounted }) {
+      const logDirs = [...(logDir === null ? [] : [logDir]), ...mounted.map(mountOf)]
+      const identify = async (path: string) => {
+        const disk = world.disks.find((one) => mountOf(one) === path)
+        if (disk === undefined) throw new Error(`${path}: no such directory`)
+        return { broker: disk.broker, clusterId }
+      }
+      await declare(await read(), { broker, disks, logDirs, isOldDiskBack: false }, { ...ports, identify })
+    },
+    async run({ id }, isKilled) {
+      // As the command does, it reads again and does only a step that is still ready.
+      const guide = await read()
+      const step = guide.steps.find((one) => one.id === id && one.state === 'ready')
+      if (step === undefined) return void world.story.push('  no longer advised')
+      world.story.push(`  ${JSON.stringify(step.action).replaceAll('"', '')}`)
+      const outcome = salvages.perform(guide, step, clock.now())
+      if (outcome === null) await perform(guide as LiveGuide, step, isKilled)
+      else if (!isKilled) {
+        const result = outcome.isDone ? 'done' : 'failed'
+        world.story.push(`  ${outcome.text}`)
+        await record(ports, clusterId, ...outcome.events, {
+          type: 'step',
+          step,
+          result,
+          text: outcome.text,
+          at: clock.now(),
+        })
+      }
+      ports.journals.processes.restart()
+    },
+    wait: () => clock.sleep(60_000),
+    loseState() {
+      ports = stateFolder(salvages)
+    },
+    saved: async () => salvages.records(),
+    totals: async () => totalsOf(await ports.progress.load(clusterId)),
+    close: async () => rmSync(reports, { recursive: true }),
+  }
+}
+
+type StateFolder = GuidePorts & { readonly journals: { storage: MemoryStorage; processes: FakeProcesses } }
+
+function stateFolder(salvages: ModelSalvages): StateFolder {
+  const journals = { storage: new MemoryStorage(), processes: new FakeProcesses() }
+  return {
+    journals,
+    memory: memoryStore(NOTHING_REMEMBERED),
+    progress: memoryStore(NO_PROGRESS),
+    servers: ['b1:9092'],
+    hasSalvage: async (folder) => salvages.has(folder),
+    async leftByElections(clusterId) {
+      const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)
+      const ordersLeft = found.flatMap(({ contents }) => contents?.left ?? [])
+      return { ordersLeft, hasUnfinishedJournal: found.some(isUnfinished) }
+    },
+  }
+}
+
+/** The write takes effect and its answer never comes, so no more of the run's code executes. */
+function dyingAfterWrite(world: World, cluster: Cluster, onKill: () => void): Cluster {
+  const die = (): Promise<never> => {
+    onKill()
+    return new Promise(() => {})
+  }
+  // An election first reorders and then elects; the length of the story picks one of the two.
+  const diesOnReorder = world.story.length % 2 === 0
+  return {
+    ...cluster,
+    reorder: (...request) => (diesOnReorder ? cluster.reorder(...request).then(die) : cluster.reorder(...request)),
+    elect: (...request) => cluster.elect(...request).then(die),
+    alterUncleanOverrides: (...request) => cluster.alterUncleanOverrides(...request).then(die),
+  }
+}

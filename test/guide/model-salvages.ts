@@ -1,0 +1,146 @@
+import { partitionName } from '../../src/cluster/snapshot.js'
+import type { Guide } from '../../src/guide/read-guide.js'
+import { rangesByPartition } from '../../src/guide/record-salvage.js'
+import { encodeBatch } from '../../src/records/encode-batch.js'
+import { batchesIn } from '../../src/records/read-batches.js'
+import { toProduce } from '../../src/recovery/advice/rules.js'
+import type { Action, Step } from '../../src/recovery/advice/step.js'
+import type { DiskLog, IncidentEvent } from '../../src/recovery/incident/event.js'
+import { missingFrom, rangesOf } from '../../src/recovery/incident/observe-partitions.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../../src/recovery/planning/ranges.js'
+import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import { epochSpans, withAppended } from '../../src/simulator/model/replica-log.js'
+import { logOf } from './model-cluster.js'
+import { idAt, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
+import type { Disk, Replica, World } from './world.js'
+
+interface Performed {
+  readonly isDone: boolean
+  readonly text: string
+  readonly events: readonly IncidentEvent[]
+}
+
+export function mountOf({ broker, path }: Disk): string {
+  return `/mnt/${broker}${path}`
+}
+
+/** The steps that move records, done on the model with the events that src/guide/ records. A salvage is its records' ids. */
+export class ModelSalvages {
+  readonly #folders = new Map<string, readonly RecordId[]>()
+
+  constructor(private readonly world: World) {}
+
+  has(folder: string): boolean {
+    return this.#folders.has(folder)
+  }
+
+  records(): RecordId[] {
+    return [...this.#folders.values()].flat()
+  }
+
+  /** Null: the step moves no records. */
+  perform(guide: Guide, step: Step, at: Date): Performed | null {
+    const { action } = step
+    if (action.kind === 'inspect') return this.#inspect(guide, action, at)
+    if (action.kind === 'save') return this.#save(step, action, at)
+    return action.kind === 'produce' ? this.#produce(guide, step, action, at) : null
+  }
+
+  /** A disk that its broker uses is not mounted. */
+  #mounted(mounts: readonly string[]): Replica[] {
+    const disks = this.world.disks.filter((disk) => mounts.includes(mountOf(disk)) && !this.world.isLive(disk))
+    if (disks.length < mounts.length) throw new Error('a step reads a disk that is no longer mounted')
+    return disks.flatMap((disk) =>
+      this.world.replicasOn(disk).map(({ partition, log }) => ({ partition, log: { ...log, logDir: mountOf(disk) } })),
+    )
+  }
+
+  #inspect({ view }: Guide, { broker, mounts }: Extract<Action, { kind: 'inspect' }>, at: Date): Performed {
+    const isUp = view.planning.brokers.get(broker) === 'up'
+    const logs = this.#mounted(mounts).flatMap(({ partition, log: stored }): DiskLog[] => {
+      const state = view.snapshot.partitions.find((one) => partitionName(one) === nameOf(partition))!
+      if (!(isUp ? state.offlineReplicas : state.replicas).includes(broker)) return []
+      const log = logOf(broker, stored)
+      const { leader } = partition.registration.current
+      const matters = leader < 0 || missingFrom(logOf(leader, partition.log(leader)!), rangesOf(log)).length > 0
+      return [{ state, log, matters }]
+    })
+    return { isDone: true, text: `Read ${logs.length} logs.`, events: [{ type: 'diskRead', broker, mounts, logs, at }] }
+  }
+
+  #save({ accept }: Step, { disk, records }: Extract<Action, { kind: 'save' }>, at: Date): Performed {
+    const { world } = this
+    const readable = (broker: number): readonly Replica[] => {
+      if (disk !== null) return disk.broker === broker ? this.#mounted(disk.mounts) : []
+      return world.disksOf(broker).flatMap((one) => (world.isLive(one) ? world.replicasOn(one) : []))
+    }
+    const ids: RecordId[] = []
+    const parts = records.flatMap(({ replicas, ...place }) =>
+      replicas.map(({ broker, ranges }) => {
+        const replica = readable(broker).find(({ partition }) => nameOf(partition) === partitionName(place))
+        const held = replica === undefined ? [] : epochSpans(replica.log)
+        const found = commonRanges(
+          ranges,
+          held.map(({ epoch, start, end }) => ({ epoch, from: start, to: end - 1 })),
+        )
+        for (const { epoch, from, to } of found) {
+          for (let offset = from; offset <= to; offset++) ids.push(idAt(replica!.partition, epoch!, offset))
+        }
+        return { ...place, wanted: ranges, ranges: found }
+      }),
+    )
+    const saved = rangesByPartition(parts.filter(({ ranges }) => ranges.length > 0))
+    const lacking = rangesByPartition(parts.map((part) => ({ ...part, ranges: part.wanted })))
+      .map((wanted) => {
+        const held = saved.find((one) => partitionName(one) === partitionName(wanted))?.ranges ?? []
+        return { ...wanted, ranges: withoutRanges(wanted.ranges, held) }
+      })
+      .filter(({ ranges }) => ranges.length > 0)
+    const folder = `/salvages/${this.#folders.size + 1}`
+    this.#folders.set(folder, ids)
+    const isGivenUp = lacking.length > 0 && accept.includes('salvageIncomplete')
+    const events: IncidentEvent[] = [{ type: 'saved', folder, partitions: saved, at }]
+    if (isGivenUp) events.push({ type: 'recordsGivenUp', partitions: lacking, at })
+    const text = `Saved ${ids.length} records to ${folder}; ${offsetsIn(lacking.flatMap(({ ranges }) => ranges))} not read.`
+    return { isDone: lacking.length === 0 || isGivenUp, text, events }
+  }
+
+  /** As salvage produce does, it sends what the named folders hold and the leader lacks, as an original or a copy. */
+  #produce(
+    { view, incident }: Guide,
+    step: Step,
+    { folders }: Extract<Action, { kind: 'produce' }>,
+    at: Date,
+  ): Performed {
+    const saved = [...new Set(folders.flatMap((folder) => this.#folders.get(folder) ?? []))]
+    let sent = 0
+    const partitions = step.partitions.flatMap(({ topic, partition: index }) => {
+      const partition = this.world.cluster.partition(topic, index)!
+      if (!this.world.accepts(partition)) return []
+      const present = idsOnLeader(partition)
+      const lacking = saved.filter((id) => partitionOf(id) === nameOf(partition) && !present.includes(id))
+      if (lacking.length > 0) this.#append(partition, lacking, at)
+      sent += lacking.length
+      const watched = incident.progress.partitions.find((one) => partitionName(one) === nameOf(partition))!
+      return [{ topic, partition: index, records: lacking.length, ranges: toProduce(watched, view.missingFolders) }]
+    })
+    const isDone = partitions.length === step.partitions.length
+    return { isDone, text: `Produced ${sent} records.`, events: [{ type: 'produced', partitions, at }] }
+  }
+
+  #append(partition: SimulatedPartition, ids: readonly RecordId[], at: Date): void {
+    const { leader, leaderEpoch } = partition.registration.current
+    const log = partition.log(leader)!
+    const records = ids.map((id, index) => ({
+      offset: log.logEndOffset + index,
+      timestamp: at.getTime(),
+      key: null,
+      value: Buffer.from(JSON.stringify({ id })),
+      headers: [],
+    }))
+    const [batch] = batchesIn(encodeBatch({ records, leaderEpoch, compression: 'none' }))
+    partition.written.produce(log, batch!, at.getTime())
+    partition.setLog(leader, withAppended(log, ids.length))
+    this.world.controller.replication.catchUp(partition)
+  }
+}
