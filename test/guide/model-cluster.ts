@@ -187,7 +187,7 @@ function answerOf({ topic, partition }: TopicPartition, { code, message }: ApiEr
   return { topic, partition, code, name: errorName(code), message, retriable: false }
 }
 
-export function stateOf({ cluster }: World, partition: SimulatedPartition, withElr: boolean): PartitionState {
+function stateOf({ cluster }: World, partition: SimulatedPartition, withElr: boolean): PartitionState {
   const { leader, leaderEpoch, replicas, isr, elr, lastKnownElr } = partition.registration.current
   return {
     topic: partition.topic.name,

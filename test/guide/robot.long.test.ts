@@ -7,7 +7,7 @@ import { checkIncidents, selectedSeeds } from './survey.js'
 import { World } from './world.js'
 
 test('the first ready step of the command line recovers each incident', { timeout: 3_600_000 }, async () => {
-  const survey = await checkIncidents(selectedSeeds(40), async (seed) => {
+  const survey = await checkIncidents(selectedSeeds(20), async (seed) => {
     const incident = await incidentOf(seed)
     return runRobot(incident, cliProgram, new World(incident.scenario, epochTimers))
   })

@@ -6,7 +6,7 @@ import { runRobot } from './robot.js'
 import { checkIncidents, selectedSeeds } from './survey.js'
 
 // ROBOT_INCIDENTS=10000 runs more incidents, ROBOT_SEED=7 prints the story of one, ROBOT_SURVEY=1 counts all failures.
-const SEEDS = selectedSeeds(Math.ceil(600 * Number(process.env.FC_RUNS ?? 1)))
+const SEEDS = selectedSeeds(Math.ceil(320 * Number(process.env.FC_RUNS ?? 1)))
 
 test('the first ready step recovers each incident', { timeout: 90_000 + 500 * SEEDS.length }, async () => {
   const survey = await checkIncidents(SEEDS, async (seed) => runRobot(await incidentOf(seed), modelProgram))

@@ -38,7 +38,7 @@ export interface Disk {
 }
 
 /** A clock that moves only when the test moves it. */
-export class ManualClock implements Timers {
+class ManualClock implements Timers {
   #now = Date.UTC(2026, 0, 1)
   readonly #timers = new Set<{ readonly at: number; readonly run: () => void }>()
 
