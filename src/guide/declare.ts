@@ -53,6 +53,11 @@ export async function declare(
   const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
   const scopes: readonly (string | null)[] =
     named.length > 0 ? named : isAboutFailed ? failedInQuestion(open, known, disks) : [null]
+  const whole = known.pending.find(({ logDir }) => logDir === null)
+  if (named.length > 0 && disks === 'intact' && whole !== undefined && whole.disks !== 'intact') {
+    const how = 'declare it intact without --log-dir, or name the emptied directories'
+    throw new InputFileError(`--log-dir: broker ${broker} is declared ${whole.disks} as a whole; ${how}`)
+  }
   const at = snapshot.readAt
   const declarations = scopes.map((logDir): Declaration => {
     const isFailed = logDir !== null && known.failedDirs.includes(logDir)
@@ -75,7 +80,15 @@ export async function declare(
     }
   })
   // The place of a disk is no news about its state: what is known of the broker's logs stays.
-  const isOnlyPlace = isAsked('mount') && known.pending.some((fact) => fact.by === 'stop' || fact.disks === disks)
+  const isAboutPlace = isAsked('mount') || (mounts.length > 0 && named.length === 0 && open.length === 0)
+  const isOnlyPlace =
+    isAboutPlace &&
+    known.pending.some(
+      (fact) =>
+        fact.disks === disks ||
+        (disks === 'intact' && fact.logDir !== null) ||
+        (isAsked('mount') && fact.by === 'stop'),
+    )
   const recorded = isOnlyPlace && !isOldDiskBack && disks !== 'gone' ? withMounts(known.pending, mounts) : declarations
   const answered = isAsked('mount') ? recorded.map((fact): Declaration => ({ ...fact, mountAsked: true })) : recorded
   const done = questions.filter(

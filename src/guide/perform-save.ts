@@ -136,9 +136,7 @@ export async function inspect({ guide, action }: Job<'inspect'>, performer: Perf
   const { broker, mounts } = action
   const { snapshot, planning } = guide.view
   const isUp = planning.brokers.get(broker) === 'up'
-  const states = snapshot.partitions.filter(({ replicas, offlineReplicas }) =>
-    (isUp ? offlineReplicas : replicas).includes(broker),
-  )
+  const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
   const { replicas, warnings } = await openDisk(mounts, snapshot, states)
   const found = new Map(replicas.map((replica) => [partitionName(replica.elected), replica]))
   const onDisk = states.filter((state) => found.has(partitionName(state)))
@@ -170,7 +168,7 @@ export async function inspect({ guide, action }: Job<'inspect'>, performer: Perf
   })
   return {
     isDone: true,
-    text: `Read ${counted(onDisk.length, 'log')} of broker ${broker}'s ${counted(states.length, 'unavailable replica')}.`,
+    text: `Read ${counted(onDisk.length, 'log')} on the disk of broker ${broker}.`,
     notes,
     events: [{ type: 'diskRead', broker, mounts, logs, at: performer.clock.now() }],
   }

@@ -3,11 +3,12 @@ import { update } from '../incident/update.js'
 import type { ClusterView } from '../incident/view.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
 import { type Blocker, blockersOf } from './check-start.js'
+import { mayHold } from './findings.js'
 import { after, afterStop } from './forecast.js'
 import { nextDrafts } from './rules.js'
 import { type Action, type Advice, type ChangedDisk, type Draft, type Step, stepKey } from './step.js'
 import { stepWords } from './text.js'
-import { worldOf } from './world.js'
+import { type Case, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 8
@@ -85,7 +86,24 @@ export function checkStart(
   const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
   const world = worldOf(view, assumed, skippedKeys(incident))
   const isRunning = world.hosts.get(broker)?.state === 'up'
-  return blockersOf(isRunning ? afterStop(world, broker) : world, broker)
+  const blockers = blockersOf(isRunning ? afterStop(world, broker) : world, broker)
+  if (changed.every(({ disks }) => disks === 'intact')) return blockers
+  // A declaration reports a loss that has happened. A change that is only proposed would cause it.
+  const hasCopy = ({ copies }: Case): boolean => copies.some(mayHold)
+  const before = new Set(
+    worldOf(view, incident, world.settled)
+      .cases.filter(hasCopy)
+      .map(({ state }) => state),
+  )
+  const onlyCopies = world.cases.filter((partition) => {
+    const { state, copies } = partition
+    const others = copies.filter((copy) => copy.broker !== broker || copy.fate === 'kept')
+    return state.leader === null && before.has(state) && !others.some(mayHold)
+  })
+  return [
+    ...blockers,
+    ...onlyCopies.map(({ state }): Blocker => ({ code: 'onlyCopy', holder: broker, partition: state })),
+  ]
 }
 
 /** The id of a step that can be skipped is its key, with a number behind it if the step was done before. */

@@ -11,9 +11,10 @@ import type { Case, World } from './world.js'
 export interface Blocker {
   /**
    * Beside the risks of one partition: noQuorum; record: the incident record cannot be read or kept; unclean: Kafka may
-   * elect any replica; danger: `holder` has to be stopped first; doubt: whether `holder` was emptied is unknown.
+   * elect any replica; danger: `holder` has to be stopped first; doubt: whether `holder` was emptied is unknown;
+   * onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition.
    */
-  readonly code: Risk['code'] | 'noQuorum' | 'record' | 'unclean' | 'danger' | 'doubt'
+  readonly code: Risk['code'] | 'noQuorum' | 'record' | 'unclean' | 'danger' | 'doubt' | 'onlyCopy'
   /** The broker whose records, or whose log, it is about. */
   readonly holder: number | null
   readonly partition: TopicPartition | null
@@ -72,7 +73,9 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     for (const danger of state.leader === null ? dangersOf(world, partition) : []) {
       blockers.push({ code: 'danger', holder: danger.broker, partition: state })
     }
-    const effect = findingsOf(partition).starts.find((start) => start.broker === broker)
+    const { starts, blindLeader } = findingsOf(partition)
+    if (blindLeader !== null) blockers.push({ code: 'silent', holder: blindLeader, partition: state })
+    const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
     for (const holder of doubtedBrokers(world, partition)) blockers.push({ code: 'doubt', holder, partition: state })
     for (const { code, holder } of [...effect.risks, ...unexplained(world, partition, broker)]) {
@@ -81,7 +84,8 @@ export function blockersOf(world: World, broker: number): Blocker[] {
       if (!isLifted) blockers.push({ code, holder, partition: state })
     }
   }
-  return blockers
+  // Skipping the step that names a silent broker's partitions is the operator's decision to go on without its logs.
+  return world.settled.has('chooseLeader') ? blockers.filter(({ code }) => code !== 'silent') : blockers
 }
 
 /**

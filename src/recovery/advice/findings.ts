@@ -13,10 +13,11 @@ import type { Case, Copy } from './world.js'
  * Why a start would lose records of a partition.
  * wipes: it makes a leader of a log with less than the live replica on `holder`.
  * waitsFor: the same, and `holder` is unavailable. emptiedLeader: it follows `holder`, whose log was emptied.
+ * silent: the log on `holder` is unknown although its broker runs, and it would lead or follow a suspect leader.
  * unsaved: records on `holder` can be read and are not saved yet. unreadDisk: those on `holder` cannot be read.
  */
 export interface Risk {
-  readonly code: 'wipes' | 'waitsFor' | 'emptiedLeader' | 'unsaved' | 'unreadDisk'
+  readonly code: 'wipes' | 'waitsFor' | 'emptiedLeader' | 'silent' | 'unsaved' | 'unreadDisk'
   readonly holder: number
 }
 
@@ -56,6 +57,8 @@ export interface Findings {
   /** The live log whose newest records are saved as a precaution, since an unread replica may become leader. */
   readonly exposed: Copy | null
   readonly starts: readonly StartEffect[]
+  /** The running broker that any start makes leader, although its log is unknown. */
+  readonly blindLeader: number | null
 }
 
 /** Salvages of an emptied leader before it is stopped anyway: producers may never pause. */
@@ -70,7 +73,7 @@ export function findingsOf(partition: Case): Findings {
 }
 
 /** Whether the replica may hold records that come back with it. */
-function mayHold({ returns, fate, log }: Copy): boolean {
+export function mayHold({ returns, fate, log }: Copy): boolean {
   return returns && (fate === 'kept' || fate === 'unsure') && (log === null || !isEmptyLog(log))
 }
 
@@ -143,14 +146,19 @@ function ofOffline({ state, copies, secured, isWatched }: Case): Findings {
   })
   const isExposed = isWatched && isLeaderUnread && live?.log != null && !isEmptyLog(live.log)
   const starts = leadersByStart.map(({ copy, leaders }): StartEffect => {
-    const victims = [...new Set(leaders.flatMap(victimsOf))]
+    // The last leader is elected as soon as the ELR is empty, which the start of any other broker can bring about.
+    const mayLeadSoon = copy.broker === lastLeader(state) ? [copy] : []
+    const victims = [...new Set([...leaders, ...mayLeadSoon].flatMap(victimsOf))]
     // Live replicas, and the started one, follow the new leader at once.
     const cut =
       leaders.length === 0 ? [] : unsaved.filter((entry) => entry.copy.access !== 'away' || entry.copy === copy)
+    const isBlind = [...leaders, ...mayLeadSoon].some(({ isSuspect }) => isSuspect)
+    const silent = copies.filter((other) => other.access === 'silent' && (isBlind || leaders.includes(other)))
     const passed = leaders.length === 0 ? [] : unread.filter((other) => other !== copy)
     return {
       broker: copy.broker,
       risks: [
+        ...silent.map(({ broker }): Risk => ({ code: 'silent', holder: broker })),
         ...victims.map(
           ({ broker, access }): Risk => ({ code: access === 'away' ? 'waitsFor' : 'wipes', holder: broker }),
         ),
@@ -182,6 +190,7 @@ function ofOffline({ state, copies, secured, isWatched }: Case): Findings {
     unsaved,
     exposed: isExposed ? live : null,
     starts,
+    blindLeader: touched?.access === 'silent' ? touched.broker : null,
   }
 }
 
@@ -222,6 +231,7 @@ function ofLed({ state, copies, secured, saves }: Case): Findings {
           })),
     unsaved,
     exposed: null,
+    blindLeader: null,
     starts: away.map((copy) => ({ broker: copy.broker, risks: risksOf(copy), leader: null, passes: null })),
   }
 }

@@ -1,10 +1,12 @@
 import { INTERNAL_TOPICS, partitionName } from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { isUnderMinIsr } from '../diagnosis/in-sync.js'
+import { missingFrom } from '../incident/observe-partitions.js'
 import type { WatchedPartition } from '../incident/record.js'
 import { neededInSync } from '../missing-brokers/stopping-cost.js'
 import type { LostRange } from '../planning/plan.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../planning/ranges.js'
+import { rankOrder } from '../planning/rank.js'
 import {
   brokersToRepair,
   brokersToStop,
@@ -38,15 +40,14 @@ const RULES: readonly Rule[] = [
   restoreAssignments,
   awaitAnswers,
   declare,
-  (world) => inspect(world, true),
+  inspect,
   // Partitions come back.
   electDecided,
   saveFromDisk,
   startBroker,
   unblock,
-  recreate,
-  (world) => inspect(world, false),
   findReadableDisk,
+  recreate,
   reassign,
   chooseLeader,
   // The cluster is put as it was.
@@ -165,9 +166,9 @@ function declare(world: World): Draft[] {
   ]
 }
 
-/** The disk of a broker that will start is read before anything can make it truncate. The others can wait for the leaders. */
-function inspect({ hosts, view }: World, returning: boolean): Draft | null {
-  const host = [...hosts.values()].find(({ disks }) => disks.unreadMounts.length > 0 && disks.returns === returning)
+/** A mounted disk is read first: its logs take the guesswork out of every later step. */
+function inspect({ hosts, view }: World): Draft | null {
+  const host = [...hosts.values()].find(({ disks }) => disks.unreadMounts.length > 0)
   if (host === undefined || !view.isLive) return null
   return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
 }
@@ -199,16 +200,20 @@ export function toProduce(
   return withoutRanges(commonRanges(cut, atHand), produced)
 }
 
-function produce({ incident, view, cases, expectedCut }: World): Draft | null {
+/** What is cut is known only once a partition has a leader. Until then the best log stands in for it. */
+function hasSavedDivergence({ state, logs, saved }: WatchedPartition): boolean {
+  if (state?.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(state.topic)) return false
+  const [best] = logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))
+  return best !== undefined && saved.some(({ ranges }) => missingFrom(best, ranges).length > 0)
+}
+
+function produce({ incident, view, cases, expectedCut, isForecast }: World): Draft | null {
   const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)))
   const due = incident.progress.partitions
     .filter((watched) => !offline.has(partitionName(watched)))
     .map((watched) => ({ watched, ranges: toProduce(watched, view.missingFolders) }))
     .filter(({ ranges }) => ranges.length > 0)
-  // Until a partition has a leader, what is cut of its salvages is not known.
-  const isExpected =
-    expectedCut > 0 ||
-    cases.some(({ state, secured, evidence }) => state.leader !== null && evidence === null && secured.length > 0)
+  const isExpected = expectedCut > 0 || (isForecast && incident.progress.partitions.some(hasSavedDivergence))
   if (!view.isLive || (due.length === 0 && !isExpected)) return null
   const folders = due
     .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))

@@ -261,6 +261,8 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
       wipes: `${names} would get a leader with less than ${holders}`,
       waitsFor: `${names} would get a leader with less than ${holders} may hold`,
       emptiedLeader: `it would cut ${names} to the emptied log of ${holders}`,
+      silent: `${holders} did not report the logs of ${names}`,
+      onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,
       unsaved: `records of ${names} on ${holders} are not saved yet`,
       unreadDisk: `the disk of ${holders} may hold records of ${names} that are not saved`,
     }

@@ -12,7 +12,7 @@ import type { Incident, Progress, WatchedPartition } from '../incident/record.js
 import type { ClusterView } from '../incident/view.js'
 import { type Declared, declaredBrokers } from '../missing-brokers/declarations.js'
 import { hasOlderThan } from '../missing-brokers/held-logs.js'
-import { beginning } from '../missing-brokers/led-to-read.js'
+import { beginning, LEAST_EPOCH } from '../missing-brokers/led-to-read.js'
 import { emptyLog } from '../missing-brokers/return-effect.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { cutByStart } from '../missing-brokers/unread-disks.js'
@@ -148,13 +148,19 @@ function caseOf(state: PartitionState, watched: WatchedPartition | undefined, fa
   const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? []
   return {
     state,
-    copies: state.replicas.map((broker) => copyOf(broker, state, name, evidence, watched, facts)),
+    copies: holdersOf(state, watched).map((broker) => copyOf(broker, state, name, evidence, watched, facts)),
     secured: watched === undefined ? NOTHING : [...watched.givenUp, ...saved.flatMap(({ ranges }) => ranges)],
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
     isWatched: watched !== undefined,
     isDoubtful: facts.doubtful.has(name),
   }
+}
+
+/** The replicas, and the brokers that were moved out of the assignment while their mounted disks still hold a log. */
+function holdersOf({ replicas }: PartitionState, watched: WatchedPartition | undefined): readonly number[] {
+  const former = watched?.logs.map(({ log }) => log.broker).filter((broker) => !replicas.includes(broker)) ?? []
+  return former.length === 0 ? replicas : [...replicas, ...former]
 }
 
 function copyOf(
@@ -170,6 +176,7 @@ function copyOf(
   const seen = watched?.logs.find(({ log }) => log.broker === broker)
   const isAway =
     !isCountedOn(facts.hosts.get(broker)?.state) ||
+    !state.replicas.includes(broker) ||
     state.offlineReplicas.includes(broker) ||
     (replica?.kind === 'notRead' && replica.cause === 'offlineLogDir')
   const disks = facts.disks(broker)
@@ -213,6 +220,7 @@ function showsRefill(
   const { emptied } = facts.declared
   if (isEmptyLog(log)) return emptied.has(broker)
   const [first] = log.epochs
-  const beginsLate = first !== undefined && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
+  const beginsLate =
+    first !== undefined && first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }

@@ -57,6 +57,8 @@ function disksOf(
   const mounts = [...new Set(pending.flatMap((fact) => fact.mounts))]
   const fateInDirectory = (partition: TopicPartition, seen: SeenLog | undefined): Fate => {
     if (changed.size === 0) return 'kept'
+    // A log that was found on a mounted disk is in none of the directories whose data is lost.
+    if (seen?.source === 'disk' && [...changed.values()].every((fate) => fate === 'lost')) return 'kept'
     const name = partitionName(partition)
     // The path of a log on a mounted disk is not its path on the broker.
     const seenIn = seen?.source === 'broker' ? seen.log.logDir : null

@@ -128,6 +128,12 @@ function passedOver(
   if (before === null || before.leader !== null || leader === null) return { unread: [], emptied: [] }
   const last = lastLeader(before)
   if (now.leader === null && leader === last) return { unread: [], emptied: [] }
+  // With its original disk, a last leader that is up would have been elected at once.
+  const isBackEmpty = (id: number): boolean =>
+    id === last &&
+    !before.offlineReplicas.includes(id) &&
+    (before.elr ?? []).every((member) => member === id) &&
+    logs.some(({ log }) => log.broker === id && log.logEndOffset === 0)
   const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before)
   const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
   const unread = rivals.filter((id) => {
@@ -135,7 +141,8 @@ function passedOver(
     const isLedThen = seen !== undefined && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before)
     return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
   })
-  return { unread, emptied: rivals.filter((id) => hasRole(id, before) && wasEmptied(id, before)) }
+  const emptied = before.replicas.filter((id) => hasRole(id, before) && (wasEmptied(id, before) || isBackEmpty(id)))
+  return { unread, emptied: emptied.filter((id) => id === leader || rivals.includes(id)) }
 }
 
 function withLogs(
@@ -167,6 +174,8 @@ function withLogs(
       },
     ]
   })
+  // A reassignment takes a broker out of the partition, and leaves the records on its disk.
+  const former = watched.logs.filter(({ log, source }) => source === 'disk' && !state.replicas.includes(log.broker))
   const held = mergeRanges([...watched.held, ...read.flatMap(rangesOf)])
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
@@ -181,7 +190,7 @@ function withLogs(
     ...watched,
     // Without logs the epoch stays, so that they are read next time.
     state: evidence === undefined && watched.logs.length === 0 && state.leader !== null ? watched.state : state,
-    logs: isSettled ? [] : logs,
+    logs: isSettled ? former : [...logs, ...former],
     held: isSettled ? cut : held,
     cut,
     // The next election may cut what was produced.

@@ -15,7 +15,7 @@ import { type SeenEmpty, seenEmptyNames } from './seen-empty.js'
  * An emptied log becomes leader of a partition that lost its leader and got one again: that is two epochs after the first. Below it,
  * a log is empty because nothing was written.
  */
-const LEAST_EPOCH = 2
+export const LEAST_EPOCH = 2
 
 export type BrokerStates = ReadonlyMap<number, BrokerState>
 
