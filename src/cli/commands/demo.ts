@@ -15,7 +15,7 @@ import { scenarioNamed } from '../tasks/scenario-file.js'
 import { columns } from '../text/columns.js'
 import { startedAs } from '../text/command-line.js'
 import { consoleOn, linesToCopy, type ScreenOptions } from './console.js'
-import { walkThrough } from './demo-walk.js'
+import { playRecovery } from './demo-walk.js'
 
 export interface DemoOptions extends JsonOption, ScreenOptions {
   readonly scenario?: string
@@ -25,7 +25,9 @@ export interface DemoOptions extends JsonOption, ScreenOptions {
 export const demo: CommandHandler<DemoOptions> = async (context, options) => {
   if (options.list === true) return list(context)
   const scenario = await scenarioNamed(options.scenario ?? DEFAULT_SCENARIO_NAME)
-  const simulator = await startSimulator(scenario)
+  const isPlayed = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
+  // The played recovery applies the failures itself, and no timer may act behind its steps.
+  const simulator = await startSimulator(isPlayed ? { ...scenario, events: [] } : scenario)
   if (simulator.bootstrapServers === '') {
     await simulator.stop()
     throw new CliError(EXIT.usage, 'no broker of this scenario is up')
@@ -34,13 +36,11 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
   const folder = await mkdtemp(join(tmpdir(), 'kafka-recovery-demo-'))
   try {
     const connection = { bootstrapServer: simulator.bootstrapServers, ...(await kip1275Config(simulator, folder)) }
+    if (isPlayed) return await playRecovery(context, connection, { simulator, scenario, folder })
     return await withCluster(
       context,
       connection,
       async (connected) => {
-        if (process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json) {
-          return walkThrough(context, connected, simulator, scenario, folder)
-        }
         const control = await startControl(simulator, 0)
         const place = demoPlace(scenario, connection, control.address)
         const folders = { drafts: folder, reports: folder, salvages: join(folder, 'salvages'), seen: folder }

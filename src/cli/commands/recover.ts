@@ -1,22 +1,19 @@
 import { inStateFolder, stateFolders } from '../../config/state-folder.js'
-import { skipStep, writesToCluster } from '../../guide/perform.js'
-import { accountSummary } from '../../history/account-parts.js'
+import { writesToCluster } from '../../guide/perform.js'
 import type { Step, StepCode } from '../../recovery/advice/step.js'
 import { totalsOf } from '../../recovery/incident/totals.js'
-import { count, counted } from '../../text/wording.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
-import { CliError, EXIT } from '../process/exit.js'
+import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import type { TextLine } from '../process/lines.js'
-import type { Output } from '../process/output.js'
 import { type GuideSession, type Reading, withGuide } from '../tasks/guide-session.js'
 import { atTerminal, unattended } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
-import { type Turn, Walk } from '../tasks/walk.js'
+import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
 import { clusterHeading } from '../text/cluster-heading.js'
-import { runLines } from '../text/command-line.js'
-import { answerLines, hostAdvice, labelled, nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
+import { endLines, offlineIn, stoppedLines } from '../text/recover-text.js'
+import { labelled, nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly dryRun?: boolean
@@ -36,26 +33,15 @@ const POLL_MS = 1_000
 
 export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.skip === true && options.step === undefined) throw new CliError(EXIT.usage, '--skip goes with --step ID')
+  if (options.dryRun === true && options.step !== undefined) {
+    throw new CliError(EXIT.usage, '--dry-run prints the whole path, and does not go with --step')
+  }
   return withGuide(context, options, async (session) => {
     const { output } = context
     const accepted = new Set(options.accept)
     const isAsked = output.canAsk && options.yes !== true
-    const walk = new Walk(
-      context,
-      session,
-      isAsked ? atTerminal(context, accepted) : unattended(options.yes === true, accepted),
-      {
-        all: options.all === true,
-        timeLimitMs: options.timeLimitMs,
-        pollMs: POLL_MS,
-        maxBytesPerSecond: options.maxBytesPerSecond === 0 ? null : options.maxBytesPerSecond,
-        folders: {
-          salvages: options.salvage ?? inStateFolder('salvages'),
-          salvageIndex: inStateFolder('salvage-index'),
-          reports: stateFolders().reports,
-        },
-      },
-    )
+    const operator = isAsked ? atTerminal(context, accepted) : unattended(options.yes === true, accepted)
+    const walk = new Walk(context, session, operator, walkOptions(options))
     const first = await session.read()
     const { name, readOnly } = session.target
     walk.say(
@@ -63,37 +49,80 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
         ? 'No broker answers. These steps come from the incident record.'
         : clusterHeading(first.guide.view.snapshot, name, readOnly),
     )
-    const { reading, turn } =
+    const walking =
       options.dryRun === true
-        ? await dryRun(context, walk, first)
+        ? dryRun(context, walk, first)
         : options.step === undefined
-          ? await walk.toEnd(first)
-          : await oneStep(walk, session, first, options.step, options.skip === true)
-    const { guide } = reading
-    const width = screenWidth(output.columns)
-    const [step] = guide.steps
-    if (step === undefined)
-      walk.say('', ...(await endLines(output, reading)).flatMap((line) => labelled('', line, 0, width)))
-    else if (turn !== 'next') walk.say('', ...stoppedLines(step, turn, reading, options, width))
-    else if (options.dryRun !== true) walk.say('', ...nextStepLines(guide, reading.connection, output.columns))
-    if (output.json) {
-      const performed = walk.performed.map(({ step: { id }, outcome: { isDone, text, notes } }) => ({
-        id,
-        done: isDone,
-        text,
-        notes,
-      }))
-      output.document({
-        performed,
-        stopped: turn === 'next' ? null : turn,
-        steps: stepsToJson(guide),
-        totals: totalsOf(guide.incident.progress),
-      })
-    }
-    if (turn === 'decision' && options.yes !== true && step?.kind !== 'declare') return EXIT.refused
-    const isOneStep = options.dryRun === true || options.step !== undefined
-    return turn === 'next' && (isOneStep || offlineIn(reading) === 0) ? EXIT.done : EXIT.failed
+          ? walk.toEnd(first)
+          : oneStep(walk, session, first, options.step, options.skip === true)
+    const ended = await walking.catch((error: unknown) => Promise.reject(midway(context, walk, error)))
+    const closing = await closingLines(context, ended, options)
+    if (closing.length > 0) walk.say('', ...closing)
+    if (output.json) output.document(recoverToJson(walk, ended))
+    return exitOf(ended, options)
   })
+}
+
+function walkOptions({ all, timeLimitMs, maxBytesPerSecond, salvage }: RecoverOptions): WalkOptions {
+  return {
+    all: all === true,
+    timeLimitMs,
+    pollMs: POLL_MS,
+    maxBytesPerSecond: maxBytesPerSecond === 0 ? null : maxBytesPerSecond,
+    folders: {
+      salvages: salvage ?? inStateFolder('salvages'),
+      salvageIndex: inStateFolder('salvage-index'),
+      reports: stateFolders().reports,
+    },
+  }
+}
+
+/** "Nothing was sent", as other commands end, would be untrue of the steps before. */
+function midway({ interruption }: CommandContext, { performed }: Walk, error: unknown): unknown {
+  if (interruption.exit !== null) {
+    return new CliError(interruption.exit, `${messageOf(interruption.signal.reason)}; run recover again to go on`)
+  }
+  if (performed.length === 0 || exitOfError(error) !== EXIT.refused) return error
+  const refusal = messageOf(error).replace(/; nothing was sent$/, '')
+  return new CliError(EXIT.refused, `${refusal}; nothing was sent for this step`)
+}
+
+async function closingLines(
+  { output }: CommandContext,
+  { reading: { guide, connection }, turn }: Ended,
+  { yes, salvage, accept = [], dryRun: isDry, step: id }: RecoverOptions,
+): Promise<TextLine[]> {
+  const width = screenWidth(output.columns)
+  const step = guide.steps.find((one) => one.id === id) ?? guide.steps[0]
+  if (step === undefined) {
+    return endLines(guide, await readAccount(output, guide.view.snapshot.clusterId, guide.incident.progress), width)
+  }
+  if (turn === 'next') return isDry === true ? [] : nextStepLines(guide, connection, output.columns)
+  const kept = salvage === undefined ? [] : ['--salvage', salvage]
+  const accepted = id === undefined ? accept : []
+  return stoppedLines(step, turn, guide, { connection, yes: yes === true, kept, accepted, width })
+}
+
+/** docs/commands.md, "recover". */
+function recoverToJson({ performed }: Walk, { reading: { guide }, turn }: Ended): object {
+  return {
+    performed: performed.map(({ step: { id }, outcome: { isDone, text, notes } }) => ({
+      id,
+      done: isDone,
+      text,
+      notes,
+    })),
+    stopped: turn === 'next' ? null : turn,
+    steps: stepsToJson(guide),
+    totals: totalsOf(guide.incident.progress),
+  }
+}
+
+function exitOf({ reading: { guide, connected }, turn }: Ended, options: RecoverOptions): number {
+  if (turn === 'next' && options.step !== undefined) return EXIT.done
+  if (connected === null) return EXIT.unreachable
+  if (turn === 'decision' && options.yes !== true && guide.steps[0]?.kind !== 'declare') return EXIT.refused
+  return turn === 'next' && (options.dryRun === true || offlineIn(guide) === 0) ? EXIT.done : EXIT.failed
 }
 
 interface Ended {
@@ -110,7 +139,8 @@ async function dryRun({ output }: CommandContext, walk: Walk, reading: Reading):
     walk.say('', `Step ${done.length + 1} in detail:`)
     await walk.preview(step, reading)
   }
-  walk.say('', 'Dry run: nothing was sent. Later steps assume that undeclared disks are intact.')
+  const closing = 'Dry run: nothing was sent. Later steps assume that undeclared disks are intact.'
+  walk.say('', ...labelled('', closing, 0, screenWidth(output.columns)))
   return { reading, turn: 'next' }
 }
 
@@ -131,9 +161,7 @@ async function oneStep(walk: Walk, session: GuideSession, first: Reading, id: st
   }
   let reading = first
   for (let step = readyIn(reading); step !== undefined; step = readyIn(reading)) {
-    const turn = skip
-      ? await skipStep(reading.guide, step, session.ports).then((): Turn => 'next')
-      : await walk.take(step, reading)
+    const turn = skip ? await walk.skip(step, reading).then((): Turn => 'next') : await walk.take(step, reading)
     if (turn !== 'next') return { reading, turn: hasFailed(walk) ? 'failed' : turn }
     reading = await session.read()
   }
@@ -142,90 +170,4 @@ async function oneStep(walk: Walk, session: GuideSession, first: Reading, id: st
 
 function hasFailed({ performed }: Walk): boolean {
   return performed.at(-1)?.outcome.isDone === false
-}
-
-function offlineIn({ guide }: Reading): number {
-  return guide.view.snapshot.partitions.filter(({ leader }) => leader === null).length
-}
-
-/** The state of the cluster once no step is left, and what the incident has cost. */
-export async function endLines(output: Output, reading: Reading): Promise<string[]> {
-  const { view, incident } = reading.guide
-  const { partitions } = view.snapshot
-  const offline = offlineIn(reading)
-  const behind = partitions.filter(
-    ({ leader, isr, replicas }) => leader !== null && isr.length < replicas.length,
-  ).length
-  const state =
-    offline > 0
-      ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
-      : `No step is left. All ${count(partitions.length)} partitions have a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
-  return [
-    state,
-    ...(incident.progress.id === null
-      ? []
-      : accountSummary(await readAccount(output, view.snapshot.clusterId, incident.progress))),
-  ]
-}
-
-/** Why the walk has stopped at a step, and the commands that go on from there. */
-function stoppedLines(
-  step: Step,
-  turn: Turn,
-  { guide, connection }: Reading,
-  options: RecoverOptions,
-  width: number,
-): TextLine[] {
-  const say = (text: string): string[] => labelled('', text, 0, width)
-  const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
-  const again = [
-    'recover',
-    ...(options.yes === true ? ['--yes'] : []),
-    ...(options.salvage === undefined ? [] : ['--salvage', options.salvage]),
-  ]
-  const skipping = step.isOptional
-    ? [...say('Or go on without it:'), ...run('recover', '--step', step.id, '--skip')]
-    : []
-  const { action } = step
-  if (action.kind === 'declare') {
-    const declaring = [
-      'declare',
-      '--broker',
-      String(action.broker),
-      '--disks',
-      'STATE',
-      ...(action.logDir === null ? [] : ['--log-dir', action.logDir]),
-    ]
-    const paths =
-      action.question === 'mount'
-        ? 'Mount or copy the disk here. Repeat its state, and add --log-dir PATH for each log directory; without one, the next step gives the disk up:'
-        : 'Add --log-dir PATH for where a readable disk is mounted, or to name the one directory that was emptied:'
-    return [
-      ...say(`Stopped: this step needs your answer.${action.question === 'mount' ? '' : ' STATE is one of:'}`),
-      ...answerLines(step),
-      ...say(paths),
-      ...run(...declaring),
-    ]
-  }
-  if (turn === 'byHand')
-    return [
-      ...say(`Stopped: this step is yours. ${hostAdvice(step, guide)} Then run:`.replace('  ', ' ')),
-      ...run(...again),
-      ...skipping,
-    ]
-  if (turn === 'timedOut')
-    return [
-      ...say(`Stopped: the cluster did not show this step's effect in time. To wait again:`),
-      ...run(...again),
-      ...skipping,
-    ]
-  if (turn === 'failed')
-    return [...say('Stopped: this step has failed. Fix the cause, then run:'), ...run(...again), ...skipping]
-  const accept = step.accept.length === 0 ? [] : ['--accept', step.accept.join(',')]
-  const confirmed = ['recover', '--yes', ...again.slice(1).filter((word) => word !== '--yes'), ...accept]
-  return [
-    ...say('Stopped: this step is not confirmed, and nothing was sent for it. To go on:'),
-    ...run(...confirmed),
-    ...skipping,
-  ]
 }

@@ -1,6 +1,5 @@
 import { partitionName, type ReadProblem } from '../../cluster/snapshot.js'
 import { record } from '../../guide/incident-stores.js'
-import type { LiveGuide } from '../../guide/read-guide.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import { acknowledgeWiped } from '../../recovery/missing-brokers/remembered.js'
 import { type ClusterStatus, statusOf } from '../../recovery/use-cases/read-status.js'
@@ -13,7 +12,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
 import { plainText, type TextLine } from '../process/lines.js'
 import { watch } from '../process/watch.js'
-import { type GuideSession, type Reading, withGuide } from '../tasks/guide-session.js'
+import { type GuideSession, liveGuideOf, type Reading, withGuide } from '../tasks/guide-session.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { noteProblems } from '../text/noted.js'
 import { statusScreen } from '../text/status-screen.js'
@@ -47,15 +46,9 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
     })
   })
 
-async function liveGuide(session: GuideSession): Promise<LiveGuide> {
-  const reading = await session.read()
-  if (reading.connected === null) throw reading.error
-  return reading.guide
-}
-
 /** What is wiped by now is read first, so that no partition is acknowledged that was never reported. */
 async function acknowledge({ output }: CommandContext, session: GuideSession): Promise<void> {
-  const { view } = await liveGuide(session)
+  const { view } = liveGuideOf(await session.read())
   const known = await acknowledgeWiped(session.ports.memory, view.snapshot.clusterId)
   output.note(
     known.length === 0

@@ -18,6 +18,12 @@ export type Reading = { readonly connection: ConnectionOptions } & (
   | { readonly guide: Guide; readonly connected: null; readonly error: NoBrokerReachableError }
 )
 
+/** @throws NoBrokerReachableError if the steps come from the record alone */
+export function liveGuideOf(reading: Reading): LiveGuide {
+  if (reading.connected === null) throw reading.error
+  return reading.guide
+}
+
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
 export interface GuideSession {
   readonly target: Target

@@ -6,7 +6,7 @@ import { disksIn } from '../../recovery/incident/disks.js'
 import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
 import { terminalText } from '../../text/terminal-text.js'
 import { isTyped } from '../../text/wording.js'
-import { ask, mismatch } from '../process/confirm.js'
+import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { answerLines } from '../text/steps-text.js'
 
@@ -20,6 +20,8 @@ export interface Operator {
   answer(step: Step, guide: Guide): Promise<Statement | null>
   /** `phrase`: what confirms a write; null: only the step's codes are to be acknowledged. */
   confirm(step: Step, phrase: string | null): Promise<'yes' | 'skip' | 'no'>
+  /** Does a step on a broker's host at once. Absent: a person or a profile's command does it. */
+  readonly onHost?: (step: Step) => Promise<void>
 }
 
 /** With --yes, or without a terminal: it decides nothing that the options have not decided. */
@@ -40,11 +42,13 @@ export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCo
   const { output } = context
   const line = async (question: string): Promise<string> => (await ask(context, question)).trim()
   const typed = async (phrase: string, isOptional: boolean): Promise<'yes' | 'skip' | 'no'> => {
-    const answer = await line(`Type "${terminalText(phrase)}" to go on${isOptional ? ', or "skip"' : ''}: `)
-    if (isTyped(answer, phrase)) return 'yes'
-    if (isOptional && answer === 'skip') return 'skip'
-    if (answer === '') return 'no'
-    throw mismatch(answer, phrase)
+    for (;;) {
+      const answer = await line(`Type "${terminalText(phrase)}" to go on${isOptional ? ', or "skip"' : ''}: `)
+      if (isTyped(answer, phrase)) return 'yes'
+      if (isOptional && answer === 'skip') return 'skip'
+      if (answer === '') return 'no'
+      output.note('The text did not match. Try again, or press Enter to stop here.')
+    }
   }
   const paths = async (question: string): Promise<string[]> =>
     (await line(question))

@@ -1,42 +1,38 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { declarationText, declare } from '../../guide/declare.js'
-import { record } from '../../guide/incident-stores.js'
-import { performStep, skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
+import { skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
 import { planOfProduce } from '../../guide/perform-produce.js'
-import type { Performer, StepOutcome } from '../../guide/performing.js'
+import type { StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { confirmedName } from '../../recovery/confirm/election-policy.js'
-import { fillCommand } from '../../repair/repair-commands.js'
-import { endText, runCommand, succeeded } from '../../repair/run-command.js'
+import { RefusedError } from '../../recovery/refused.js'
 import { commandLines } from '../../text/command-text.js'
-import { readOnlyText } from '../../text/wording.js'
+import { counted, readOnlyText } from '../../text/wording.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import type { TextLine } from '../process/lines.js'
 import { EXAMPLES, listsEach } from '../text/grouping.js'
 import { findingsText, plannedText } from '../text/produce-text.js'
+import type { Stop } from '../text/recover-text.js'
 import { previewLines } from '../text/step-preview.js'
 import { hostAdvice, labelled, screenWidth } from '../text/steps-text.js'
-import { counted } from '../text/words.js'
-import type { Connected } from './connected.js'
 import type { GuideSession, Reading } from './guide-session.js'
+import { hostCommandOf, runHostCommand } from './host-command.js'
 import type { Operator } from './operator.js'
-import { startProgress } from './progress.js'
+import { type PerformOptions, performWithProgress } from './perform-step.js'
 
-export interface WalkOptions extends Pick<Performer, 'folders' | 'maxBytesPerSecond'> {
+export interface WalkOptions extends PerformOptions {
   readonly all: boolean
   /** Of a profile's command, and of a wait without an operator. ms */
   readonly timeLimitMs: number
   /** Between two readings while waiting. ms */
   readonly pollMs: number
-  /** Does a step on a broker's host in place of the operator. */
-  readonly onHost?: (step: Step) => Promise<void>
 }
 
-/** next: read again and go on. decision, byHand, failed, timedOut: why the walk stops at this step. */
-export type Turn = 'next' | 'decision' | 'byHand' | 'failed' | 'timedOut'
+/** next: read again and go on. */
+export type Turn = 'next' | Stop
 
 export interface Performed {
   readonly step: Step
@@ -73,14 +69,16 @@ export class Walk {
     const { action } = step
     if (step.args !== null) return this.#perform(step, reading)
     if (action.kind === 'declare') return this.#declare(step, reading)
-    if ((action.kind === 'stop' || action.kind === 'start') && !this.#awaited.has(step.id))
-      return this.#onHost(step, reading)
-    const endsByItself = action.kind === 'wait' || this.#awaited.has(step.id)
-    if (!this.operator.isPresent && !endsByItself) return 'byHand'
+    if (action.kind !== 'wait' && !this.#awaited.has(step.id)) return this.#onHost(step, reading)
     const waitedMs = performance.now() - (this.#shown?.sinceMs ?? 0)
     if (!this.operator.deliberates && waitedMs > this.options.timeLimitMs) return 'timedOut'
     await this.context.interruption.whileReading(sleep(this.options.pollMs))
     return 'next'
+  }
+
+  async skip(step: Step, { guide }: Reading): Promise<void> {
+    await skipStep(guide, step, this.session.ports)
+    this.#tell(`Skipped: ${step.title}`)
   }
 
   /** With --json stdout is for the document alone. */
@@ -101,7 +99,8 @@ export class Walk {
   #show(step: Step, { guide }: Reading): void {
     const last = this.#shown?.step
     if (last?.id === step.id) return
-    if (last?.kind === 'start' && this.#awaited.delete(last.id) && !guide.done.some(({ id }) => id === last.id)) {
+    const wasAwaited = last !== undefined && this.#awaited.delete(last.id)
+    if (wasAwaited && last.kind === 'start' && isStillDown(last, guide)) {
       this.say({ text: `The cluster has changed: do not start broker ${last.broker} yet.`, look: 'alarm' })
     }
     this.#shown = { step, sinceMs: performance.now() }
@@ -125,8 +124,9 @@ export class Walk {
       )
       this.#tell(`Recorded: ${declarationText(statement)}.`)
     } catch (error) {
-      // A mistyped path is no reason to leave the recovery.
-      if (!(error instanceof InputFileError) || !this.operator.deliberates) throw error
+      // A mistyped path or a wrong answer is no reason to leave the recovery.
+      const isMistake = error instanceof InputFileError || error instanceof RefusedError
+      if (!isMistake || !this.operator.deliberates) throw error
       this.context.output.note(error.message)
     }
     return 'next'
@@ -142,68 +142,44 @@ export class Walk {
     const answer = await this.operator.confirm(step, phrase)
     if (answer === 'no') return 'decision'
     if (answer === 'skip') {
-      await skipStep(reading.guide, step, this.session.ports)
+      await this.skip(step, reading)
       return 'next'
     }
-    if (!this.operator.deliberates || (phrase === null && step.accept.length === 0)) return { step, reading }
+    if (phrase === null && !(this.operator.deliberates && step.accept.length > 0)) return { step, reading }
     const fresh = await this.session.read()
     const still = stillAdvised(step, fresh.guide)
     if (still !== null) return { step: still, reading: fresh }
-    this.#tell('The cluster has changed since the question, and nothing was sent.')
+    this.#tell('The cluster has changed since the preview, and nothing was sent.')
     this.#shown = null
     return 'next'
   }
 
   async #onHost(step: Step, reading: Reading): Promise<Turn> {
-    const { interruption } = this.context
-    const { target, ports } = this.session
     const { guide } = reading
-    const { onHost, timeLimitMs } = this.options
-    const broker = step.broker ?? 0
-    const host = guide.view.snapshot.brokers.find(({ id }) => id === broker)?.host ?? null
-    const isFenced = step.action.kind === 'start' && step.action.isFenced
-    const name = step.kind === 'stop' ? 'stop' : isFenced ? 'restart' : 'start'
-    const commands = target.readOnly ? null : target.repairCommands
-    const filled = fillCommand(commands, name, { broker, host, logDir: '/' })
-    if (filled.kind === 'impossible') this.#tell(filled.reason)
-    if (filled.kind !== 'command' && !this.operator.isPresent) return 'byHand'
-    this.say(...previewLines(step, guide, { width: this.#width, all: this.options.all }))
+    const { isPresent, onHost } = this.operator
+    const found = hostCommandOf(step, guide, this.session.target)
+    if (typeof found === 'string') this.#tell(found)
+    const command = typeof found === 'string' ? null : found
     if (step.action.kind === 'stop' && step.action.goOffline > 0) {
       this.#tell(`${counted(step.action.goOffline, 'more partition')} will be offline until it returns.`)
     }
-    if (filled.kind === 'command') this.say('  To be run on this machine:', ...commandLines(filled.argv, this.#width))
-    const isAsked = filled.kind === 'command' || step.isOptional
-    const confirmed = isAsked
-      ? await this.#confirmed(step, reading, filled.kind === 'command' ? `${name} broker ${broker}` : null)
-      : null
-    if (typeof confirmed === 'string') return confirmed
-    this.#awaited.add(step.id)
-    if (onHost !== undefined) await onHost(step)
-    else if (filled.kind !== 'command')
-      this.#tell(`${hostAdvice(step, guide)} Waiting until the cluster shows it.`.trim())
-    else {
-      const { clusterId } = guide.view.snapshot
-      await record(ports, clusterId, {
-        type: 'step',
-        step,
-        result: 'begun',
-        text: `Running the profile's ${name} command for broker ${broker}.`,
-        at: new Date(),
-      })
-      const onLine = (line: string): void => this.context.output.note(`| ${line}`)
-      const result = await runCommand(filled.argv, { timeLimitMs, signal: interruption.signal, onLine })
-      this.#tell(`${name}: ${endText(result)}.`)
-      if (!succeeded(result)) {
-        await record(ports, clusterId, {
-          type: 'step',
-          step,
-          result: 'failed',
-          text: `${name}: ${endText(result)}.`,
-          at: new Date(),
-        })
-        return 'failed'
-      }
+    if (command === null && !isPresent) return 'byHand'
+    if (command !== null || (step.kind === 'stop' && step.isOptional)) {
+      await this.preview(step, reading)
+      if (command !== null) this.say('  To be run on this machine:', ...commandLines(command.argv, this.#width))
+      const confirmed = await this.#confirmed(step, reading, command && `${command.name} broker ${step.broker}`)
+      if (typeof confirmed === 'string') return confirmed
     }
+    if (command !== null) {
+      const ran = await runHostCommand(this.context, this.session, { step, guide }, command, this.options.timeLimitMs)
+      this.performed.push({ step, outcome: { ...ran, notes: [] } })
+      this.#tell(ran.text)
+      this.context.interruption.signal.throwIfAborted()
+      if (!ran.isDone) return 'failed'
+    } else if (onHost !== undefined) await onHost(step)
+    else this.#tell(`Do this yourself now. ${hostAdvice(step, guide)}`.trim())
+    if (onHost === undefined) this.#tell('Waiting until the cluster shows it ...')
+    this.#awaited.add(step.id)
     this.#shown = { step, sinceMs: performance.now() }
     return 'next'
   }
@@ -213,8 +189,8 @@ export class Walk {
     const { all } = this.options
     const { target } = this.session
     const { clusterId } = first.guide.view.snapshot
-    if (writesToCluster(shown) && target.readOnly) throw new CliError(EXIT.refused, readOnlyText('nothing is changed'))
     await this.preview(shown, first)
+    if (writesToCluster(shown) && target.readOnly) throw new CliError(EXIT.refused, readOnlyText('nothing is changed'))
     const amount =
       'topics' in shown.action
         ? shown.action.topics
@@ -226,39 +202,8 @@ export class Walk {
       : null
     const confirmed = await this.#confirmed(shown, first, phrase)
     if (typeof confirmed === 'string') return confirmed
-    const { step, reading } = confirmed
-    if (reading.connected === null) {
-      if (step.action.kind !== 'giveUp') throw reading.error
-      const at = new Date()
-      await record(
-        this.session.ports,
-        clusterId,
-        { type: 'diskGivenUp', broker: step.action.broker, at },
-        { type: 'step', step, result: 'done', text: step.title, at },
-      )
-      return 'next'
-    }
-    const progress = startProgress(output)
-    const isBar = output.stderrColumns !== null
-    interruption.deferTo(progress.note)
-    const outcome = await performStep(reading.guide, step, {
-      ...this.#performer(reading.connected),
-      accepted: new Set(step.accept),
-      onEvent(event) {
-        if (event.type === 'count') progress.count(step.kind, event.done, event.total)
-        // In a log the step's title and result say what the first lines and the phases of a small job would.
-        else if (event.type === 'salvage')
-          progress.salvage(isBar || event.event.type !== 'started' ? event.event : { ...event.event, partitions: 0 })
-        else if (
-          isBar ||
-          !(event.event.type === 'started' || (event.event.type === 'phase' && event.event.batches === 1))
-        )
-          progress.event(event.event)
-      },
-    }).finally(() => {
-      progress.stop()
-      interruption.deferTo(null)
-    })
+    const { step } = confirmed
+    const outcome = await performWithProgress(this.context, this.session, confirmed, this.options)
     this.performed.push({ step, outcome })
     const notes = listsEach(outcome.notes.length, all)
       ? outcome.notes
@@ -276,35 +221,15 @@ export class Walk {
   async preview(step: Step, reading: Reading): Promise<void> {
     const { all } = this.options
     const { action } = step
-    if (action.kind === 'produce' && reading.connected !== null && (this.operator.deliberates || all)) {
-      const planning = planOfProduce({ guide: reading.guide, step, action }, this.#performer(reading.connected))
-      this.say(...plannedText(await this.context.interruption.whileReading(planning), { all }))
+    if (action.kind === 'produce' && reading.connected !== null) {
+      const performer = { cluster: reading.connected.cluster, clock: systemClock, folders: this.options.folders }
+      const planning = planOfProduce({ guide: reading.guide, step, action }, performer)
+      for (const line of plannedText(await this.context.interruption.whileReading(planning), { all })) this.#tell(line)
     }
     this.say(...previewLines(step, reading.guide, { width: this.#width, all }))
   }
+}
 
-  #performer({
-    cluster,
-    journals,
-    readOnly,
-    requestTimeoutMs,
-    reportName,
-  }: Connected): Omit<Performer, 'accepted' | 'onEvent'> {
-    const { memory, progress } = this.session.ports
-    const { folders, maxBytesPerSecond } = this.options
-    const stop = this.context.interruption.signal
-    return {
-      cluster,
-      journals,
-      memory,
-      progress,
-      clock: systemClock,
-      folders,
-      clusterName: reportName,
-      readOnly,
-      requestTimeoutMs,
-      maxBytesPerSecond,
-      stop,
-    }
-  }
+function isStillDown({ broker }: Step, { view }: Reading['guide']): boolean {
+  return view.snapshot.brokers.some(({ id, state }) => id === broker && state === 'down')
 }

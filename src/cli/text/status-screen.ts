@@ -29,9 +29,10 @@ const NAMED_BROKERS = 6
 /** What is wrong, the path and the next step on one screen. `status` null: no broker answers. */
 export function statusScreen(status: ClusterStatus | null, guide: Guide, options: ScreenOptions): TextLine[] {
   const width = screenWidth(options.columns)
-  const facts = (
-    status === null ? [['Brokers', 'none answers; these steps come from the incident record']] : factsOf(status, guide)
-  ).flatMap(([label = '', text = '']) => labelled(label, text, LABEL_WIDTH, width))
+  const facts =
+    status === null
+      ? labelled('Brokers', 'none answers; these steps come from the incident record', LABEL_WIDTH, width)
+      : factLines(status, guide, width)
   const top = [...headingOf(guide.view.snapshot, options, width), ...facts]
   if (guide.steps.length === 0) return [...top, ...(status === null ? [] : labelled('', verdictOf(status), 0, width))]
   const next = nextStepLines(guide, options.connection, options.columns)
@@ -54,7 +55,8 @@ function someBrokers(ids: readonly number[]): string {
   return ids.length > NAMED_BROKERS ? counted(ids.length, 'broker') : brokerList(ids)
 }
 
-function factsOf(status: ClusterStatus, { incident, steps }: Guide): string[][] {
+/** What is wrong, one labelled row for each subject. */
+export function factLines(status: ClusterStatus, { incident, steps }: Guide, width: number): string[] {
   const { snapshot, offline, underMinIsr, underReplicated, failedLogDirs, reachability, alarms } = status
   const total = snapshot.partitions.length
   const some = (partitions: readonly TopicPartition[], what: string): string[] =>
@@ -105,7 +107,7 @@ function factsOf(status: ClusterStatus, { incident, steps }: Guide): string[][] 
     ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (--all explains)`],
     ['Unsure', reachability.viewIsOld ?? ''],
   ]
-  return rows.filter(([, text]) => text !== '')
+  return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
 }
 
 function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus): string {

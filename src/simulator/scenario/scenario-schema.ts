@@ -80,6 +80,8 @@ const broker = z.strictObject({
    * answered with error 72 (LISTENER_NOT_FOUND).
    */
   notOnListener: z.boolean().optional(),
+  /** What the operator of `demo` declares about the broker, or about its failed directories. The simulator ignores it. */
+  disks: z.enum(['intact', 'emptied', 'readable', 'gone']).optional(),
 })
 
 const brokerOnly = z.union([id, z.strictObject({ broker: id })])

@@ -15,10 +15,9 @@ const onA = (end: number) => log(0, end, EPOCHS)
  */
 export const failingDirectory: NamedScenario = {
   clusterId: 'SIMULATED-failing-directory',
-  teaches:
-    'a directory of broker 1 fails after 12 s: 2 and enter lead through its repair; replaced blindly it wipes clicks-0',
+  teaches: 'a directory of broker 1 fails after 12 s: elect before you replace the disk, or it wipes clicks-0',
   brokers: [
-    broker(1, { logDirs: ['/data/a', '/data/b'] }),
+    broker(1, { logDirs: ['/data/a', '/data/b'], disks: 'readable' }),
     broker(2, { logDirs: ['/data/a', '/data/b'] }),
     broker(3, { logDirs: ['/data/a', '/data/b'] }),
   ],

@@ -5,7 +5,7 @@ import { broker, EMPTY, healthy, log, type NamedScenario, offline } from './part
 export const longestIsNotBest: NamedScenario = {
   clusterId: 'SIMULATED-longest-is-not-best',
   teaches: 'the longest log is not the best one: what it holds beyond the others was never agreed',
-  brokers: [broker(1), broker(2), broker(3, { state: 'down', stopped: 'kill' })],
+  brokers: [broker(1), broker(2), broker(3, { state: 'down', stopped: 'kill', disks: 'gone' })],
   topics: [
     {
       name: 'orders',
@@ -41,7 +41,7 @@ export const longestIsNotBest: NamedScenario = {
 /** Two leaders wrote without each other: whichever is elected, the other's records are cut. */
 export const saveFirst: NamedScenario = {
   clusterId: 'SIMULATED-save-first',
-  teaches: 'logs that parted: look at the records (v), elect: what is cut is saved first, and can be produced again',
+  teaches: 'logs that diverged: what an election cuts is saved first, and produced again',
   brokers: [broker(1), broker(2), broker(3)],
   topics: [
     {
@@ -173,7 +173,7 @@ export const failedDirectory: NamedScenario = {
 
 export const waitForTheReturn: NamedScenario = {
   clusterId: 'SIMULATED-wait-for-the-return',
-  teaches: 'the last leader comes back by itself after half a minute: waiting loses nothing, electing does',
+  teaches: 'the last leader can come back: its return loses nothing, and an election would',
   brokers: [broker(1, { state: 'down' }), broker(2), broker(3)],
   topics: [
     {
@@ -219,8 +219,13 @@ export const waitForTheReturn: NamedScenario = {
 
 export const nobodyCanServe: NamedScenario = {
   clusterId: 'SIMULATED-nobody-can-serve',
-  teaches: 'no replica can be elected, or only an empty one: what needs a decision, and why',
-  brokers: [broker(1), broker(2, { state: 'down' }), broker(3, { state: 'down' }), broker(4, { state: 'fenced' })],
+  teaches: 'no replica can be elected, or only an empty one: bring the partition back, then refill it from a disk',
+  brokers: [
+    broker(1),
+    broker(2, { state: 'down', disks: 'readable' }),
+    broker(3, { state: 'down', disks: 'gone' }),
+    broker(4, { state: 'fenced' }),
+  ],
   topics: [
     {
       name: 'audit',
@@ -247,8 +252,8 @@ export const nobodyCanServe: NamedScenario = {
 
 export const slowAndSilent: NamedScenario = {
   clusterId: 'SIMULATED-slow-and-silent',
-  teaches: 'broker 3 takes requests for logs and never answers: a late broker is no candidate, and that is said',
-  brokers: [broker(1), broker(2, { responseDelayMs: 400 }), broker(3), broker(4, { state: 'down' })],
+  teaches: 'broker 3 never reports its logs: after 30 s the election goes on without it, if you accept that',
+  brokers: [broker(1), broker(2, { responseDelayMs: 400 }), broker(3), broker(4, { state: 'down', disks: 'gone' })],
   topics: [
     {
       name: 'events',

@@ -1,9 +1,9 @@
 import { broker, EMPTY, healthy, log, type NamedScenario, offline } from './parts.js'
 
-/** A whole bad night on six brokers: a rack without power, a failed disk, an emptied last leader, and help that comes late. */
+/** A whole bad night on six brokers: a rack without power, a failed disk and an emptied last leader. */
 export const nightShift: NamedScenario = {
   clusterId: 'SIMULATED-night-shift',
-  teaches: 'a whole bad night: read the alarms first, elect what is safe, leave the rest with its reason',
+  teaches: 'a whole bad night: stop the danger, save what differs, then start brokers in order',
   personality: 'stock',
   brokers: [
     broker(1, { rack: 'a', state: 'down', stopped: 'kill' }),
@@ -148,7 +148,7 @@ export const nightShift: NamedScenario = {
           },
           { elr: [1], lastKnownElr: [1] },
         ),
-        // Broker 2 led last; it comes back after a minute, with everything.
+        // Broker 2 led last; it has everything.
         offline(
           1,
           [2, 4, 5],
@@ -222,5 +222,4 @@ export const nightShift: NamedScenario = {
     { id: 'billing', offsets: [{ topic: 'payments', partition: 0, offset: 7395, leaderEpoch: 4 }] },
     { id: 'payment-export', offsets: [{ topic: 'payments', partition: 0, offset: 7100, leaderEpoch: 4 }] },
   ],
-  events: [{ afterMs: 60_000, brokerUp: 2 }],
 }

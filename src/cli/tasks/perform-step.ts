@@ -1,0 +1,69 @@
+import { record } from '../../guide/incident-stores.js'
+import { performStep } from '../../guide/perform.js'
+import type { Performer, StepEvent, StepOutcome } from '../../guide/performing.js'
+import { systemClock } from '../../lib/clock.js'
+import type { Step } from '../../recovery/advice/step.js'
+import type { CommandContext } from '../process/context.js'
+import type { GuideSession, Reading } from './guide-session.js'
+import { type Progress, startProgress } from './progress.js'
+
+export type PerformOptions = Pick<Performer, 'folders' | 'maxBytesPerSecond'>
+
+/** Does a confirmed step with its progress on stderr. A signal lets it end in order. */
+export async function performWithProgress(
+  { output, interruption }: CommandContext,
+  { ports }: GuideSession,
+  { step, reading }: { readonly step: Step; readonly reading: Reading },
+  { folders, maxBytesPerSecond }: PerformOptions,
+): Promise<StepOutcome> {
+  if (reading.connected === null) {
+    if (step.action.kind !== 'giveUp') throw reading.error
+    const at = new Date()
+    const { broker } = step.action
+    const text = `Gave up what only the disk of broker ${broker} holds.`
+    const { clusterId } = reading.guide.view.snapshot
+    await record(
+      ports,
+      clusterId,
+      { type: 'diskGivenUp', broker, at },
+      { type: 'step', step, result: 'done', text, at },
+    )
+    return { isDone: true, text, notes: [] }
+  }
+  const { cluster, journals, readOnly, requestTimeoutMs, reportName } = reading.connected
+  const progress = startProgress(output)
+  // The signal's own line speaks of batches and assignments, which only an election has.
+  interruption.deferTo(step.kind === 'elect' ? progress.note : () => progress.note('Stopping cleanly, please wait.'))
+  try {
+    return await performStep(reading.guide, step, {
+      cluster,
+      journals,
+      memory: ports.memory,
+      progress: ports.progress,
+      clock: systemClock,
+      folders,
+      clusterName: reportName,
+      readOnly,
+      requestTimeoutMs,
+      maxBytesPerSecond,
+      stop: interruption.signal,
+      accepted: new Set(step.accept),
+      onEvent: (event) => show(progress, step, event, output.stderrColumns !== null),
+    })
+  } finally {
+    progress.stop()
+    interruption.deferTo(null)
+  }
+}
+
+/** Without a bar, the step's title and result already say what the first line and the phases of a small job would. */
+function show(progress: Progress, { kind }: Step, happened: StepEvent, isBar: boolean): void {
+  if (happened.type === 'count') progress.count(kind, happened.done, happened.total)
+  else if (happened.type === 'salvage') {
+    const { event } = happened
+    progress.salvage(isBar || event.type !== 'started' ? event : { ...event, partitions: 0 })
+  } else {
+    const { event } = happened
+    if (isBar || !(event.type === 'started' || (event.type === 'phase' && event.batches === 1))) progress.event(event)
+  }
+}

@@ -1,0 +1,97 @@
+import type { Guide } from '../../guide/read-guide.js'
+import type { Account } from '../../history/account.js'
+import { accountSummary } from '../../history/account-parts.js'
+import type { Action, Step } from '../../recovery/advice/step.js'
+import { count, counted } from '../../text/wording.js'
+import type { ConnectionOptions } from '../options/connection.js'
+import { runLines } from './command-line.js'
+import { answerLines, hostAdvice, labelled } from './steps-text.js'
+
+/** Why a walk stops at a step. */
+export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
+
+export function offlineIn({ view }: Guide): number {
+  return view.snapshot.partitions.filter(({ leader }) => leader === null).length
+}
+
+/** The state of the cluster once no step is left, and what the incident has cost. */
+export function endLines(guide: Guide, account: Account, width: number): string[] {
+  const { partitions } = guide.view.snapshot
+  const offline = offlineIn(guide)
+  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
+  const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
+  const state =
+    offline > 0
+      ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
+      : `No step is left. ${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
+  const cost = guide.incident.progress.id === null ? [] : accountSummary(account)
+  return [state, ...cost].flatMap((line) => labelled('', line, 0, width))
+}
+
+/** How to run `recover` again. */
+export interface Rerun {
+  readonly connection: ConnectionOptions
+  readonly yes: boolean
+  /** The options that this run was given and the next one needs, such as --salvage. */
+  readonly kept: readonly string[]
+  readonly accepted: readonly string[]
+  readonly width: number
+}
+
+/** Why the walk has stopped at a step, and the commands that go on from there. */
+export function stoppedLines(step: Step, stop: Stop, guide: Guide, rerun: Rerun): string[] {
+  const { connection, width, kept } = rerun
+  const say = (text: string): string[] => labelled('', text, 0, width)
+  const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
+  const accept = (codes: readonly string[]): string[] => (codes.length === 0 ? [] : ['--accept', codes.join(',')])
+  const again = run('recover', ...(rerun.yes ? ['--yes'] : []), ...accept(rerun.accepted), ...kept)
+  const skipping = step.isOptional
+    ? [...say('Or go on without it:'), ...run('recover', '--step', step.id, '--skip')]
+    : []
+  if (step.action.kind === 'declare') return declareLines(step, step.action, rerun)
+  switch (stop) {
+    case 'byHand':
+      return [
+        ...say(['Stopped: do this step yourself.', hostAdvice(step, guide), 'Then run:'].filter(Boolean).join(' ')),
+        ...again,
+        ...skipping,
+      ]
+    case 'timedOut':
+      return [
+        ...say("Stopped: the cluster did not show this step's effect in time. To wait again:"),
+        ...again,
+        ...skipping,
+      ]
+    case 'failed':
+      return [...say('Stopped: this step has failed. Fix the cause, then run:'), ...again, ...skipping]
+    case 'decision':
+      // --step, so that these codes acknowledge nothing in a later step that no one has seen.
+      return [
+        ...say('Stopped: this step is not confirmed, and nothing was sent for it. To confirm it:'),
+        ...run('recover', '--step', step.id, '--yes', ...accept(step.accept), ...kept),
+        ...skipping,
+      ]
+  }
+}
+
+function declareLines(
+  step: Step,
+  { broker, logDir, question }: Action & { readonly kind: 'declare' },
+  { connection, width }: Rerun,
+): string[] {
+  const say = (text: string): string[] => labelled('', text, 0, width)
+  const hints = {
+    mount:
+      'Mount or copy the disk here. Repeat its STATE, and add --log-dir PATH for each log directory. Without a path, the next step gives the disk up.',
+    down: 'Add --log-dir PATH for a readable disk, or if only one directory was emptied.',
+    directory: 'For a readable disk, add a second --log-dir with its path on this machine.',
+    returned: 'Add --log-dir PATH if only one directory was emptied.',
+  }
+  const directory = logDir === null ? [] : ['--log-dir', logDir]
+  return [
+    ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
+    ...answerLines(step),
+    ...say(hints[question]),
+    ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
+  ]
+}
