@@ -13,7 +13,7 @@ export const PROGRAMS: Readonly<Record<string, BuildProgram>> = {
   'kafka-unclean-recovery': kafkaUncleanRecovery,
 }
 
-function contextOf(program: string, json: boolean, stdout: string[], stderr: string[]): CommandContext {
+export function contextOf(program: string, json: boolean, stdout: string[], stderr: string[]): CommandContext {
   return {
     program,
     interruption: {

@@ -20,8 +20,8 @@ import { endLines, offlineIn } from '../text/recover-text.js'
 import { factLines } from '../text/status-screen.js'
 import { labelled, screenWidth } from '../text/steps-text.js'
 
-/** In place of the default 30 s, which every reading would wait for a broker that never answers. ms */
-const SILENT_TIMEOUT_MS = 2_000
+/** In place of the default 10 s, which every reading would wait for a broker that never answers. ms */
+const SILENT_TIMEOUT_MS = 5_000
 
 /** `recover` on a simulated cluster, with an operator who plays the part. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {
@@ -36,7 +36,7 @@ async function play(context: CommandContext, session: GuideSession, stage: Stage
   const walk = new Walk(context, session, demoOperator(stage), walkOptions(folder))
   const width = screenWidth(output.columns)
   const say = (text: string): void => walk.say(...labelled('', text, 0, width))
-  say(`${scenario.clusterId}: "kafka-recovery recover", with the demo as operator.`)
+  say(`${scenario.clusterId}: the demo plays the operator of "recover".`)
   for (const { failLogDir } of scenario.events ?? []) {
     if (failLogDir === undefined) continue
     await simulator.apply({ failLogDir })

@@ -14,7 +14,6 @@ import { plainText, type TextLine } from '../process/lines.js'
 import { watch } from '../process/watch.js'
 import { type GuideSession, liveGuideOf, type Reading, withGuide } from '../tasks/guide-session.js'
 import { clusterHeading } from '../text/cluster-heading.js'
-import { noteProblems } from '../text/noted.js'
 import { statusScreen } from '../text/status-screen.js'
 import { statusText } from '../text/status-text.js'
 import { nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
@@ -126,6 +125,8 @@ function show(
   const { name, readOnly } = target
   const width = output.columns
   const problems = snapshot.problems.filter(({ code }) => !SHOWN_ABOVE.has(code))
+  const errors = reading.connected === null ? [`${program}: ${messageOf(reading.error)}`] : []
+  const above = [...errors, ...new Set(problems.map(({ text }) => `warning: ${text}`))]
   const [heading = '', ...lines]: TextLine[] =
     options.all === true && current !== null
       ? [
@@ -137,12 +138,11 @@ function show(
           ...(guide.steps.length === 0 ? [] : ['', ...wholePathLines(guide, screenWidth(width)), '']),
           ...nextStepLines(guide, connection, width),
         ]
-      : statusScreen(current, guide, { name, readOnly, connection, columns: width, used: 2 * problems.length })
+      : statusScreen(current, guide, { name, readOnly, connection, columns: width, above })
   const block = lines.map(plainText).join('\n')
   if (block !== shown) {
     // Before the text, whose last lines are the next step.
-    if (reading.connected === null) output.note(`${program}: ${messageOf(reading.error)}`)
-    noteProblems(output, problems)
+    for (const line of above) output.note(line)
     output.text(shown === null ? [heading, ...lines] : ['', heading, ...lines])
   }
   return block

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import { STEP_CODES } from '../../recovery/advice/step.js'
+import { STEP_CODES, type StepCode } from '../../recovery/advice/step.js'
 import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption } from '../options/salvage.js'
@@ -19,6 +19,11 @@ States:
 Not sure whether a disk was replaced? On the broker's host, run "ls -l" in a
 directory of log.dirs. The original has partition folders from before the outage.`
 
+/** A script joins a step's `accept` with commas, and most steps have none. */
+function stepCodes(text: string, before: readonly StepCode[] | undefined): readonly StepCode[] {
+  return text === '' ? (before ?? []) : codesAmong(STEP_CODES)(text, before)
+}
+
 /** `recover` and `declare`: the guided recovery. */
 export function guideCommands(program: Command, run: Run): void {
   run(
@@ -26,9 +31,7 @@ export function guideCommands(program: Command, run: Run): void {
       .description('walk through the steps that status lists, from any point')
       .addOption(option('--dry-run', 'print the whole path; send nothing that writes'))
       .addOption(option('--yes', 'do not ask; stop at the first step that needs a decision'))
-      .addOption(
-        option('--accept <code,...>', `acknowledge these: ${STEP_CODES.join(', ')}`).argParser(codesAmong(STEP_CODES)),
-      )
+      .addOption(option('--accept <code,...>', `acknowledge these: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
       .addOption(option('--step <id>', 'do only this step, if it is the next one'))
       .addOption(option('--skip', 'with --step: leave this optional step out'))
       .addOption(

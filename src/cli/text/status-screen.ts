@@ -4,9 +4,11 @@ import { partitionsText } from '../../recovery/advice/text.js'
 import { alarmSubject } from '../../recovery/missing-brokers/alarm.js'
 import { declaredBrokers } from '../../recovery/missing-brokers/declarations.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
+import { displayWidth } from '../../text/display-width.js'
 import { brokerList, count, counted, utcText } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
-import type { TextLine } from '../process/lines.js'
+import { plainText, type TextLine } from '../process/lines.js'
+import { wrapLine } from '../process/wrap.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
 
 export interface ScreenOptions {
@@ -16,8 +18,8 @@ export interface ScreenOptions {
   readonly connection: ConnectionOptions
   /** Of the terminal; null: a pipe. */
   readonly columns: number | null
-  /** Lines that are on the screen already. */
-  readonly used?: number
+  /** The lines that stand above it, on stderr. */
+  readonly above: readonly string[]
 }
 
 const LABEL_WIDTH = 12
@@ -37,9 +39,16 @@ export function statusScreen(status: ClusterStatus | null, guide: Guide, options
   if (guide.steps.length === 0) return [...top, ...(status === null ? [] : labelled('', verdictOf(status), 0, width))]
   const next = nextStepLines(guide, options.connection, options.columns)
   const title = 'THE WAY BACK (status --all has every reason and partition)'
+  const head = [...top, '', title]
   // One row is left for the prompt.
-  const rows = SCREEN.rows - 1 - (options.used ?? 0) - top.length - next.length - 3
-  return [...top, '', title, ...pathLines(guide, width, Math.max(LEAST_ROWS, rows)), '', ...next]
+  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
+  return [...head, ...pathLines(guide, width, Math.max(LEAST_ROWS, rows)), '', ...next]
+}
+
+/** A terminal breaks a warning at its words, and a long path anywhere. */
+function rowsOf(lines: readonly TextLine[], width: number): number {
+  const broken = lines.flatMap((line) => wrapLine(plainText(line), width))
+  return broken.reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / width)), 0)
 }
 
 function headingOf(
@@ -71,7 +80,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Guide, wid
       ? []
       : [`${count(underReplicated.length)} under-replicated`]),
   ]
-  const brokers = (['down', 'fenced', 'unreachable', 'up'] as const).flatMap((state) => {
+  const brokers = (['up', 'down', 'fenced', 'unreachable'] as const).flatMap((state) => {
     const ids = snapshot.brokers.filter((broker) => broker.state === state).map(({ id }) => id)
     if (state === 'up') return [`${count(ids.length)} of ${count(snapshot.brokers.length)} up`]
     return ids.length === 0 ? [] : [`${someBrokers(ids)} ${state.toUpperCase()}`]
@@ -98,7 +107,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Guide, wid
   const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
   const rows = [
     ['Partitions', partitions.join('; ')],
-    ['Brokers', brokers.join('; ')],
+    ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
     ['Disks', disks.join('; ')],
     [
       'Consumers',

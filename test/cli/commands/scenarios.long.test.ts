@@ -1,0 +1,41 @@
+import { describe, expect, test } from 'vitest'
+import { listNamedScenarios } from '../../../src/simulator/scenarios/named.js'
+import { documentOf, ownFolder, recovery } from '../harness.js'
+import { unwrapped } from '../played.js'
+import { expectOneScreenThroughout } from './status-screen.js'
+
+ownFolder()
+
+/** What each demo has to show, in this order, to teach its lesson. */
+const LESSONS: Readonly<Record<string, RegExp>> = {
+  'night-shift': /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Produced [\d,]+ records again/,
+  'longest-is-not-best': /Save 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
+  'save-first': /Save .*Elect .*Produced 601 records again/,
+  'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
+  'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1/,
+  'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,
+  'failed-directory': /^(?!.*\] Elect).*Start broker 1 with \/data\/b repaired/,
+  'nobody-can-serve': /back EMPTY.*Produced [\d,]+ records again/,
+  'slow-and-silent': /Wait for broker 3 .*Elect broker 2 .* unread /,
+  designated: /^(?!.*\] Stop).*Elect broker 2 .*ledger-0/,
+}
+
+describe.each(listNamedScenarios().map(({ name }) => name))('%s', (name) => {
+  test('the demo teaches its lesson, and ends with every partition led', async () => {
+    const ran = await recovery('demo', '--scenario', name, '--json')
+    expect(documentOf(ran).statusAfter.offlinePartitions, ran.stderr).toEqual([])
+    expect(unwrapped(ran.stderr)).toMatch(LESSONS[name] ?? /a lesson for this scenario/)
+    expect(ran.exit).toBe(0)
+  })
+
+  test('status fits one screen at every step', () =>
+    expectOneScreenThroughout(name, ...(name === 'slow-and-silent' ? ['--request-timeout-ms', '5000'] : [])))
+})
+
+test('the default demo takes one command and under 800 words to a healthy cluster', async () => {
+  const { exit, stdout, stderr } = await recovery('demo')
+  expect(exit).toBe(0)
+  expect(stdout).toMatch(/^SIMULATED-night-shift/)
+  expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
+  expect(`${stdout} ${stderr}`.trim().split(/\s+/).length).toBeLessThan(800)
+})

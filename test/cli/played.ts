@@ -1,0 +1,80 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { onTestFinished, vi } from 'vitest'
+import { demoOperator } from '../../src/cli/tasks/demo-operator.js'
+import { withGuide } from '../../src/cli/tasks/guide-session.js'
+import type { Operator } from '../../src/cli/tasks/operator.js'
+import { Walk } from '../../src/cli/tasks/walk.js'
+import type { Step } from '../../src/recovery/advice/step.js'
+import { checkScenario } from '../../src/simulator/scenario.js'
+import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
+import { WRITES } from './harness.js'
+import { contextOf, runInProcess } from './in-process.js'
+
+type Result = Awaited<ReturnType<typeof runInProcess>>
+
+/** A simulated cluster with a state folder of its own, and the command line in this process. */
+export interface Played {
+  readonly simulator: RunningSimulator
+  readonly folder: string
+  /** Every broker, also those that are down. */
+  readonly server: readonly string[]
+  /** The names of the requests so far that change the cluster. */
+  readonly writes: readonly string[]
+  run(...args: readonly string[]): Promise<Result>
+  /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
+  walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
+}
+
+export async function played(given: object, ...connection: readonly string[]): Promise<Played> {
+  const scenario = checkScenario(given, 'test')
+  const folder = await mkdtemp(join(tmpdir(), 'cli-test-'))
+  const writes: string[] = []
+  const simulator = await startSimulator(
+    { ...scenario, events: [] },
+    { onRequest: ({ api }) => void (WRITES.includes(api) && writes.push(api)) },
+  )
+  vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, 'home'))
+  onTestFinished(async () => {
+    vi.unstubAllEnvs()
+    await simulator.stop()
+    await rm(folder, { recursive: true, force: true })
+  })
+  const bootstrapServer = [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`).join()
+  const server = ['--bootstrap-server', bootstrapServer, ...connection]
+  const timeout = connection.indexOf('--request-timeout-ms')
+  const options = { bootstrapServer, ...(timeout < 0 ? {} : { requestTimeoutMs: Number(connection[timeout + 1]) }) }
+  const folders = {
+    salvages: join(folder, 'saved'),
+    salvageIndex: join(folder, 'index'),
+    reports: join(folder, 'reports'),
+  }
+  return {
+    simulator,
+    folder,
+    server,
+    writes,
+    run: (...args) => runInProcess(['kafka-recovery', ...args, ...server]),
+    walk(before = async () => true, operator = {}) {
+      const said: string[] = []
+      const context = contextOf('kafka-recovery', false, said, said)
+      const playing = { ...demoOperator({ simulator, scenario, folder }), ...operator }
+      return withGuide(context, options, async (session) => {
+        const limits = { all: false, timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: null }
+        const walk = new Walk(context, session, playing, { ...limits, folders })
+        for (;;) {
+          const reading = await session.read()
+          const [step] = reading.guide.steps
+          const goesOn = step !== undefined && (await before(step)) && (await walk.take(step, reading)) === 'next'
+          if (!goesOn) return said.join('\n')
+        }
+      })
+    },
+  }
+}
+
+/** A text without the breaks that fit it to the screen. */
+export function unwrapped(text: string): string {
+  return text.replace(/\s+/g, ' ')
+}
