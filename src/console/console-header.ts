@@ -11,7 +11,7 @@ import { attempted, isSaving, phaseText } from './model/run-progress.js'
 import { partitionsText } from './planning/plan-words.js'
 import { waitingText } from './planning/waiting.js'
 import { dirNotices } from './repairing/dir-notices.js'
-import { cameTrueLines } from './screens/alarm/came-true.js'
+import { cameTrueLines } from './screens/activity/came-true.js'
 import { TABS, tabOf } from './screens/tabs.js'
 import { colourToken } from './terminal/theme.js'
 

@@ -4,18 +4,20 @@ import type { LiveDiagnosis } from '../recovery/use-cases/live-diagnosis.js'
 import type { ConsoleData, Place } from './model/console-data.js'
 import { withOffline } from './model/offline-history.js'
 import { SAVE_FIRST } from './model/saving-state.js'
+import type { LiveSteps } from './model/services.js'
 import { followPlan } from './planning/follow.js'
 import { followWaiting } from './planning/waiting.js'
-import { followAlarms } from './screens/alarm/followed-alarms.js'
+import { withAlarmsOf } from './screens/recovery/alarm-actions.js'
 
 /** Anyone who reads the cluster. */
 export interface Readers {
   readonly watcher: Pick<Watcher, 'current'>
   readonly live: Pick<LiveDiagnosis, 'current' | 'notices'>
+  readonly steps: Pick<LiveSteps, 'current'>
 }
 
 /** What a console knows when it opens. */
-export function firstData(place: Place, { watcher, live }: Readers, now: Date): ConsoleData {
+export function firstData(place: Place, { watcher, live, steps }: Readers, now: Date): ConsoleData {
   return {
     place,
     now,
@@ -26,7 +28,9 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     offlineHistory: [],
     draft: null,
     firstReadAt: null,
-    alarmsFollowed: [],
+    steps: steps.current(),
+    stepRun: null,
+    alarmOpened: null,
     sent: [],
     requestsSent: 0,
     ran: [],
@@ -59,13 +63,15 @@ export function followed(data: ConsoleData): ConsoleData {
 }
 
 /** The data with what was read last. */
-export function asRead(data: ConsoleData, { watcher, live }: Readers): ConsoleData {
+export function asRead(data: ConsoleData, { watcher, live, steps }: Readers): ConsoleData {
   const diagnosis = live.current()
   const watched = watcher.current()
-  const read = {
+  return {
     ...data,
     watched,
     diagnosis,
+    alarmOpened: diagnosis === data.diagnosis ? data.alarmOpened : withAlarmsOf(data.alarmOpened, diagnosis),
+    steps: steps.current(),
     notices: live.notices(),
     offlineHistory:
       diagnosis === null || watched.snapshot === null
@@ -74,5 +80,4 @@ export function asRead(data: ConsoleData, { watcher, live }: Readers): ConsoleDa
     draft: data.draft ?? (diagnosis === null ? null : emptyDraft(diagnosis.clusterId)),
     firstReadAt: data.firstReadAt ?? watched.snapshot?.readAt ?? null,
   }
-  return followAlarms(read, data)
 }

@@ -20,6 +20,7 @@ import { findLeftOrders } from './restoring/left-orders.js'
 import { createScreens, FIRST_SCREEN } from './screens/all.js'
 import { everywhereActions } from './screens/everywhere.js'
 import { prefetchFilterText } from './screens/listing/partition-cells.js'
+import { followSteps } from './steps/live-steps.js'
 import type { Terminal } from './terminal/terminal.js'
 
 export interface OpenOptions {
@@ -35,6 +36,7 @@ export interface OpenOptions {
   readonly salvagesFolder: string
   /** Which brokers were seen with empty logs, from run to run, as the command line keeps it. */
   readonly memory: SeenEmptyStorage
+  readonly guidePorts: ConsoleServices['guidePorts']
   /** Folder of what was seen of log directories, and of the commands that were run for repairs. */
   readonly seenFolder: string
   readonly method: MethodChoice
@@ -73,7 +75,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     },
     systemClock,
   )
-  const { journals, memory } = options
+  const { journals, memory, guidePorts } = options
   const { readOnly } = place
   const base = {
     cluster,
@@ -85,12 +87,23 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     reportsFolder,
     clusterName: place.name,
     memory,
+    guidePorts,
   }
   const runs = createRuns(base)
+  const steps = followSteps({
+    cluster,
+    watcher,
+    live,
+    ports: guidePorts,
+    durationMs: requestTimeoutMs,
+    timers: monotonicTimers,
+    isBusy: () => runs.underWay !== null,
+  })
+  const readers = { watcher, live, steps }
   const drafts = nodeDraftStorage(options.draftFolder)
   const { notes, ...repairs } = openRepairs(cluster, watcher, options)
   const { salvagesFolder } = options
-  const services: ConsoleServices = { ...base, salvagesFolder, watcher, drafts, method, runs, repairs }
+  const services: ConsoleServices = { ...base, salvagesFolder, watcher, steps, drafts, method, runs, repairs }
   const leaving = createLeaving(runs)
   const keeper = createDraftKeeper(drafts)
   const running = runConsole<ConsoleData>({
@@ -98,7 +111,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     screens: createScreens(services),
     actions: [...everywhereActions(services), ...appActions(services, leaving)],
     first: FIRST_SCREEN,
-    data: firstData(place, { watcher, live }, new Date()),
+    data: firstData(place, readers, new Date()),
     follow: followed,
     header: headerOf,
     onQuit: leaving.quit,
@@ -112,14 +125,17 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
   const lookForJournals = () => {
     if (control.data.diagnosis === null || runs.underWay !== null || performance.now() < journalsDue) return
     journalsDue = performance.now() + FULL_READ_MS
-    void findLeftOrders(control, services)
+    const before = control.data.unfinished.length
+    void findLeftOrders(control, services).then(() => {
+      if (control.data.unfinished.length !== before) steps.outdate()
+    })
   }
   const changed = () => {
     // That all is read is what the operator waits for: it does not wait for the turn of data (10 s where the screen is spoken).
     const allRead = isComplete(live.current()) && !isComplete(control.data.diagnosis)
     control.update(
       (data) => ({
-        ...asRead(data, { watcher, live }),
+        ...asRead(data, readers),
         noted: notes.current(),
         notingProblem: notes.problem(),
       }),
@@ -128,15 +144,18 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     prepareWords(control.data.diagnosis?.partitions ?? [])
     keeper.tick(control)
     repairs.keeper.tick(control)
+    steps.look()
     lookForJournals()
   }
   const stopWatching = watcher.subscribe(changed)
   const stopListening = live.subscribe(changed)
   const stopNotes = notes.subscribe(changed)
+  const stopSteps = steps.subscribe(() => control.update((data) => ({ ...data, steps: steps.current() })))
   const clock = setInterval(() => {
-    control.update((data) => ({ ...data, now: new Date() }))
+    control.update((data) => ({ ...data, now: new Date(), steps: steps.current() }))
     keeper.tick(control)
     repairs.keeper.tick(control)
+    steps.look()
     lookForJournals()
   }, CLOCK_MS)
   try {
@@ -152,6 +171,8 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     clearInterval(clock)
     stopListening()
     stopNotes()
+    stopSteps()
+    steps.stop()
     stopWatching()
     notes.stop()
     repairs.keeper.stop()

@@ -81,9 +81,11 @@ test('no screen advises the start of a broker that was seen empty', async () => 
     ),
   ]
   const shown = frames.map(({ text }) => text).join('\n')
-  expect(shown).toContain('Do NOT start broker 6')
-  expect(advisedStarts(shown)).not.toContain(6)
-  expect(data.diagnosis?.overview.advice).toMatchObject({ lines: [{ broker: 1 }, { broker: 2 }] })
+  expect(shown).toMatch(/Do NOT start brokers [\d, ]+ and 6 yet/)
+  expect(advisedStarts(frames[0]?.text.replace(/ THEN .*/s, '') ?? '')).not.toContain(6)
+  const ids = data.steps.guide?.steps.map(({ id }) => id) ?? []
+  expect(ids).toContain('elect')
+  expect(ids.indexOf('start-6')).toBeGreaterThan(ids.indexOf('elect'))
 })
 
 test('status --json says to save an unread disk before its broker starts, and a plan advises no start', async () => {

@@ -20,6 +20,7 @@ import {
   unclean,
   WRITES,
 } from '../cli/harness.js'
+import { memoryPorts } from '../console/steps-on.js'
 import { OPTIONS, RESTORE_OPTIONS } from '../recovery/apply/recovery-bench.js'
 import { batch } from '../salvage/made-salvage.js'
 
@@ -123,6 +124,7 @@ describe('use cases that were told nothing of it', () => {
     const { plan, context } = await planRecovery(session, ALL, { ...PLANNING, method: 'auto' })
     const live = { electing: () => () => {}, readNow: async () => {} } as unknown as RunServices['live']
     const runs = createRuns({
+      guidePorts: memoryPorts(),
       cluster: session,
       live,
       journals: journalsFor('console'),

@@ -65,14 +65,16 @@ it('an alarm and its steps', async () => {
   start('demo', '--scenario', 'emptied-leader')
   await screen.waitFor('EMPTY log')
   await screen.waitFor('read now, all')
+  await screen.waitFor('DO NOW')
   await shoot('alarm', 'an alarm, above everything')
-  await press('!', 'Gate:')
+  await press('!', /ready +Stop broker/)
   await shoot('alarm-steps', 'the steps of an alarm')
 })
 
 it('what is wrong, a group, one partition, directories, brokers, help', async () => {
   start('demo', '--scenario', rackNightFile())
   await screen.waitFor(ALL_READ)
+  await screen.waitFor('DO NOW')
   await shoot('partitions', 'what is wrong')
   await moveTo(screen, /^> +B /)
   await press('\r', /^ group B/m)

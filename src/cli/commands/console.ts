@@ -7,6 +7,7 @@ import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recover
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
+import { guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
 import { connectionWords, startedAs } from '../text/command-line.js'
 
@@ -44,11 +45,12 @@ export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context
 /** Opens it on a cluster that is connected already. */
 export async function consoleOn(
   { output, interruption }: CommandContext,
-  { cluster, journals, memory, requestTimeoutMs }: Connected,
+  connected: Connected,
   options: ScreenOptions & Pick<ConsoleOptions, 'electionMethod'>,
   place: Place,
   folders: ConsoleFolders = ownFolders(),
 ): Promise<number> {
+  const { cluster, journals, memory, requestTimeoutMs } = connected
   const [terminal, { openConsole }] = await Promise.all([terminalOf(options), import('../../console/open-console.js')])
   // From here on signals are the console's: it gives the terminal back first.
   interruption.dispose()
@@ -61,6 +63,7 @@ export async function consoleOn(
     reportsFolder: folders.reports,
     salvagesFolder: folders.salvages,
     memory,
+    guidePorts: guidePortsOf(connected),
     seenFolder: folders.seen,
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,

@@ -29,6 +29,7 @@ export interface RunServices {
   readonly cluster: ConsoleServices['cluster']
   readonly live: LiveDiagnosis
   readonly journals: ConsoleServices['journals']
+  readonly guidePorts: ConsoleServices['guidePorts']
   readonly readOnly: boolean
   readonly requestTimeoutMs: number
   readonly recoveryDurationMs: number

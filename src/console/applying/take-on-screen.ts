@@ -1,8 +1,10 @@
+import { recordSalvage } from '../../guide/record-salvage.js'
 import { systemClock } from '../../lib/clock.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
+import { errorText } from '../../text/error-text.js'
 import { brokerList, capitalized } from '../../text/wording.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
@@ -11,7 +13,7 @@ import type { ConsoleServices } from '../model/services.js'
 import type { Question } from '../state/ui-state.js'
 
 type Control = ConsoleControl<ConsoleData>
-export type SavingServices = Pick<ConsoleServices, 'cluster' | 'journals' | 'requestTimeoutMs'>
+export type SavingServices = Pick<ConsoleServices, 'cluster' | 'journals' | 'guidePorts' | 'requestTimeoutMs'>
 
 /**
  * Takes a salvage with its progress on the Plan screen, and asks whether brokers with a failed log directory are read, too. Until an election follows, the
@@ -65,7 +67,7 @@ export async function askTyped(
 
 async function take(
   control: Control,
-  { cluster, journals, requestTimeoutMs }: SavingServices,
+  { cluster, journals, guidePorts, requestTimeoutMs }: SavingServices,
   plan: RecoveryPlan,
   folder: string,
   stop: AbortSignal,
@@ -85,6 +87,11 @@ async function take(
     show((run) => afterSalvageEvent(run, event)),
   )
   show((run) => afterSalvage(run, report))
+  await recordSalvage(guidePorts, report.folder).catch((error: unknown) => {
+    const text = `The salvage in ${folder} is not in the incident record: ${errorText(error)}`
+    control.update((data) => ({ ...data, ran: [...data.ran, { at: new Date(), text }] }))
+    control.notice(text, 'warning')
+  })
   return report
 }
 

@@ -22,6 +22,7 @@ import type { OpenedPlan } from './opened-plan.js'
 import type { RehearsalState, WhatIfState } from './rehearsal-state.js'
 import type { FinishedRun, RunUnderWay } from './run-progress.js'
 import type { SavingState } from './saving-state.js'
+import type { AdvisedSteps, StepRun } from './steps-state.js'
 
 /** Where this console is, as the header says it. */
 export interface Place {
@@ -113,8 +114,11 @@ export interface ConsoleData {
   readonly restore: RestoreState | null
   /** When the first read was made: what was so then has been so "before" it. Null: nothing was read yet. */
   readonly firstReadAt: Date | null
-  /** Alarms about a broker whose steps were opened, oldest first: the steps go on when it is stopped and the alarm itself ends (followAlarms). */
-  readonly alarmsFollowed: readonly Alarm[]
+  readonly steps: AdvisedSteps
+  /** The step that this console is doing, or did last. Null: none. */
+  readonly stepRun: StepRun | null
+  /** The alarm from which the steps were last opened, with its partitions that are still offline. Null: none. */
+  readonly alarmOpened: Alarm | null
   /** What this console sent to the cluster; oldest first. Empty: every screen may say that nothing was. */
   readonly sent: readonly SentEntry[]
   /** Writing requests that this console has sent, those of a run in progress among them. */

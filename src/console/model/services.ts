@@ -1,6 +1,8 @@
 import type { Capabilities, Cluster } from '../../cluster/cluster.js'
 import type { ClusterRecords } from '../../cluster/records.js'
 import type { Watcher } from '../../cluster/watcher.js'
+import type { DeclarePorts } from '../../guide/declare.js'
+import type { Guide, GuidePorts, LiveGuide } from '../../guide/read-guide.js'
 import type { DraftStorage } from '../../recovery/drafts/draft.js'
 import type { JournalPlace } from '../../recovery/journal/journal.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
@@ -12,12 +14,16 @@ import type { Repair, RepairTarget } from '../../repair/reading.js'
 import type { RunRecords } from '../../repair/run-records.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
+import type { AdvisedSteps } from './steps-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
 export interface ConsoleServices {
   readonly cluster: Cluster & { readonly records: Pick<ClusterRecords, 'fetch'> }
   readonly watcher: Watcher
   readonly live: LiveDiagnosis
+  readonly steps: LiveSteps
+  /** The incident record, and what else the steps need of this machine. */
+  readonly guidePorts: GuidePorts & DeclarePorts
   readonly drafts: DraftStorage
   /** Emptied logs and unread disks, from run to run. */
   readonly memory: SeenEmptyStorage
@@ -36,6 +42,20 @@ export interface ConsoleServices {
   readonly requestTimeoutMs: number
   /** ms */
   readonly recoveryDurationMs: number
+}
+
+/** The steps of the watched cluster, kept up to date. */
+export interface LiveSteps {
+  current(): AdvisedSteps
+  /** @returns ends the subscription */
+  subscribe(listener: () => void): () => void
+  /** Called often: advises again in the background, if the diagnosis or the record has changed and it has rested. */
+  look(): void
+  /** The cluster may have changed in a way that no diagnosis shows: it is read, and advised from, again. */
+  outdate(): void
+  /** The steps from a reading that begins now, for the check before a write. Rejects if the cluster cannot be read. */
+  readNow(): Promise<Guide | LiveGuide>
+  stop(): void
 }
 
 export interface RunOrder {

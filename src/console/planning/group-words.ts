@@ -54,7 +54,7 @@ export function groupExplanation(id: GroupId | 'all'): string {
     case 'A':
       return 'Can be elected: no missing replica led last or is in ISR, ELR or last known ELR. What replicas that were not read hold besides is unknown (?).'
     case 'B':
-      return 'Wait: an unread replica led last, or is in ISR, ELR or last known ELR, and probably holds more. [3] says which broker to start, and when. Elect only if it is not coming back (b).'
+      return 'Wait: an unread replica led last, or is in ISR, ELR or last known ELR, and probably holds more. Recovery (!) says which broker to start, and when. Elect only if it is not coming back (b).'
     case 'C':
       return 'Each needs your decision: no leader is chosen automatically. Enter compares the logs; c there chooses a leader by hand.'
     case 'D':
@@ -86,7 +86,7 @@ export function codeExplanation(code: AcceptableCode, where: ToldIn): { readonly
     case 'empty':
       return {
         what: 'The best log that was read has no records, but others may.',
-        next: `See [3] for which of the unread brokers may start; or ${BY_HAND[where]}, and lose what the others hold.`,
+        next: `See Recovery (!) for which of the unread brokers may start; or ${BY_HAND[where]}, and lose what the others hold.`,
       }
     case 'unread':
       return {

@@ -3,7 +3,6 @@ import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import { listOf } from '../state/ui-state.js'
 import { activityScreen } from './activity/activity-screen.js'
-import { alarmScreen } from './alarm/alarm-screen.js'
 import { brokersScreen } from './cluster/brokers-screen.js'
 import { dirScreen } from './cluster/dir-screen.js'
 import { logDirsScreen } from './cluster/log-dirs-screen.js'
@@ -21,6 +20,7 @@ import { planScreens } from './plan/plan-screen.js'
 import { rehearsalScreen } from './plan/rehearsal-screen.js'
 import { reportScreen } from './plan/report-screen.js'
 import { whatIfScreen } from './plan/what-if-screen.js'
+import { recoveryScreen } from './recovery/recovery-screen.js'
 import { commandScreen } from './repair/command-screen.js'
 import { gateScreen } from './repair/gate-screen.js'
 import { repairScreen } from './repair/repair-screen.js'
@@ -48,7 +48,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     ledTopicsScreen(lists.led),
     compareScreen(services, rowsBelow),
     recordsScreen(),
-    alarmScreen(services),
+    recoveryScreen(services),
     logDirsScreen(),
     dirScreen(),
     repairScreen(services),

@@ -1,4 +1,3 @@
-import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
 import type { ActionContext } from '../app/screen.js'
 import { EARLIER_SCREEN, openEarlierRuns } from '../applying/earlier-runs.js'
 import { REPORT_SCREEN } from '../applying/runs.js'
@@ -7,10 +6,9 @@ import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import { PLAN_SCREEN } from '../planning/open-plan.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
-import { alarmProgress } from './alarm/alarm-steps.js'
-import { ALARM_SCREEN, openAlarm } from './alarm/open-alarm.js'
 import { openCompare } from './compare/open-compare.js'
 import { GROUP_SCREEN } from './partitions/overview-screen.js'
+import { openRecovery, RECOVERY_SCREEN } from './recovery/alarm-actions.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -31,17 +29,16 @@ export function everywhereActions({ live, reportsFolder, journals }: ConsoleServ
       },
     },
     {
-      id: 'alarm.steps',
+      id: 'recovery.open',
       keys: ['!'],
-      label: 'steps of the alarm',
-      hint: 'alarm steps',
+      label: 'Recovery: the steps',
+      aliases: ['recovery', 'steps', 'steps of the alarm'],
+      hint: ({ data }) =>
+        (data.steps.guide?.steps.length ?? 0) + (data.diagnosis?.alarms.length ?? 0) > 0 ? 'Recovery' : '',
       hintOrder: 5,
       scope: 'global',
-      enabled: ({ data, screen }) => screen.id !== ALARM_SCREEN && toFollow(data) !== null,
-      run: ({ data, control }) => {
-        const alarm = toFollow(data)
-        if (alarm !== null) openAlarm(control, alarm)
-      },
+      enabled: ({ screen }) => screen.id !== RECOVERY_SCREEN,
+      run: ({ control }) => openRecovery(control),
     },
     {
       id: 'earlier',
@@ -63,19 +60,6 @@ export function everywhereActions({ live, reportsFolder, journals }: ConsoleServ
       run: ({ control, row, screen }, name) => compareNamed(control, name, screen.id === GROUP_SCREEN ? row : null),
     },
   ]
-}
-
-/** The gravest alarm; else the last one whose steps were opened and are not all done, as its broker was stopped. */
-function toFollow(data: ConsoleData): Alarm | null {
-  const { diagnosis, alarmsFollowed } = data
-  const open = alarmsFollowed.filter((alarm) => !isOver(alarm, data))
-  return diagnosis?.alarms[0] ?? open.at(-1) ?? null
-}
-
-/** Nothing is left to do about it. */
-function isOver(alarm: Alarm, data: ConsoleData): boolean {
-  const stage = alarmProgress(alarm, data)?.stage
-  return alarm.partitions.length === 0 || stage === 'over' || stage === 'gone'
 }
 
 /** `:compare` as `:open plan`: asks for what was not named; the partition under the cursor stands in the line. */

@@ -44,8 +44,6 @@ export interface Diagnosis {
   readonly alarms: readonly Alarm[]
   /** Brokers that are away, and were up with empty logs of partitions that still have no leader. */
   readonly seenEmpty: readonly SeenEmpty[]
-  /** Disks to save before their brokers start. */
-  readonly unreadDisks: Overview['unreadDisks']
   /** Over all partitions whose logs were read, nothing chosen by hand. */
   readonly plan: RecoveryPlan
   /** With it comparisons are made, and choices checked. */

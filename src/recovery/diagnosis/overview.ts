@@ -1,11 +1,9 @@
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import { brokerList, counted } from '../../text/wording.js'
-import { type Alarm, alarmedBrokers, anyStartHarms, forbidsStarts } from '../missing-brokers/alarm.js'
-import type { UnreadDisk } from '../missing-brokers/unread-disks.js'
+import type { Alarm } from '../missing-brokers/alarm.js'
 import type { Reachability } from './reachability.js'
-import type { StartLine } from './start-lines.js'
 
-/** The numbers above everything: how bad it is, and what to start first. */
+/** The numbers above everything: how bad it is. */
 export interface Overview {
   readonly clusterId: string
   readonly simulated: boolean
@@ -32,28 +30,6 @@ export interface Overview {
   readonly toBeRead: number
   /** Brokers of which some replica of an offline partition was not read, by id: what is on them is unknown. */
   readonly notReadable: readonly UnreadBroker[]
-  /** Brokers that are away and were seen with empty logs before: not to be started as they are. By id; none while an alarm is active. */
-  readonly seenEmpty: readonly { readonly broker: number; readonly text: string }[]
-  /** What has to be looked up before any start: whether unclean elections are on. Empty: that is known. */
-  readonly uncleanUnknown: readonly string[]
-  /** Disks to save before their brokers start, whatever the advice is. */
-  readonly unreadDisks: readonly UnreadDisk[]
-  /** What else has to be known before a start: one sentence each. */
-  readonly notes: readonly string[]
-  /**
-   * startNothing: while an alarm is active that some broker may wipe others, every start may set it off. controllersFirst: without a quorum a start
-   * elects nothing. memoryFirst: whether a broker was seen with emptied disks cannot be read or kept.
-   */
-  readonly advice:
-    | { readonly kind: 'start'; readonly lines: readonly StartLine[] }
-    | {
-        readonly kind: 'startNothing'
-        readonly becauseOf: readonly number[]
-        /** Any start would have a replica with less elected: unclean elections are on. */
-        readonly uncleanElections: boolean
-      }
-    | { readonly kind: 'controllersFirst' }
-    | { readonly kind: 'memoryFirst' }
 }
 
 /**
@@ -76,11 +52,6 @@ export interface OverviewInput {
   readonly alarms: readonly Alarm[]
   readonly toBeRead: number
   readonly notReadable: ReadonlyMap<number, UnreadBroker['why']>
-  readonly seenEmpty: Overview['seenEmpty']
-  readonly uncleanUnknown: Overview['uncleanUnknown']
-  readonly unreadDisks: readonly UnreadDisk[]
-  readonly notes: readonly string[]
-  readonly startLines: readonly StartLine[]
 }
 
 export function overviewOf(input: OverviewInput): Overview {
@@ -108,19 +79,6 @@ export function overviewOf(input: OverviewInput): Overview {
     alarms,
     toBeRead: input.toBeRead,
     notReadable: [...input.notReadable].map(([broker, why]) => ({ broker, why })).sort((a, b) => a.broker - b.broker),
-    uncleanUnknown: forbidsStarts(alarms) || input.startLines.length === 0 ? [] : input.uncleanUnknown,
-    seenEmpty: anyStartHarms(alarms) ? [] : input.seenEmpty,
-    unreadDisks: input.unreadDisks,
-    notes: input.notes,
-    advice: anyStartHarms(alarms)
-      ? {
-          kind: 'startNothing',
-          becauseOf: [...alarmedBrokers(alarms)].sort((a, b) => a - b),
-          uncleanElections: alarms.some(({ code }) => code === 'uncleanElection'),
-        }
-      : forbidsStarts(alarms)
-        ? { kind: alarms.some(({ code }) => code === 'noQuorum') ? 'controllersFirst' : 'memoryFirst' }
-        : { kind: 'start', lines: input.startLines },
   }
 }
 
@@ -141,20 +99,4 @@ export function alarmsSentence({ alarms, toBeRead, notReadable }: Overview): str
   ].join(', ')
   const late = ids('other')
   return `${found}${reading}${unread === '' ? '' : ` Not checked: ${unread}.`}${late.length === 0 ? '' : ` Late or refused: ${brokerList(late)}.`}`
-}
-
-/** "Start nothing yet: broker 4 may wipe others." Null: starts may be advised. */
-export function startNothingSentence({ advice }: Overview): string | null {
-  if (advice.kind === 'start') return null
-  if (advice.kind === 'controllersFirst') {
-    return 'Bring a majority of the controllers back first: without a quorum no start and no election gives a leader.'
-  }
-  if (advice.kind === 'memoryFirst') return 'Start nothing yet: what was seen of emptied disks cannot be read or kept.'
-  const { becauseOf, uncleanElections } = advice
-  const brokers = becauseOf.length > 1 ? 'brokers' : 'broker'
-  const why = [
-    ...(becauseOf.length > 0 ? [`first stop ${brokers} ${becauseOf.join(', ')}, as the alarm says`] : []),
-    ...(uncleanElections ? ['unclean elections are on, so any start makes Kafka elect a replica with less'] : []),
-  ]
-  return `Start nothing yet: ${why.join('; ')}.`
 }

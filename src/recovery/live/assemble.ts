@@ -8,27 +8,14 @@ import { type DecisionGroup, groupCollector, groupOf, isInternal, lostLogs } fro
 import type { DiagnosedPartition, GroupId } from '../diagnosis/diagnosed-partition.js'
 import { type Overview, overviewOf, type UnreadBroker } from '../diagnosis/overview.js'
 import { reachabilityOf } from '../diagnosis/reachability.js'
-import { bringsBackCounter, startLines } from '../diagnosis/start-lines.js'
-import { type Alarm, forbidsStarts } from '../missing-brokers/alarm.js'
-import { unsureLeadersLine } from '../missing-brokers/alarm-lines.js'
+import type { Alarm } from '../missing-brokers/alarm.js'
 import { alarmsAndDoubts } from '../missing-brokers/alarms.js'
 import { allEmptyCollector } from '../missing-brokers/all-empty.js'
 import type { TouchFinding } from '../missing-brokers/broker-alarms.js'
 import type { LedReading } from '../missing-brokers/led-by-emptied.js'
 import type { Remembered } from '../missing-brokers/remembered.js'
-import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../missing-brokers/seen-empty.js'
-import { noSafeOrderText, refillsText, seenEmptyText } from '../missing-brokers/seen-empty-advice.js'
-import { doubtfulAmong, electionOutlook } from '../missing-brokers/situation.js'
-import { startAdviceCollector } from '../missing-brokers/start-advice.js'
-import {
-  uncleanByController,
-  uncleanByControllerShort,
-  uncleanTopics,
-  uncleanTopicsLines,
-  uncleanUnknown,
-  uncleanUnknownLines,
-} from '../missing-brokers/unclean-elections.js'
-import { cutByStart } from '../missing-brokers/unread-disks.js'
+import { type SeenEmpty, seenEmptyAway } from '../missing-brokers/seen-empty.js'
+import { doubtfulAmong } from '../missing-brokers/situation.js'
 import type { PlannedPartition, RecoveryPlan, SkippedPartition } from '../planning/plan.js'
 import { isPlanned } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
@@ -72,19 +59,10 @@ export async function assemble(
   beside: Beside,
   slices: Slices,
 ): Promise<Assembled> {
-  const { remembered } = beside
-  const seenEmpty = seenEmptyAway(remembered.seenEmpty, snapshot)
+  const seenEmpty = seenEmptyAway(beside.remembered.seenEmpty, snapshot)
   const stopped = lostLogs(seenEmpty)
-  const outlook = {
-    noneAlive: new Set<string>(),
-    onlyEmpty: new Set<string>(),
-    notRead: new Set<string>(),
-    brokersUp: new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : []))),
-    remembered,
-  }
   const { alarms, unsure, emptyBrokers } = await alarmsAmongTracked(tracked, snapshot, context, beside, slices)
   const alarmRefusal = alarmRefusals(alarms)
-  const lostSomewhere = new Set([...stopped.values()].flatMap((names) => [...names]))
   const partitions: DiagnosedPartition[] = []
   const planned: PlannedPartition[] = []
   const skipped: SkippedPartition[] = []
@@ -92,11 +70,6 @@ export async function assemble(
   const offlineByTopic = new Map<string, number>()
   const notReadable = new Map<number, UnreadBroker['why']>()
   const groups = groupCollector(context.internalTopics)
-  const starts = startAdviceCollector(context)
-  const bringsBack = bringsBackCounter()
-  const electableOnce = new Map<number, number>()
-  const unknown = new Set<string>()
-  const byController = new Set<string>()
   const ages = newAges()
   let notRead = 0
   let outdated = 0
@@ -112,21 +85,12 @@ export async function assemble(
     partitions.push(one.entry)
     groups.add(one.entry)
     countUp(offlineByTopic, topic)
-    if (!unknown.has(topic) && uncleanUnknown(one.entry.state, context)) unknown.add(topic)
-    if (!byController.has(topic) && uncleanByController(one.entry.state, context, snapshot)) byController.add(topic)
-    if (lostSomewhere.has(name)) {
-      const outcome = electionOutlook(one.entry.state, decided?.evidence ?? null, context)
-      if (outcome !== 'somebody') outlook[outcome].add(name)
-    }
     if (decided === null) {
       notRead += 1
       return
     }
     if (isPlanned(decided)) planned.push(decided)
     else skipped.push(decided)
-    if (!isPlanned(decided) && decided.code === 'noCandidate') addElectable(one, context, electableOnce)
-    starts.add(one.entry, one.starts)
-    bringsBack.add(one.starts, group)
     if (one.entry.outdated) outdated += 1
     ages.add(decided.evidence?.readAt ?? null, one.entry.outdated)
     for (const replica of decided.evidence?.replicas ?? []) {
@@ -137,13 +101,6 @@ export async function assemble(
   })
   if (slices.due()) await slices.pause()
   const grouped = groups.groups()
-  // What was seen empty is no start to be advised, whatever its old disk would bring.
-  const emptied = new Set(seenEmpty.map(({ broker }) => broker))
-  const advice = starts.advice(emptied)
-  const unreadDisks = cutByStart(remembered.unreadDisks, snapshot)
-  const lines = startLines(advice, snapshot.brokers, bringsBack, electableOnce, unreadDisks)
-  if (slices.due()) await slices.pause()
-  const noSafeOrder = forbidsStarts(alarms) ? null : noSafeOrderText(seenEmpty, outlook)
   const overview = overviewOf({
     snapshot,
     reachability: reachabilityOf(snapshot),
@@ -152,22 +109,6 @@ export async function assemble(
     alarms,
     toBeRead: notRead + outdated,
     notReadable,
-    seenEmpty: seenEmpty.map((one) => ({
-      broker: one.broker,
-      text: seenEmptyText(one, forbidsStarts(alarms) ? null : outlook),
-    })),
-    uncleanUnknown: [
-      ...uncleanTopicsLines(uncleanTopics(unsure, snapshot, context), snapshot.brokers),
-      ...uncleanUnknownLines([...unknown].sort(), snapshot.brokers),
-      ...uncleanByControllerShort([...byController]),
-    ],
-    unreadDisks,
-    notes: [
-      ...unsure.map((one) => unsureLeadersLine(one, [...emptied])),
-      ...(noSafeOrder === null ? [] : [noSafeOrder]),
-      ...refillsOnStart(remembered.seenEmpty, snapshot).map(refillsText),
-    ],
-    startLines: lines,
   })
   const plan: RecoveryPlan = {
     planId: randomUUID(),
@@ -216,14 +157,6 @@ async function alarmsAmongTracked(
   const found = alarmsAndDoubts(snapshot, { touches, offline, led, allEmpty, remembered }, context)
   if (slices.due()) await slices.pause()
   return { ...found, emptyBrokers: new Set(allEmpty.keys()) }
-}
-
-/** No live replica can lead it: any broker that has a replica of it makes it electable by being up, unless it comes back by itself. */
-function addElectable({ entry, starts }: Tracked, context: PlanningContext, electableOnce: Map<number, number>): void {
-  if (electionOutlook(entry.state, null, context) !== 'noneAlive') return
-  for (const { broker, bringsBack } of starts) {
-    if (!bringsBack) countUp(electableOnce, broker)
-  }
 }
 
 function whyUnread(cause: NotReadCause): UnreadBroker['why'] {

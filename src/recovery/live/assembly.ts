@@ -39,6 +39,10 @@ export class LiveAssembly {
     }
   }
 
+  get isElectingAny(): boolean {
+    return this.#electing.size > 0
+  }
+
   isElecting = (partition: TopicPartition): boolean => this.#electing.has(partitionName(partition))
 
   /** Rejects where that cannot be kept. */

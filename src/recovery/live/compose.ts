@@ -26,7 +26,6 @@ export function composeDiagnosis(parts: DiagnosisParts): Diagnosis {
     overview,
     alarms,
     seenEmpty,
-    unreadDisks: overview.unreadDisks,
     plan,
     context,
     brokers: snapshot.brokers,

@@ -24,6 +24,11 @@ export class LiveDecisions {
     return this.#context
   }
 
+  /** Null: what the brokers offer was not read yet. */
+  get capabilities(): Capabilities | null {
+    return this.#capabilities
+  }
+
   /** Why the method that was asked for cannot be used, one line; null: it can, or is not known yet. */
   get methodProblem(): string | null {
     return this.#methodProblem

@@ -1,3 +1,5 @@
+import type { Capabilities } from '../../cluster/cluster.js'
+import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import type { ClusterSnapshot, TopicPartition } from '../../cluster/snapshot.js'
 import type { Watcher } from '../../cluster/watcher.js'
 import type { Clock } from '../../lib/clock.js'
@@ -30,6 +32,14 @@ export interface LiveOptions extends DiagnosisChoices, ScheduleOptions {
   readonly memory?: SeenEmptyStorage
 }
 
+/** What a diagnosis rests on, for those who would else read it again. */
+interface SettledRead {
+  readonly snapshot: ClusterSnapshot
+  /** The logs of offline partitions that have not changed since they were read. */
+  readonly known: readonly PartitionEvidence[]
+  readonly capabilities?: Capabilities
+}
+
 export interface LiveDiagnosis {
   /** Null: nothing was read of the cluster yet. */
   current(): Diagnosis | null
@@ -41,6 +51,10 @@ export interface LiveDiagnosis {
   electing(partitions: readonly TopicPartition[]): () => void
   /** Reads the cluster and all logs now; resolves when what follows from them is there. */
   readNow(): Promise<void>
+  /** What `current` rests on, once the work in hand is done. Null: logs are being read, or this program is electing. */
+  settled(): Promise<SettledRead | null>
+  /** Another writer has changed what is remembered: the alarms are worked out again. */
+  reconsider(): void
   /** An operator knows of the wiped partitions: they are no alarm any more. Rejects where that cannot be kept. */
   acknowledgeWiped(): Promise<void>
   stop(): void
@@ -121,9 +135,25 @@ class RunningDiagnosis implements LiveDiagnosis {
     const end = this.#assembly.electing(partitions)
     return () => {
       end()
-      this.#decideAnew = true
-      void this.#update()
+      this.reconsider()
     }
+  }
+
+  reconsider(): void {
+    this.#decideAnew = true
+    void this.#update()
+  }
+
+  async settled(): Promise<SettledRead | null> {
+    await this.#led.ended
+    while (this.#work !== null) await this.#work
+    const snapshot = this.#snapshot
+    if (snapshot === null || this.#schedule.reading !== null || this.#assembly.isElectingAny) return null
+    const known = this.#tracked.flatMap(({ evidence, version, readVersion }) =>
+      evidence !== null && version === readVersion ? [evidence] : [],
+    )
+    const { capabilities } = this.#decisions
+    return { snapshot, known, ...(capabilities === null ? {} : { capabilities }) }
   }
 
   async readNow(): Promise<void> {

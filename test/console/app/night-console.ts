@@ -17,12 +17,14 @@ import type { ScreenOutput } from '../../../src/console/terminal/screen-output.j
 import type { Terminal, TerminalHandlers } from '../../../src/console/terminal/terminal.js'
 import type { MethodChoice } from '../../../src/recovery/planning/election-method.js'
 import { settled, type WatchedNight } from '../../recovery/live/watched-night.js'
+import { memoryPorts, stepsOn } from '../steps-on.js'
 
 const SIZE = { columns: 80, rows: 24 }
 
 /** The real console, without a process and a pty: keys go in as bytes, what was read comes when the test says so, and what it would carry out is kept. */
 export class NightConsole {
   readonly orders: RunOrder[] = []
+  readonly ports = memoryPorts()
   readonly #night: WatchedNight
   readonly #console: RunningConsole<ConsoleData>
   readonly #screens
@@ -32,8 +34,9 @@ export class NightConsole {
 
   constructor(night: WatchedNight, { method = 'auto' }: { readonly method?: MethodChoice } = {}) {
     this.#night = night
-    const live = night.diagnose({ method })
-    const readers = { watcher: night.watcher, live }
+    const live = night.diagnose({ method, memory: this.ports.memory })
+    const steps = stepsOn({ cluster: night.cluster, watcher: night.watcher, live, ports: this.ports })
+    const readers = { watcher: night.watcher, live, steps }
     const target = { broker: 1, address: '127.0.0.1:9092', forwards: true, alterVersion: 1, electVersion: 2 }
     const runs: Runs = {
       underWay: null,
@@ -46,6 +49,8 @@ export class NightConsole {
       cluster: { ...night.cluster, writingTarget: async () => target },
       watcher: night.watcher,
       live,
+      steps,
+      guidePorts: this.ports,
       runs,
       journals: { storage: { list: async () => [] }, processes: {} },
       salvagesFolder: '/nowhere/salvages',
@@ -80,9 +85,10 @@ export class NightConsole {
     })
     const { control } = this.#console
     const changed = () => control.update((data) => asRead(data, readers))
-    const stops = [night.watcher.subscribe(changed), live.subscribe(changed)]
+    const stops = [night.watcher.subscribe(changed), live.subscribe(changed), steps.subscribe(changed)]
     this.#stop = () => {
       for (const stop of stops) stop()
+      steps.stop()
       live.stop()
     }
   }

@@ -50,7 +50,9 @@ it('lists what was elected on this machine, and opens the report of one, also of
   const report = frame()
   // As `history show`: what is still to be saved, of this election alone.
   expect(report.text).toContain('Not read: broker 1')
-  expect(report.text).toMatch(/salvage take .*--log-dir/)
+  expect(report.text).toMatch(
+    /Only its disk may hold records of t-0\. Follow the recover command on that cluster before it\s+starts/,
+  )
   expect(report.text).not.toContain('broker 7')
   expect(report.text).toMatch(/Report: 2026-12-17 02:00:00 UTC, by \S+ on /)
   expect(report.text).toMatch(/t-0 +elected +3 /)

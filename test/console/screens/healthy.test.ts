@@ -69,8 +69,9 @@ describe('a healthy cluster', () => {
     const remembered = { ...NOTHING_REMEMBERED, unreadDisks: [{ broker: 3, report: '/reports/one.json', partitions }] }
     const data = await dataOf(calm([3]), [], memoryStore<Remembered>(remembered))
     const text = new DrawnConsole(data, { columns, rows }).frame().body.join(' ').replace(/\s+/g, ' ')
-    expect(text).toContain('Before broker 3 starts again, mount its disk and save what only it holds')
-    expect(text).toContain('salvage take --log-dir MOUNTED_DIR --report /reports/one.json --output NEW_DIR')
+    expect(text).toContain('Do NOT start broker 3 yet')
+    const steps = new DrawnConsole(data, { columns, rows }).show('recovery').text
+    expect(steps).toMatch(/Declare where this machine can read .*Start broker 3/s)
   })
 
   it('with a leader that does not answer claims neither that all are led nor that all is in sync', async () => {

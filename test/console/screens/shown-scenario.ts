@@ -21,6 +21,7 @@ import type { SeenEmptyStorage } from '../../../src/recovery/missing-brokers/rem
 import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
 import type { Scenario, ScenarioEvent } from '../../../src/simulator/scenario/scenario-schema.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryPorts, stepsOn } from '../steps-on.js'
 
 /**
  * What a console on this scenario knows once every log was read, or is known not to be readable. Nothing goes on running. Its events are left out;
@@ -43,6 +44,7 @@ export async function dataOf(
       replicaLogInfoApiKey: 93,
     })
     const watcher = watchCluster(cluster, { refreshMs: 60_000, fullReadMs: 60_000, clock: monotonicTimers })
+    const ports = memoryPorts(memory)
     const live = diagnoseLive(
       cluster,
       watcher,
@@ -53,20 +55,18 @@ export async function dataOf(
         strategy: 'rank',
         method: 'auto',
         accepted: new Set(),
-        ...(memory === undefined ? {} : { memory }),
+        memory: ports.memory,
       },
       systemClock,
     )
+    const steps = stepsOn({ cluster, watcher, live, ports })
     try {
-      await new Promise<void>((resolve) => {
-        const look = () => {
-          const now = live.current()
-          if (now === null || now.progress.notRead > 0 || now.progress.reading !== null) return
-          end()
-          resolve()
-        }
-        const end = live.subscribe(look)
-        queueMicrotask(look)
+      await new Promise<void>((resolve, reject) => {
+        steps.subscribe(() => {
+          const { isCurrent, problem } = steps.current()
+          if (problem !== null) reject(new Error(problem))
+          if (isCurrent) resolve()
+        })
       })
       const place = {
         name: 'prod-eu',
@@ -79,10 +79,11 @@ export async function dataOf(
         lesson: scenario.teaches ?? null,
         repairCommands: null,
       }
-      const readers = { watcher, live }
+      const readers = { watcher, live, steps }
       const now = new Date(watcher.current().snapshot!.readAt.getTime() + 12_000)
       return asRead(firstData(place, readers, now), readers)
     } finally {
+      steps.stop()
       live.stop()
       watcher.stop()
       await cluster.close()

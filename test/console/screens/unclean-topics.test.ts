@@ -7,20 +7,18 @@ const SIZE = { columns: 120, rows: 40 }
 const joined = (lines: readonly string[]) => lines.join(' ').replace(/ +/g, ' ')
 
 describe('unclean elections on, the last leader down', () => {
-  it('stand above the overview, start nothing, and have their steps with the line that switches them off', async () => {
+  it('stand above the overview, start nothing, and are switched off by the first step', async () => {
     const data = await dataOf(checkScenario(uncleanNight(), 'test'))
     const drawn = new DrawnConsole(data, SIZE)
-    const { header, body, text } = drawn.frame()
+    const { header, body } = drawn.frame()
     expect(joined(header)).toMatch(/unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/)
-    expect(joined(body)).toContain(
-      'Start nothing yet: unclean elections are on, so any start makes Kafka elect a replica with less.',
+    expect(joined(body)).toMatch(
+      /DO NOW Switch unclean leader election off for 2 topics\..* Do NOT start brokers 1 and 3 yet/,
     )
     expect(joined(body)).toContain('ALARM, unclean elections: enter: steps')
-    expect(text).not.toMatch(/START (THESE )?FIRST/)
-    const steps = drawn.show('alarm', { code: 'uncleanElection' })
-    expect(joined(steps.body)).toMatch(
-      /kafka-configs\.sh --bootstrap-server 127\.0\.0\.1:\d+ --alter --entity-type topics --entity-name audit --add-config unclean\.leader\.election\.enable=false/,
-    )
+    const steps = joined(drawn.show('recovery').body)
+    expect(steps).toMatch(/DANGER Kafka can elect any replica.*> 1 ready Switch unclean leader election off/)
+    expect(steps).not.toContain('ready Start')
   })
 
   it('in the comparison: what happens if the last leader starts', async () => {
@@ -34,7 +32,7 @@ describe('unclean elections on, the last leader down', () => {
     const refuse = [{ resource: 'TOPIC', operation: 'DESCRIBE_CONFIGS' }]
     const data = await dataOf(checkScenario(uncleanNight({ more: { refuse } }), 'test'))
     expect(joined(new DrawnConsole(data, SIZE).frame().body)).toMatch(
-      /Unknown: whether unclean\.leader\.election\.enable is on for topics audit, kept, orders .*START (THESE )?FIRST/,
+      /DO NOW Switch unclean leader election off for 3 topics\. The controllers' setting cannot be read.*Do NOT start/,
     )
   })
 })

@@ -52,9 +52,7 @@ function everyView(data: ConsoleData, columns: number, rows: number): [string, F
     draw(`compare ${name}`, 'compare', { partition: name })
     draw(`details ${name}`, 'compare', { partition: name, details: 'yes' })
   }
-  for (const { code, broker } of data.diagnosis!.alarms) {
-    draw(`alarm ${broker}`, 'alarm', { code, ...(broker === null ? {} : { broker: String(broker) }) })
-  }
+  draw('recovery', 'recovery')
   draw('log-dirs', 'log-dirs')
   for (const { broker, path, state } of data.watched.snapshot!.logDirs ?? []) {
     if (state === 'offline') draw(`dir ${path}`, 'dir', { dir: `${broker} ${path}` })

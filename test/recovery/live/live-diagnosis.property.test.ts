@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/cluster/snapshot.js'
 import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
 import { makePlan } from '../../../src/recovery/planning/make-plan.js'
-import { startAdvice } from '../missing-brokers/advice-of.js'
 import { settled, WatchedNight } from './watched-night.js'
 
 type Happening = (night: WatchedNight) => void
@@ -111,10 +110,6 @@ describe('whatever happens', () => {
           planId,
         })
         expect(JSON.parse(timeless(diagnosis.plan))).toEqual(JSON.parse(timeless(fresh)))
-        if (diagnosis.overview.advice.kind === 'start') {
-          const lines = diagnosis.overview.advice.lines
-          expect(lines.map(({ advice }) => advice)).toEqual(startAdvice(evidences, context))
-        }
         expect(night.mostReadsUnderWay).toBeLessThanOrEqual(1)
       }),
       { numRuns: 150 },

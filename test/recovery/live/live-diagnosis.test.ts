@@ -269,22 +269,18 @@ describe('a live diagnosis', () => {
     live.stop()
   })
 
-  it('raises an alarm for a broker that would wipe others, replaces the start advice, and ends it with its cause', async () => {
+  it('raises an alarm for a broker that would wipe others, and ends it with its cause', async () => {
     const cluster = night()
     const live = await diagnosed(cluster)
     // 4 is alive with an empty log of b-0 and in its ISR.
     expect(live.current()?.alarms).toMatchObject([{ code: 'emptyLogMayLead', broker: 4 }])
     expect(live.current()?.alarms[0]?.text).toContain('Stopping it takes no other partition offline')
-    expect(live.current()?.overview.advice).toMatchObject({ kind: 'startNothing', becauseOf: [4] })
     cluster.alter('c-0', { leader: 4, isr: [4] }).show(true)
     await settled()
     expect(live.current()?.alarms[0]?.text).toContain('Stopping it takes 1 more partition offline')
     cluster.alter('b-0', { isr: [] }).show()
     await settled()
-    expect(live.current()?.overview).toMatchObject({
-      alarms: [],
-      advice: { kind: 'start', lines: [{ broker: 9, host: 'kafka-9.eu', bringsBack: [{ group: 'B', count: 1 }] }] },
-    })
+    expect(live.current()?.overview.alarms).toEqual([])
     expect(live.notices().map(({ kind }) => kind)).toEqual(['alarmRaised', 'alarmEnded'])
     live.stop()
   })

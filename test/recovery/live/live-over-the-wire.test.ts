@@ -70,7 +70,6 @@ describe('the night shift', () => {
     expect([leaders(first.plan), codes(first.plan)]).toEqual([leaders(plan), codes(plan)])
     expect(first.overview.simulated).toBe(true)
     expect(first.alarms.length).toBeGreaterThan(0)
-    expect(first.overview.advice.kind).toBe('startNothing')
 
     await simulator.apply({ brokerUp: 1 })
     const noticed = (wanted: Notice['kind']) => live.notices().some(({ kind }) => kind === wanted)

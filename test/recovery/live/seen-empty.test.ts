@@ -45,7 +45,7 @@ describe.each([
     let live = night.diagnose({ memory })
     const standing = await shown(night, live)
     expect(standing.alarms.map(({ code, broker }) => [code, broker])).toEqual([['emptyLogMayLead', 1]])
-    expect(standing).toMatchObject({ seenEmpty: [], overview: { seenEmpty: [] } })
+    expect(standing).toMatchObject({ seenEmpty: [] })
     if (another) {
       live.stop()
       live = night.diagnose({ memory })
@@ -56,13 +56,6 @@ describe.each([
     expect(after.seenEmpty).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
     // Its old log is gone: nothing waits for it; b-0 waits for 9 as before.
     expect([groupOf(after, 'a-0'), groupOf(after, 'b-0')]).toEqual(['A', 'B'])
-    expect(after.overview.seenEmpty.map(({ text }) => text)).toEqual([
-      expect.stringMatching(
-        /^Do NOT start broker 1: .* EMPTY log of 1 partition .*: a-0\. First start broker 9 with its original disk if possible .* then elect this partition; then start it/,
-      ),
-    ])
-    const { advice } = after.overview
-    expect(advice.kind === 'start' && advice.lines.map(({ broker, order }) => [broker, order])).toEqual([[9, 1]])
     const warnings = planOf(after).partitions.flatMap((one) =>
       one.warnings.map(({ code, text }) => [one.topic, code, text]),
     )

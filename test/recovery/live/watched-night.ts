@@ -158,6 +158,8 @@ export class WatchedNight {
   }
 
   readonly cluster = {
+    snapshot: async () => this.snapshot(),
+    pendingMoves: async () => new Map(),
     readReplicaLogs: async (partitions: readonly PartitionState[], options: ReplicaLogOptions) => {
       // Those of led partitions are few, and go beside the others.
       if (partitions.every(({ leader }) => leader !== null)) {

@@ -137,14 +137,9 @@ describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_
     expect(planned(diagnosis.plan)).toEqual(planned(plan.plan))
     expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.situation.alarms))
     expect(alarmsOf(diagnosis.alarms)).toEqual(alarmsOf(plan.situation.alarms))
-    const { advice, offline, partitions } = diagnosis.overview
+    const { offline, partitions } = diagnosis.overview
     expect([offline, partitions]).toEqual([status.offline.length, status.snapshot.partitions.length])
     expect(startsOf(status.situation)).toEqual(startsOf(plan.situation))
-    const lines = advice.kind === 'start' ? advice.lines : []
-    expect({
-      forbidden: advice.kind === 'startNothing',
-      first: lines.filter(({ useful }) => useful).map(({ broker }) => broker),
-    }).toEqual(startsOf(plan.situation))
 
     // Each partition is in one group, by what was decided of it; the sums of the groups are those of the plan.
     const grouped = diagnosis.groups.flatMap(({ partitions }) => partitions.map(partitionName)).sort()

@@ -66,7 +66,7 @@ function sentence(notice: Notice, names: (partitions: readonly TopicPartition[])
       // It may have ended because its broker was stopped: started too early, that wipes the others anyway.
       return notice.broker === null
         ? 'The alarm has cleared.'
-        : `The alarm about broker ${notice.broker} has cleared; if it is stopped, start it only as [1] says.`
+        : `The alarm about broker ${notice.broker} has cleared; if it is stopped, start it only as Recovery (!) says.`
     case 'alarmCameTrue':
       return `TOO LATE, the alarm has come true: broker ${notice.broker} leads ${names(notice.partitions)}, ${notice.whole.length === 0 ? 'and the others lose what it lacks.' : `and ${brokerList(notice.whole)} lose their records if they start before it is stopped.`}`
     case 'readFailed':

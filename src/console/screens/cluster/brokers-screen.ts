@@ -1,10 +1,7 @@
 import { type Broker, controllerRole, type LogDir, type ReadProblem } from '../../../cluster/snapshot.js'
 import { countUp } from '../../../lib/groups.js'
 import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
-import { startNothingSentence } from '../../../recovery/diagnosis/overview.js'
-import { type StartLine, startLineText, uselessStartText } from '../../../recovery/diagnosis/start-lines.js'
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
-import { ordinal } from '../../../text/wording.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { clockText, wholeNumber } from '../../layout/amounts.js'
@@ -12,6 +9,7 @@ import { type Line, span } from '../../layout/line.js'
 import { sentenceLines } from '../../layout/sentence.js'
 import { wrapSentence } from '../../layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
+import { brokerStepsText, stepNumber } from '../../steps/step-lines.js'
 import { openRow } from '../listing/open-row.js'
 import { scopeParams } from '../listing/partition-lists.js'
 import { controllersText, countsOf } from '../partitions/counts.js'
@@ -63,11 +61,11 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
     { title: 'would lead', min: 10, want: 10, align: 'right', cell: ({ leads }) => leads },
     {
       title: 'start',
-      min: 5,
-      want: 6,
+      min: 7,
+      want: 8,
       drop: 2,
-      left: rows.every(({ start }) => start?.useful !== true),
-      cell: ({ start }) => (start?.useful === true ? ordinal(start.order) : ''),
+      left: rows.every(({ start }) => start === null),
+      cell: ({ start }) => (start === null ? '' : `step ${start}`),
     },
   ]
   return columns.filter(({ left }) => left !== true)
@@ -110,16 +108,20 @@ interface BrokerRow {
   readonly since: string
   readonly on: string
   readonly leads: string
-  readonly start: StartLine | null
+  /** The number of the step that starts it. Null: none does. */
+  readonly start: number | null
 }
 
 /** Brokers that are not up first, in the order in which to start them; then the others. */
 function brokerRows(data: ConsoleData): readonly BrokerRow[] {
-  const { watched, diagnosis } = data
+  const { watched, diagnosis, steps } = data
   const { on, leads } = brokerCounts(diagnosis)
   const leading = watched.snapshot === null ? new Map<number, number>() : countsOf(watched.snapshot).ledBy
-  const advice = diagnosis?.overview.advice
-  const lines = advice?.kind === 'start' ? advice.lines : []
+  const starts = steps.guide?.steps.filter(({ kind }) => kind === 'start') ?? []
+  const startOf = (id: number): number | null => {
+    const step = starts.find(({ broker }) => broker === id)
+    return step === undefined || !steps.isCurrent ? null : stepNumber(steps, step)
+  }
   const unread = diagnosis === null || diagnosis.progress.notRead > 0
   const number = (count: number | undefined) => `${wholeNumber(count ?? 0)}${unread ? ' + ?' : ''}`
   return (watched.snapshot?.brokers ?? [])
@@ -132,7 +134,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
         dirs: failedDirsOf(watched.snapshot?.logDirs ?? null, broker),
         on: diagnosis === null ? '?' : wholeNumber(on.get(broker.id) ?? 0),
         leads: broker.state === 'up' ? number(leads.get(broker.id)) : '-',
-        start: lines.find((line) => line.broker === broker.id) ?? null,
+        start: startOf(broker.id),
       }),
     )
     .sort((a, b) => place(a) - place(b) || a.broker.id - b.broker.id)
@@ -140,7 +142,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
 
 function place({ broker, start }: BrokerRow): number {
   if (broker.state === 'up') return Number.MAX_SAFE_INTEGER
-  return start?.order ?? Number.MAX_SAFE_INTEGER - 1
+  return start ?? Number.MAX_SAFE_INTEGER - 1
 }
 
 /** Since when it has been in that state, as far as this console saw. */
@@ -170,8 +172,8 @@ export function brokersScreen(): Screen<ConsoleData> {
       { id: 'id', label: 'by id', compare: (a, b) => a.broker.id - b.broker.id },
     ],
     all: ({ data }) => {
-      const { watched, diagnosis, notices, firstReadAt } = data
-      return rows([watched.snapshot, diagnosis, notices, firstReadAt], () => brokerRows(data))
+      const { watched, diagnosis, notices, firstReadAt, steps } = data
+      return rows([watched.snapshot, diagnosis, notices, firstReadAt, steps], () => brokerRows(data))
     },
     columns: columnsFor,
     head: mapLines,
@@ -225,13 +227,14 @@ function failedDirsOf(logDirs: readonly LogDir[] | null, { id, state }: Broker):
   return { failed: false, text: own.length > 0 || logDirs === null || state === 'down' ? '-' : '?' }
 }
 
-function detailText({ broker, leads, leading, dirs, start }: BrokerRow, { diagnosis }: ConsoleData): string {
+function detailText({ broker, leads, leading, dirs }: BrokerRow, { diagnosis, steps }: ConsoleData): string {
   const said = broker.error === null ? '' : ` ${broker.error}.`
+  const advice = brokerStepsText(steps, broker.id, broker.state === 'up')
   if (broker.state === 'up') {
     const failed = dirs.failed ? ` ${dirs.text} log directories FAILED: see [2].` : ''
     const offline =
       diagnosis?.overview.offline === 0 ? '' : ` By rank it would lead ${leads} of the offline partitions.`
-    return `Broker ${broker.id} is up and leads ${leading === '1' ? '1 partition' : `${leading} partitions`}.${failed}${offline}${said}`
+    return `Broker ${broker.id} is up and leads ${leading === '1' ? '1 partition' : `${leading} partitions`}.${failed}${advice === '' ? offline : ` ${advice}`}${said}`
   }
   if (broker.state === 'unreachable') {
     return broker.host === null
@@ -240,20 +243,7 @@ function detailText({ broker, leads, leading, dirs, start }: BrokerRow, { diagno
   }
   const state =
     broker.state === 'fenced' ? 'is fenced: it answers, but no heartbeat of it reaches the controller' : 'is down'
-  const advice = diagnosis?.overview.advice
-  if (advice?.kind === 'startNothing')
-    return `Broker ${broker.id} ${state}. Start nothing yet: an alarm is active.${said}`
-  const nothing = diagnosis === null ? null : startNothingSentence(diagnosis.overview)
-  const emptiedBefore = diagnosis?.overview.seenEmpty.find((one) => one.broker === broker.id)
-  if (emptiedBefore !== undefined) return `Broker ${broker.id} ${state}. ${emptiedBefore.text}${said}`
-  if (nothing !== null) return `Broker ${broker.id} ${state}. ${nothing}${said}`
-  if (start !== null && !start.useful) return `Broker ${broker.id} ${state}. ${uselessStartText(start)}${said}`
-  if (start === null) return `Broker ${broker.id} ${state}. No offline partition has a replica on it.${said}`
-  const emptied =
-    start.emptiedWipes === 0
-      ? ''
-      : ` With an EMPTIED disk it may wipe others in ${wholeNumber(start.emptiedWipes)}: elect those before it starts.`
-  return `Broker ${broker.id} ${state}. Start it ${ordinal(start.order)}, with its old disks: ${startLineText(start)}.${emptied}${said}`
+  return `Broker ${broker.id} ${state}. ${advice}${said}`
 }
 
 const TOLD_BY_ROWS: ReadonlySet<ReadProblem['code']> = new Set(['brokerDown', 'unreachable', 'notOnListener'])

@@ -2,8 +2,8 @@
 export interface Level {
   readonly rules: boolean
   readonly shortGroups: boolean
-  /** Start lines at most; null: all. */
-  readonly starts: number | null
+  /** The most rows for the steps after the next one. */
+  readonly laterSteps: number
   /** Only what cannot be missed stands above the groups. */
   readonly terse: boolean
   /** How much of the demo's lesson: all, what fits into one line, or nothing. */

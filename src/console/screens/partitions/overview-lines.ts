@@ -24,20 +24,20 @@ import { startBlock } from './start-block.js'
 type View = AppView<ConsoleData>
 
 const LEVELS: readonly Level[] = [
-  { rules: true, shortGroups: false, starts: null, terse: false, lesson: 'all', list: 4 },
-  { rules: false, shortGroups: false, starts: null, terse: false, lesson: 'all', list: 4 },
-  { rules: false, shortGroups: true, starts: null, terse: false, lesson: 'all', list: 3 },
-  { rules: false, shortGroups: true, starts: 3, terse: false, lesson: 'all', list: 3 },
-  { rules: false, shortGroups: true, starts: 1, terse: false, lesson: 'all', list: 2 },
-  { rules: false, shortGroups: true, starts: 1, terse: true, lesson: 'all', list: 1 },
-  { rules: false, shortGroups: true, starts: 1, terse: true, lesson: 'line', list: 1 },
-  { rules: false, shortGroups: true, starts: 0, terse: true, lesson: 'line', list: 0 },
-  { rules: false, shortGroups: true, starts: 0, terse: true, lesson: 'none', list: 0 },
+  { rules: true, shortGroups: false, laterSteps: 4, terse: false, lesson: 'all', list: 4 },
+  { rules: false, shortGroups: false, laterSteps: 4, terse: false, lesson: 'all', list: 4 },
+  { rules: false, shortGroups: true, laterSteps: 4, terse: false, lesson: 'all', list: 3 },
+  { rules: false, shortGroups: true, laterSteps: 2, terse: false, lesson: 'all', list: 3 },
+  { rules: false, shortGroups: true, laterSteps: 0, terse: false, lesson: 'all', list: 2 },
+  { rules: false, shortGroups: true, laterSteps: 0, terse: true, lesson: 'all', list: 1 },
+  { rules: false, shortGroups: true, laterSteps: 0, terse: true, lesson: 'line', list: 1 },
+  { rules: false, shortGroups: true, laterSteps: 0, terse: true, lesson: 'line', list: 0 },
+  { rules: false, shortGroups: true, laterSteps: 0, terse: true, lesson: 'none', list: 0 },
 ]
 
-const HEALTHY: Level = { rules: true, shortGroups: false, starts: null, terse: false, lesson: 'none', list: 4 }
+const HEALTHY: Level = { rules: true, shortGroups: false, laterSteps: 4, terse: false, lesson: 'none', list: 4 }
 
-/** The first screen: how bad it is, what to start first, what can be done, and the partitions of the chosen group. */
+/** The first screen: how bad it is, what to do now, what can be done, and the partitions of the chosen group. */
 export function overviewLines(view: View, rows: Rows<OverviewRow>, lists: PartitionLists): Line[] {
   const { data, body } = view
   if (data.diagnosis === null) return readingLines(view)

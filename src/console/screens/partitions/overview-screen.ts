@@ -6,11 +6,11 @@ import { wholeNumber } from '../../layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { groupName } from '../../planning/group-words.js'
-import { openAlarm } from '../alarm/open-alarm.js'
 import { LED_GROUPS, type LedGroup, ledParams } from '../listing/led-lists.js'
 import { groupPlanActions } from '../listing/list-actions.js'
 import { type PartitionLists, scopeParams } from '../listing/partition-lists.js'
 import { planPartitions, type Selection, wholeOf } from '../listing/planning.js'
+import { openRecovery } from '../recovery/alarm-actions.js'
 import { LED_SCREEN, LED_TOPICS_SCREEN } from './led-screens.js'
 import { overviewLines } from './overview-lines.js'
 import { chosenRow, isPlannable, type OverviewRow, overviewRows, passing, passingLed } from './overview-rows.js'
@@ -57,7 +57,7 @@ export function overviewScreen(services: ConsoleServices, lists: PartitionLists)
         enabled: (context) => chosen(context) !== null || whyNoGroup(context),
         run: (context) => {
           const row = chosen(context)
-          if (row?.kind === 'alarm') return openAlarm(context.control, row.alarm)
+          if (row?.kind === 'alarm') return openRecovery(context.control, row.alarm)
           if (row === null) return
           const { length, total } =
             row.kind === 'led'

@@ -1,5 +1,4 @@
 import { partitionName } from '../../../cluster/snapshot.js'
-import { alarmParts } from '../../../recovery/missing-brokers/broker-alarms.js'
 import type { ChangedPartition, ChangeResult } from '../../../rehearsal/what-if/apply-change.js'
 import { changeText } from '../../../rehearsal/what-if/change.js'
 import { changeCaveats, changedText, changeSummary } from '../../../rehearsal/what-if/change-text.js'
@@ -91,7 +90,7 @@ function shownResult(whatIf: WhatIfState | null): ChangeResult | null {
 function resultLines(result: ChangeResult, columns: number): Line[] {
   return [
     ...sentenceLines(`${capitalized(changeSummary(result.partitions))}.`, columns, 'title'),
-    ...result.alarms.flatMap(({ text }) => sentenceLines(`ALARM: ${alarmParts(text)[0]}`, columns, 'danger')),
+    ...result.alarms.flatMap(({ text }) => sentenceLines(`ALARM: ${text}`, columns, 'danger')),
     ...changeCaveats(result, 'K').flatMap((text) => sentenceLines(text, columns, 'muted')),
   ]
 }

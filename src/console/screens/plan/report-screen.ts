@@ -10,10 +10,10 @@ import {
   RESULT_WORDS,
 } from '../../../recovery/apply/report.js'
 import { restoredByToolText } from '../../../recovery/apply/restore-guard.js'
-import { saveDisksSteps } from '../../../recovery/missing-brokers/unread-disks-advice.js'
+import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
 import { salvageTotals, savedText } from '../../../salvage/report.js'
 import { commandText } from '../../../text/command-text.js'
-import { brokerList, capitalized } from '../../../text/wording.js'
+import { capitalized } from '../../../text/wording.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { REPORT_SCREEN } from '../../applying/runs.js'
@@ -29,6 +29,7 @@ import type { ConsoleServices } from '../../model/services.js'
 import { openPlan } from '../../planning/open-plan.js'
 import { lostText, partitionsText } from '../../planning/plan-words.js'
 import { salvageCommands } from '../../planning/salvage-words.js'
+import { nextStepLines } from '../../steps/step-lines.js'
 import { copySequence } from '../../terminal/sequences.js'
 import { afterLines } from './after-lines.js'
 
@@ -99,7 +100,11 @@ export function reportScreen(services: ConsoleServices): Screen<ConsoleData> {
     line: (row) => (row.kind === 'text' ? row.line : null),
     head(view) {
       const run = shownRun(view)
-      return run === null ? [] : headLines(run, afterLines(run, view), view.body.columns)
+      if (run === null) return []
+      const { data, body, look } = view
+      const room = { width: body.columns, ellipsis: look.glyphs.ellipsis, later: 0, hasReason: false }
+      const next = isEarlier(view.view) ? [] : nextStepLines(data, room)
+      return [...headLines(run, afterLines(run, view), body.columns), ...next]
     },
     empty: (view) =>
       shownRun(view) === null
@@ -194,11 +199,11 @@ function reportRows(run: FinishedRun, { place, watched }: ConsoleData, width: nu
     add('Look at what was saved, and produce it again', 'title')
     for (const words of [show, produce]) add(commandText(words), 'plain')
   }
-  for (const { brokers, text: sentences, words } of saveDisksSteps(run.unreadDisks)) {
+  for (const { broker, partitions } of run.unreadDisks) {
     text.push('')
-    add(`Not read: ${brokerList(brokers)}`, 'title')
-    add(sentences, 'plain')
-    if (words.length > 0) add(commandText([...place.program, ...words]), 'plain')
+    add(`Not read: broker ${broker}`, 'title')
+    const steps = isHere ? 'Recovery (!)' : 'the recover command on that cluster'
+    add(`Only its disk may hold records of ${someNames(partitions)}. Follow ${steps} before it starts.`, 'plain')
   }
   return [
     ...outcomes.map((outcome): ReportRow => {

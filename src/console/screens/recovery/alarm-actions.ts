@@ -1,0 +1,126 @@
+import { byTopicPartition, partitionName, type TopicPartition } from '../../../cluster/snapshot.js'
+import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
+import type { Alarm } from '../../../recovery/missing-brokers/alarm.js'
+import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
+import { errorText } from '../../../text/error-text.js'
+import type { ActionContext, ConsoleControl } from '../../app/screen.js'
+import type { Action } from '../../keys/registry.js'
+import { wholeNumber } from '../../layout/amounts.js'
+import type { ConsoleData } from '../../model/console-data.js'
+import type { ConsoleServices } from '../../model/services.js'
+import { openPlan } from '../../planning/open-plan.js'
+import { alarmedDirectory } from '../../repairing/alarm-repair.js'
+import { openRepair } from '../../repairing/repair-state.js'
+
+type Context = ActionContext<ConsoleData>
+
+export const RECOVERY_SCREEN = 'recovery'
+
+/** Opens the steps. `alarm`: the one that the keys p and r are about; absent: the gravest, else the last one. */
+export function openRecovery(control: ConsoleControl<ConsoleData>, alarm?: Alarm): void {
+  control.update((data) => ({ ...data, alarmOpened: alarm ?? data.diagnosis?.alarms[0] ?? data.alarmOpened }), 'now')
+  control.open(RECOVERY_SCREEN)
+}
+
+/** The alarm that the keys are about. Null: there is none, or it leaves nothing offline. */
+export function openedAlarm({ alarmOpened, diagnosis }: ConsoleData): Alarm | null {
+  return withAlarmsOf(alarmOpened ?? diagnosis?.alarms[0] ?? null, diagnosis)
+}
+
+/** An alarm with every offline partition that any alarm has named for its broker. Null: there is none. */
+export function withAlarmsOf(alarm: Alarm | null, diagnosis: ConsoleData['diagnosis']): Alarm | null {
+  if (alarm?.broker == null || diagnosis === null) return null
+  // An alarm ends when its broker stops, which is when its partitions can be elected.
+  const parts = [alarm, ...diagnosis.alarms, ...diagnosis.seenEmpty].filter(({ broker }) => broker === alarm.broker)
+  const named = parts.flatMap(({ partitions }): readonly TopicPartition[] => partitions)
+  const offline = named.filter((one) => findPartition(diagnosis.partitions, one) !== undefined)
+  const partitions = [...new Map(offline.map((one) => [partitionName(one), one])).values()].sort(byTopicPartition)
+  return partitions.length === 0 ? null : { ...alarm, partitions }
+}
+
+/** Ways out of an alarm by hand, beside the steps. */
+export function alarmActions(services: ConsoleServices): Action<Context>[] {
+  const alarmOf = remembering(openedAlarm)
+  const directoryOf = remembering((data) => {
+    const alarm = alarmOf(data)
+    return alarm === null ? null : alarmedDirectory(alarm, data)
+  })
+  return [
+    {
+      id: 'alarm.plan',
+      keys: ['p'],
+      label: 'plan exactly the partitions of the alarm',
+      changes: true,
+      hint: 'plan by hand',
+      hintOrder: 20,
+      scope: RECOVERY_SCREEN,
+      enabled: ({ data }) => alarmOf(data) !== null || 'no alarm leaves anything to plan',
+      run({ control, data }) {
+        const alarm = alarmOf(data)
+        if (alarm === null) return
+        const { broker, partitions } = alarm
+        const title = `the ${wholeNumber(partitions.length)} of the alarm about broker ${broker}`
+        openPlan(control, services, { title, partitions })
+      },
+    },
+    {
+      id: 'alarm.acknowledge',
+      keys: ['a'],
+      label: 'acknowledge the wiped partitions: their loss is known',
+      scope: RECOVERY_SCREEN,
+      enabled: ({ data }) => wipedIn(data).length > 0 || 'no alarm needs an acknowledgement',
+      run: (context) => acknowledge(context, services),
+    },
+    {
+      id: 'alarm.repair',
+      keys: ['r'],
+      label: "the repair of the alarm's directory",
+      hint: 'repair',
+      hintOrder: 30,
+      scope: RECOVERY_SCREEN,
+      enabled: ({ data }) => directoryOf(data) !== null || 'no alarm names a directory',
+      run({ data, control }) {
+        const target = directoryOf(data)
+        if (target !== null) openRepair(control, target)
+      },
+    },
+  ]
+}
+
+/** Every frame asks which keys work, and an alarm can name many partitions. */
+function remembering<T>(of: (data: ConsoleData) => T): (data: ConsoleData) => T {
+  let last: (Pick<ConsoleData, 'alarmOpened' | 'diagnosis'> & { readonly value: T }) | null = null
+  return (data) => {
+    const { alarmOpened, diagnosis } = data
+    if (last === null || last.alarmOpened !== alarmOpened || last.diagnosis !== diagnosis) {
+      last = { alarmOpened, diagnosis, value: of(data) }
+    }
+    return last.value
+  }
+}
+
+function wipedIn({ diagnosis }: ConsoleData): readonly TopicPartition[] {
+  return diagnosis?.alarms.find(({ code }) => code === 'wiped')?.partitions ?? []
+}
+
+/** Asks first: afterwards nothing says any more what may still be saved. Kept on this machine alone; nothing is sent. */
+async function acknowledge({ control, data }: Context, { live }: ConsoleServices): Promise<void> {
+  const asked = new Set(wipedIn(data).map(partitionName))
+  const answer = await control.ask({
+    label: 'Type y if what can be saved of them is saved, anything else to keep the alarm:',
+    body: [{ sentence: 'These partitions are then reported no more, here and in status. Their records are lost.' }],
+    expected: 'y',
+  })
+  if (answer === null) return
+  const more = wipedIn(control.data).filter((one) => !asked.has(partitionName(one)))
+  if (more.length > 0) {
+    return control.notice(`Not acknowledged: ${someNames(more)} lost records, too, since you were asked.`, 'danger')
+  }
+  await live.acknowledgeWiped().then(
+    () => {
+      control.update((data) => ({ ...data, wipedKnownAt: new Date() }))
+      control.notice('Acknowledged: these partitions are reported no more.', 'ok')
+    },
+    (error: unknown) => control.notice(`This cannot be kept: ${errorText(error)}`, 'warning'),
+  )
+}

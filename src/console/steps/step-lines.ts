@@ -1,0 +1,93 @@
+import type { Step } from '../../recovery/advice/step.js'
+import { brokerList, counted } from '../../text/wording.js'
+import { cutEnd } from '../layout/cut.js'
+import { type Line, span } from '../layout/line.js'
+import { wrapSentence } from '../layout/wrap.js'
+import type { ConsoleData } from '../model/console-data.js'
+import type { AdvisedSteps } from '../model/steps-state.js'
+import type { Token } from '../terminal/theme.js'
+
+const LABEL_WIDTH = 9
+
+/** A text behind a label, with its further lines below its first word. */
+export function labelledLines(label: string, text: string, width: number, token: Token): Line[] {
+  return wrapSentence(text, width - LABEL_WIDTH - 1).map(
+    (line, index): Line => [
+      span(token === 'plain' ? 'title' : token, ` ${(index === 0 ? label : '').padEnd(LABEL_WIDTH)}`),
+      span(token, line),
+    ],
+  )
+}
+
+/** Why the steps must not be followed now. Null: they are current. */
+export function notCurrentText({ guide, isCurrent, problem }: AdvisedSteps): string | null {
+  if (isCurrent) return null
+  if (problem !== null) return `The steps are unknown: ${problem}`
+  return guide === null ? 'The steps are being worked out.' : 'The steps are being updated.'
+}
+
+/** The number of a step, counted from the first of the incident. */
+export function stepNumber({ guide }: AdvisedSteps, step: Step): number {
+  return guide === null ? 0 : guide.done.length + guide.steps.indexOf(step) + 1
+}
+
+export interface StepsRoom {
+  readonly width: number
+  readonly ellipsis: string
+  /** The most rows for the steps after the next one. */
+  readonly later: number
+  readonly hasReason: boolean
+}
+
+/** The next step, some that follow, and the key that shows all. Nothing where no step is left. */
+export function nextStepLines({ steps: advised, watched }: ConsoleData, room: StepsRoom): Line[] {
+  const { width, ellipsis, later, hasReason } = room
+  const { guide, isCurrent, problem } = advised
+  const [next, ...others] = guide?.steps ?? []
+  if (next === undefined || problem !== null) {
+    const isCalm = problem === null && watched.snapshot?.brokers.every(({ state }) => state === 'up') === true
+    const text = isCalm ? null : notCurrentText(advised)
+    return text === null ? [] : labelledLines('STEPS', text, width, problem === null ? 'muted' : 'warning')
+  }
+  // Outdated steps keep their rows, so that what stands below them does not jump.
+  const look = (token: Token): Token => (isCurrent ? token : 'muted')
+  const stopped = keptStopped(advised)
+  const words = [
+    next.title,
+    ...(hasReason ? [next.reason] : []),
+    ...(stopped.length === 0 ? [] : [`Do NOT start ${brokerList(stopped)} yet.`]),
+    `(!: Recovery, ${counted(others.length + 1, 'step')})`,
+  ]
+  const shown = others.slice(0, later)
+  return [
+    ...labelledLines(
+      isCurrent ? 'DO NOW' : 'OUTDATED',
+      words.join(' '),
+      width,
+      look(next.isUrgent ? 'danger' : 'plain'),
+    ),
+    ...shown.flatMap(({ title }, index) =>
+      labelledLines(index === 0 ? 'THEN' : '', cutEnd(title, width - LABEL_WIDTH - 1, ellipsis), width, look('plain')),
+    ),
+  ]
+}
+
+/** The brokers that are down and that no ready step starts. */
+function keptStopped({ guide }: AdvisedSteps): number[] {
+  const started = guide?.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready') ?? []
+  const down = guide?.view.snapshot.brokers.filter(({ state }) => state === 'down') ?? []
+  return down.map(({ id }) => id).filter((id) => !started.some(({ broker }) => broker === id))
+}
+
+/** What the steps say about one broker. `isUp`: it runs, so that no step about it is no news. */
+export function brokerStepsText(advised: AdvisedSteps, broker: number, isUp: boolean): string {
+  const notCurrent = notCurrentText(advised)
+  if (notCurrent !== null) return isUp ? '' : notCurrent
+  const own = advised.guide?.steps.filter((step) => step.broker === broker) ?? []
+  const [first] = own
+  const mayStart = own.some(({ kind, state }) => kind === 'start' && state === 'ready')
+  if (first === undefined) return isUp ? '' : `No step starts broker ${broker}.`
+  const when = first.state === 'ready' ? 'now' : 'later'
+  const hold = isUp || mayStart ? '' : `Do NOT start broker ${broker} yet. `
+  return `${hold}Step ${stepNumber(advised, first)}, ${when}: ${first.title} ${first.reason}`
+}

@@ -1,0 +1,266 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { partitionName } from '../../../src/cluster/snapshot.js'
+import { headerOf } from '../../../src/console/console-header.js'
+import { plainText } from '../../../src/console/layout/line.js'
+import { cameTrueLines } from '../../../src/console/screens/activity/came-true.js'
+import { openedAlarm } from '../../../src/console/screens/recovery/alarm-actions.js'
+import { declare } from '../../../src/guide/declare.js'
+import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { runs } from '../../runs.js'
+import { NightConsole } from '../app/night-console.js'
+import { UNCLEAN_OFF } from '../steps-on.js'
+import { DrawnConsole } from './shown-scenario.js'
+
+// What the Recovery screen shows at each stage of an alarm: nothing that is over is asked for any more.
+
+function emptied() {
+  return new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
+    .add('a', 0, { 1: 0, 2: 50 }, { elr: [1], lastKnownElr: [1] })
+    .add('a', 1, { 1: 0, 3: 50 }, { elr: [1], lastKnownElr: [1] })
+}
+
+async function read(console: NightConsole): Promise<void> {
+  await console.read()
+  await expect.poll(() => console.data.steps.isCurrent).toBe(true)
+}
+
+async function withAlarm(night: WatchedNight) {
+  night.topicConfigs.set('a', UNCLEAN_OFF)
+  const console = new NightConsole(night)
+  await read(console)
+  await console.press('!')
+  const now = async (change: () => void) => {
+    change()
+    await read(console)
+    return shown(console)
+  }
+  return { console, now }
+}
+
+function shown({ data, ui }: NightConsole, size = { columns: 120, rows: 50 }): string {
+  const drawn = new DrawnConsole(data, size)
+  drawn.ui = ui
+  return drawn.frame().body.join('\n').replace(/ +/g, ' ')
+}
+
+/** As from another shell. */
+async function declared(console: NightConsole, broker: number, disks: 'intact' | 'emptied'): Promise<void> {
+  await declare(console.data.steps.guide!, { broker, disks, logDirs: [], isOldDiskBack: false }, console.ports)
+  await read(console)
+}
+
+function mayStart({ data }: NightConsole, broker: number): boolean {
+  return data.steps.guide!.steps.some(
+    (step) => step.kind === 'start' && step.broker === broker && step.state === 'ready',
+  )
+}
+
+function stop(night: WatchedNight): void {
+  night.brokers.set(1, 'down')
+  for (const name of night.partitions.keys()) night.alter(name, { offlineReplicas: [1] })
+}
+
+const elect = (night: WatchedNight) =>
+  night
+    .alter('a-0', { leader: 2, leaderEpoch: 5, isr: [2], elr: [], lastKnownElr: [] })
+    .alter('a-1', { leader: 3, leaderEpoch: 5, isr: [3], elr: [], lastKnownElr: [] })
+
+describe('the steps of an alarm', () => {
+  it('go from the stop to the start, each told as done once it is', async () => {
+    const night = emptied()
+    const { console, now } = await withAlarm(night)
+    expect(shown(console)).toMatch(/DANGER Broker 1 has an emptied log of a-0 and a-1.*> 1 ready Stop broker 1\./s)
+    expect(await now(() => stop(night))).toMatch(/1 done Stop broker 1\..*> 2 ready Elect .*blocked Start broker 1/s)
+    expect(await now(() => elect(night))).toMatch(/> \d ready Start broker 1/)
+    const over = await now(() => {
+      night.brokers.set(1, 'up')
+      night.alter('a-0', { isr: [2, 1], offlineReplicas: [] }, { 1: 50, 2: 50 })
+      night.alter('a-1', { isr: [3, 1], offlineReplicas: [] }, { 1: 50, 3: 50 })
+    })
+    expect(over).toMatch(/done Start broker 1.*> No step is left\./s)
+    expect(over).not.toMatch(/DANGER|ready|blocked/)
+    // Made leader by the controller's timer, as the first of the assignment.
+    expect(await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 6 }))).toBe(over)
+    await console.close()
+  })
+
+  it('start its broker only when everything that it endangered has another leader', () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.array(fc.constantFrom(0, 10), { minLength: 1, maxLength: 4 }),
+        fc.nat(3),
+        fc.nat(3),
+        async (ends, opened, unelected) => {
+          const endangered = { leader: null, elr: [1], lastKnownElr: [1], isr: [] }
+          const led = { leader: 2, leaderEpoch: 5, isr: [2], elr: [], lastKnownElr: [] }
+          const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'up' })
+          const names = ends.map((end, index) => {
+            night.add('a', index, { 1: end, 2: 50 }, { leader: 2, isr: [2] })
+            return `a-${index}`
+          })
+          night.alter(names[opened % names.length]!, endangered)
+          const { console, now } = await withAlarm(night)
+          // The others come one after the other, while the steps are open.
+          for (const name of names) await now(() => night.alter(name, endangered))
+          await now(() => stop(night))
+          expect(openedAlarm(console.data)?.partitions.map(partitionName)).toEqual(names)
+          const last = names[unelected % names.length]!
+          await now(() => {
+            for (const name of names) if (name !== last) night.alter(name, led)
+          })
+          expect(mayStart(console, 1)).toBe(false)
+          await now(() => night.alter(last, led))
+          expect(mayStart(console, 1)).toBe(true)
+          await console.close()
+        },
+      ),
+      { numRuns: runs(12) },
+    ))
+
+  it('what the alarm warned of stays above every view while the broker leads, though nothing is offline and no alarm is active', async () => {
+    const night = emptied()
+    const { console, now } = await withAlarm(night)
+    expect(cameTrueLines(console.data)).toEqual([])
+    await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 5 }).alter('a-1', { leader: 3, leaderEpoch: 5 }))
+    expect(console.data.diagnosis?.alarms).toEqual([])
+    const header = () => headerOf(console.view, 80).map(plainText).join(' ').replace(/ +/g, ' ')
+    expect(header()).toMatch(/TOO LATE: broker 1 leads a-0 with its empty log/)
+    await console.press('3')
+    expect(header()).toMatch(/TOO LATE: broker 1 leads a-0/)
+    await now(() => night.alter('a-0', { leader: 2, leaderEpoch: 6 }))
+    expect(header()).not.toContain('HAPPENED')
+    await console.close()
+  })
+
+  it('stop nothing when the alarm is gone though nothing was elected', async () => {
+    const night = emptied()
+    const { console, now } = await withAlarm(night)
+    const after = await now(() =>
+      night.alter('a-0', { elr: [], lastKnownElr: [] }).alter('a-1', { elr: [], lastKnownElr: [] }),
+    )
+    expect(after).toMatch(/> \d ready /)
+    expect(after).not.toMatch(/DANGER|ready Stop/)
+    await console.close()
+  })
+
+  it.each([30, 20])('show the step under the cursor on a screen of %i rows', async (rows) => {
+    const { console } = await withAlarm(emptied())
+    expect(console.keys.length).toBeGreaterThan(2)
+    for (const index of console.keys.keys()) {
+      expect(shown(console, { columns: 60, rows })).toContain(`> ${index + 1} `)
+      await console.press('j')
+    }
+    await console.close()
+  })
+})
+
+describe('an alarm in the list', () => {
+  it('cannot be marked, by space or by a range; the groups can', async () => {
+    const night = emptied().add('b', 0, { 2: 5, 3: 5 })
+    const console = new NightConsole(night)
+    await console.read()
+    expect(console.list.cursor).toMatch(/^alarm /)
+    await console.press(' ')
+    expect(console.list.marks.size).toBe(0)
+    await console.press('V')
+    await console.press('j')
+    // Shift and down, from the alarm to group A.
+    await console.press('g\x1b[1;2B')
+    expect([...console.list.marks]).toEqual(['A'])
+    await console.close()
+  })
+
+  it('offers no filter among steps, where there is nothing to look through', async () => {
+    const { console } = await withAlarm(emptied())
+    await console.press('/')
+    expect(console.ui.overlay).toBeNull()
+    await console.close()
+  })
+})
+
+describe('the steps of an emptied leader', () => {
+  /** 1 leads a-0 alone with an empty log; 2 and 3 are down. */
+  function leading() {
+    return new WatchedNight({ 1: 'up', 2: 'down', 3: 'down' }).add(
+      'a',
+      0,
+      { 1: 0, 2: 13, 3: 10 },
+      { leader: 1, leaderEpoch: 6, isr: [1], elr: [], lastKnownElr: [] },
+    )
+  }
+
+  it('stop it, start the others, elect, start it last; no start is advised before', async () => {
+    const night = leading()
+    const { console, now } = await withAlarm(night)
+    expect(console.data.diagnosis?.alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 1 }])
+    expect(shown(console)).toMatch(/DANGER Broker 1 serves an emptied log of a-0.*> 1 ready Stop broker 1/s)
+    expect(shown(console)).not.toMatch(/ready Start/)
+    await now(() => {
+      night.brokers.set(1, 'down')
+      night.alter('a-0', { leader: null, leaderEpoch: 7, isr: [], lastKnownElr: [1], offlineReplicas: [1, 2, 3] })
+    })
+    for (const broker of [2, 3]) await declared(console, broker, 'intact')
+    for (const broker of [2, 3]) {
+      expect([mayStart(console, broker), mayStart(console, 1)]).toEqual([true, false])
+      await now(() => {
+        night.brokers.set(broker, 'up')
+        night.alter('a-0', { offlineReplicas: broker === 2 ? [1, 3] : [1] })
+      })
+    }
+    expect(shown(console)).toMatch(/Elect broker 2 for a-0.*blocked Start broker 1/s)
+    await console.close()
+  })
+
+  it('say that it is too late where the others follow; that is an alarm until it is acknowledged', async () => {
+    const night = emptied()
+    const console = new NightConsole(night)
+    await console.read()
+    await settled()
+    night
+      .alter('a-0', { leader: 1, leaderEpoch: 6, isr: [1, 2], elr: [], lastKnownElr: [] }, { 1: 0, 2: 0 })
+      .alter('a-1', { leader: 3, leaderEpoch: 6, isr: [3, 1], elr: [], lastKnownElr: [] }, { 1: 50, 3: 50 })
+    await console.read()
+    await settled(() => console.data.diagnosis?.alarms.some(({ code }) => code === 'wiped') === true)
+    const [alarm] = console.data.diagnosis!.alarms
+    expect(alarm).toMatchObject({ code: 'wiped', broker: null, partitions: [{ topic: 'a', partition: 0 }] })
+    expect(alarm?.text).toMatch(/broker 2 up to 50/)
+    await console.press('!')
+    await expect.poll(() => shown(console)).toMatch(/ready Hard-link any \*\.log\.deleted files of a-0/)
+    // One key alone gives nothing up.
+    await console.press('a')
+    await console.press('\x1b')
+    expect(console.data.diagnosis?.alarms).toHaveLength(1)
+    await console.press('a')
+    await console.press('y\r')
+    await settled(() => console.data.diagnosis?.alarms.length === 0)
+    expect(console.data.diagnosis?.alarms).toEqual([])
+    await console.read()
+    await settled()
+    expect(console.data.diagnosis?.alarms).toEqual([])
+    await console.close()
+  })
+
+  it('an answer gives up nothing that was lost after the question', async () => {
+    const night = emptied()
+    const console = new NightConsole(night)
+    await console.read()
+    await settled()
+    const wipe = async (name: string, other: number) => {
+      const state = { leader: 1, leaderEpoch: 6, isr: [1, other], elr: [], lastKnownElr: [] }
+      night.alter(name, state, { 1: 0, [other]: 0 })
+      await console.read()
+      await settled()
+    }
+    const wiped = () => console.data.diagnosis?.alarms.find(({ code }) => code === 'wiped')?.partitions.length ?? 0
+    await wipe('a-0', 2)
+    expect(wiped()).toBe(1)
+    await console.press('!')
+    await console.press('a')
+    await wipe('a-1', 3)
+    await console.press('y\r')
+    expect(console.ui.notice?.text).toMatch(/^Not acknowledged: a-1 lost records, too/)
+    expect(wiped()).toBe(2)
+    await console.close()
+  })
+})
