@@ -1,9 +1,10 @@
 import { partitionName } from '../../cluster/snapshot.js'
+import type { RecoveryReport } from '../../recovery/apply/outcome.js'
 import { impactLines } from '../../recovery/consumers/impact-lines.js'
 import { type ElectFile, parseElectFile } from '../../recovery/files/elect-file.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { planToJson } from '../../recovery/files/plan-json.js'
-import { brokersChangedSince, changesSince, planFromFile } from '../../recovery/use-cases/plan-from-file.js'
+import { brokersChangedSince, changesSince } from '../../recovery/use-cases/plan-from-file.js'
 import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { withoutLed } from '../../recovery/use-cases/without-led.js'
 import type { Change } from '../../rehearsal/what-if/change.js'
@@ -13,21 +14,22 @@ import { type ConsumersOption, RECOVERY_DEFAULTS, type RecoveryOptions } from '.
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { confirmElection, savingOf, termsOf } from '../tasks/confirm-election.js'
+import { confirmElection, type PlannedToConfirm, savingOf, termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { consumersOf } from '../tasks/consumers.js'
 import { electAndReport, refuseElection } from '../tasks/elect.js'
 import { electWhenBetter } from '../tasks/elect-when-better.js'
-import { exitOfPlan, planFor, planningOptions } from '../tasks/plan.js'
+import { exitOfPlan, type GuidedPlan, planFor, planningOptions, savedPlanFor } from '../tasks/plan.js'
 import { rehearseAndReport } from '../tasks/rehearse.js'
 import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
 import { leadersNamed, noteExtraFields } from '../tasks/selection.js'
-import { adviceText, alarmText } from '../text/advice-text.js'
+import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
+import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { nextLines } from '../text/command-line.js'
-import { afterDryRun, afterElection, electWords } from '../text/next-steps.js'
 import { noteProblems, noteReported } from '../text/noted.js'
+import { afterDryRun, electWords } from '../text/plan-commands.js'
 import { leftOf, planText, skipRemark } from '../text/plan-text.js'
 import { ageText, requestsText, staleText } from '../text/preview-text.js'
 import { isAcknowledged, termsText } from '../text/terms-text.js'
@@ -57,12 +59,25 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
       return rehearseAndReport(context, connected, planned, termsOf(planned, options), options)
     }
     if (options.dryRun === true) return dryRun(context, connected, file, planned, options)
-    const { waitForBetter } = options
-    if (waitForBetter === undefined) return apply(context, connected, file, planned, options)
-    return electWhenBetter(context, connected, planned, options, waitForBetter, (some, given) =>
-      // Some may have got a leader while others were waited for.
-      apply(context, connected, file, withoutLed(some), given),
-    )
+    let isUnfinished = false
+    const electOnce = (some: PlannedToConfirm, given: ElectOptions): Promise<number> =>
+      apply(context, connected, file, some, given, ({ summary }) => {
+        isUnfinished ||= (summary.notAttempted ?? 0) > 0
+      })
+    const { plan: path, waitForBetter } = options
+    const exit =
+      waitForBetter === undefined
+        ? await electOnce(planned, options)
+        : await electWhenBetter(context, connected, planned, options, waitForBetter, (some, given) =>
+            // Some may have got a leader while others were waited for.
+            electOnce(withoutLed(some), given),
+          )
+    const rest =
+      isUnfinished && path !== undefined
+        ? { why: 'continue with what was not attempted', words: electWords(path, planned.plan.partitions, options) }
+        : null
+    await printStepAfterElection(context, connected, planned.guide, rest)
+    return exit
   })
 }
 
@@ -101,16 +116,12 @@ async function plannedOf(
   connected: Connected,
   file: ElectFile,
   options: ElectOptions,
-): Promise<PlannedRecovery> {
+): Promise<GuidedPlan> {
   if (file.kind === 'plan') {
     if (options.strategy !== RECOVERY_DEFAULTS.strategy && options.strategy !== file.plan.strategy) {
       context.output.note(`warning: --strategy has no effect on a saved plan: this one uses ${file.plan.strategy}`)
     }
-    const { cluster, memory } = connected
-    const { method, accepted, durationMs } = planningOptions(options)
-    const planned = await context.interruption.whileReading(
-      planFromFile(cluster, file.plan, method, { durationMs, accepted, memory }),
-    )
+    const planned = await savedPlanFor(context, connected, file.plan, planningOptions(options))
     noteProblems(context.output, planned.snapshot.problems)
     return withoutLed(planned)
   }
@@ -128,12 +139,12 @@ async function dryRun(
   context: CommandContext,
   connected: Connected,
   file: ElectFile,
-  planned: PlannedRecovery,
+  planned: GuidedPlan,
   options: ElectOptions,
 ): Promise<number> {
   const { output, interruption } = context
   const { cluster, name, readOnly } = connected
-  const { plan, snapshot, situation } = planned
+  const { plan, snapshot, guide } = planned
   const all = options.all === true
   const changes =
     file.kind === 'plan' ? await interruption.whileReading(changesSince(cluster, plan, planningOptions(options))) : []
@@ -141,9 +152,9 @@ async function dryRun(
   const terms = termsOf(planned, options)
   const consumers = await consumersOf(context, connected, plan, options)
   const requests = await interruption.whileReading(requestsFor(connected, plan, terms))
-  if (output.json) for (const line of alarmText(situation.alarms)) output.note(line)
   noteReported(output, [...leftOf(plan).map(skipRemark), ...stale], all, !output.json)
   if (output.json) for (const line of termsText(terms)) output.note(line)
+  if (output.json) noteDanger(output, connected, guide)
   if (output.json)
     output.document({
       plan: planToJson(plan),
@@ -153,16 +164,16 @@ async function dryRun(
     })
   else {
     const outdated = stale.length > 0 || (file.kind === 'plan' && brokersChangedSince(plan, snapshot).length > 0)
-    const steps = afterDryRun(plan, situation, options.plan ?? null, outdated, options)
+    const steps = afterDryRun(plan, guide, options.plan ?? null, outdated, options)
     output.text([
       clusterHeading(snapshot, name, readOnly),
-      ...adviceText(situation),
       ...ageLines(file, planned),
       ...planText(plan, { width: output.columns, all }, terms),
       ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
       ...termsText(terms, all),
       ...staleText(stale, plan.partitions.length, { width: output.columns, all }),
       ...requestsText(requests, { all, acknowledged: isAcknowledged(terms) }),
+      ...closingLines(guide, connected.connection, output.columns),
       ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
     ])
   }
@@ -179,8 +190,9 @@ async function apply(
   context: CommandContext,
   connected: Connected,
   file: ElectFile,
-  planned: PlannedRecovery,
+  planned: PlannedToConfirm,
   options: ElectOptions,
+  onReport: (report: RecoveryReport) => void,
 ): Promise<number> {
   const { output } = context
   const all = options.all === true
@@ -201,13 +213,12 @@ async function apply(
         })
   const asks = options.yes !== true && output.canAsk
   const saved = await saveBefore(context, connected, { ...planned, plan }, options, asks)
-  const words = options.plan === undefined ? null : electWords(options.plan, plan.partitions, options)
   return electAndReport(context, connected, saved.planned, saved.options, {
     all,
-    nextSteps: (report) => [
-      ...saved.lines,
-      ...afterElection(report, words).flatMap((step) => nextLines(connected.connection, step, output.columns)),
-    ],
+    nextSteps(report) {
+      onReport(report)
+      return saved.lines
+    },
     salvage: saved.report,
     wasPreviewed: asks && planned.plan.partitions.length > 0,
     consumers: consumers?.read ?? null,

@@ -13,11 +13,12 @@ import { exitOfPlanned, planFor } from '../tasks/plan.js'
 import { requestsFor } from '../tasks/requests.js'
 import { writeRunbook } from '../tasks/runbook.js'
 import { selectionOf } from '../tasks/selection.js'
-import { adviceText, alarmText } from '../text/advice-text.js'
+import { noteDanger } from '../tasks/steps-around.js'
+import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { nextLines } from '../text/command-line.js'
-import { afterPlan } from '../text/next-steps.js'
 import { noteReported } from '../text/noted.js'
+import { afterPlan } from '../text/plan-commands.js'
 import { leftOf, planText, skipRemark } from '../text/plan-text.js'
 import { requestsText } from '../text/preview-text.js'
 import { isAcknowledged, termsText } from '../text/terms-text.js'
@@ -42,7 +43,7 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
   if (options.outputRunbook !== undefined) await checkNewFile(options.outputRunbook)
   return withCluster(context, options, async (connected) => {
     const planned = await planFor(context, connected, selection, options, { placement })
-    const { plan, snapshot, situation } = planned
+    const { plan, snapshot, guide } = planned
     notePlacement(context, placement, snapshot)
     const all = options.all === true
     const file = options.output ?? null
@@ -57,9 +58,9 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
     if (options.outputRunbook !== undefined) {
       await writeRunbook(context, connected, planned, terms, options, options.outputRunbook)
     }
-    if (output.json) for (const line of alarmText(situation.alarms)) output.note(line)
     noteReported(output, leftOf(plan).map(skipRemark), all, !output.json)
     if (output.json) for (const line of termsText(terms)) output.note(line)
+    if (output.json) noteDanger(output, connected, guide)
     const old = viewIsOld(snapshot)
     if (output.json)
       output.document({
@@ -70,14 +71,14 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
         ...(consumers === null ? {} : { consumers: consumers.impact }),
       })
     else {
-      const steps = afterPlan(plan, situation, file, { options, names: args }, options)
+      const steps = afterPlan(plan, guide, file, { options, names: args }, options)
       output.text([
         clusterHeading(snapshot, connected.name, connected.readOnly),
-        ...adviceText(situation),
         ...planText(plan, { width: output.columns, all }, terms),
         ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
         ...termsText(terms, all),
         ...(requests === null ? [] : requestsText(requests, { all, acknowledged: isAcknowledged(terms) })),
+        ...closingLines(guide, connected.connection, output.columns),
         ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
       ])
     }

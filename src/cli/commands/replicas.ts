@@ -8,9 +8,11 @@ import type { SelectionOptions } from '../options/recovery.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
+import { guideFor } from '../tasks/guide-session.js'
 import { startProgress } from '../tasks/progress.js'
 import { selectionOf } from '../tasks/selection.js'
-import { alarmText } from '../text/advice-text.js'
+import { noteDanger } from '../tasks/steps-around.js'
+import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { noteProblems, noteReported } from '../text/noted.js'
 import { skipRemark } from '../text/plan-text.js'
@@ -28,32 +30,36 @@ export interface ReplicasOptions extends ConnectionOptions, JsonOption, AllOptio
 export const replicas: CommandHandler<ReplicasOptions> = async (context, options, args) => {
   const { output } = context
   const selection = await selectionOf(context, options, args)
-  return withCluster(context, options, async ({ cluster, name, readOnly, memory, requestTimeoutMs }) => {
+  return withCluster(context, options, async (connected) => {
+    const { cluster, name, readOnly, requestTimeoutMs } = connected
     const progress = startProgress(output)
     const compared = await context.interruption
       .whileReading(
         compareReplicas(cluster, selection, {
           durationMs: options.recoveryDurationMs,
           strategy: 'rank',
-          memory,
           onProgress: progress.readingLogs,
         }),
       )
       .finally(progress.stop)
     noteProblems(output, compared.snapshot.problems)
-    const alarms = alarmText(compared.situation.alarms)
-    if (output.json) for (const line of alarms) output.note(line)
+    const { snapshot } = compared
+    const known = compared.partitions.map(({ evidence }) => evidence)
+    const guide = await context.interruption.whileReading(
+      guideFor(connected, { durationMs: options.recoveryDurationMs, snapshot, known }),
+    )
+    if (output.json) noteDanger(output, connected, guide)
     const missing = compared.missing.map(skipRemark)
     noteReported(output, missing, options.all === true)
     const seen =
       options.records === undefined
         ? null
         : await context.interruption.whileReading(
-            compareRecords(
-              cluster,
-              compared.partitions.map(({ evidence }) => evidence),
-              { records: options.records, clock: systemClock, timeoutMs: requestTimeoutMs },
-            ),
+            compareRecords(cluster, known, {
+              records: options.records,
+              clock: systemClock,
+              timeoutMs: requestTimeoutMs,
+            }),
           )
     const all = options.all === true || output.json
     const times =
@@ -73,11 +79,11 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
     else {
       output.text([
         clusterHeading(compared.snapshot, name, readOnly),
-        ...alarms,
         ...(compared.partitions.length === 0
           ? [selection.kind === 'allOffline' ? 'no offline partition' : 'no partition was found']
           : replicasText(compared.partitions, { width: output.columns, all }, times)),
         ...seenText(seen ?? [], output.columns),
+        ...closingLines(guide, connected.connection, output.columns),
       ])
     }
     const noneRead =

@@ -1,14 +1,15 @@
 import { parseElectFile } from '../../recovery/files/elect-file.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
-import { planFromFile } from '../../recovery/use-cases/plan-from-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { type Connected, withCluster } from '../tasks/connected.js'
+import { withCluster } from '../tasks/connected.js'
+import { guidePortsOf } from '../tasks/guide-session.js'
 import { noteSalvage } from '../tasks/known-salvages.js'
+import { planningOptions, savedPlanFor } from '../tasks/plan.js'
+import { noteInIncident } from '../tasks/steps-around.js'
 import { takeFromDisks } from '../tasks/take-from-disks.js'
 import { type SalvageLimits, saveWithProgress } from '../tasks/take-salvage.js'
 import { noteReported } from '../text/noted.js'
@@ -40,24 +41,16 @@ async function fromBrokers(context: CommandContext, path: string, options: Salva
     )
   }
   return withCluster(context, options, async (connected) => {
-    const plan = await currentPlan(context, connected, file.plan)
+    // Worked out again, so that no number matters that someone changed in the file.
+    const { plan } = await savedPlanFor(context, connected, file.plan, planningOptions(RECOVERY_DEFAULTS))
     const taken = await saveWithProgress(context, connected, plan, options.output, options)
     const { output } = context
     await noteSalvage(output, plan.clusterId, taken.folder)
+    await noteInIncident(output, guidePortsOf(connected), taken.folder)
     const incomplete = incompleteIn(taken)
     noteReported(output, incomplete, options.all === true)
     if (output.json) output.document(salvageToJson(taken))
     else output.text(takenText(taken, connected.connection, output.columns))
     return incomplete.length === 0 ? EXIT.done : EXIT.failed
   })
-}
-
-/** Worked out again, so that no number matters that someone changed in the file. */
-async function currentPlan(
-  { interruption }: CommandContext,
-  { cluster, memory }: Connected,
-  saved: RecoveryPlan,
-): Promise<RecoveryPlan> {
-  const options = { durationMs: RECOVERY_DEFAULTS.recoveryDurationMs, memory }
-  return (await interruption.whileReading(planFromFile(cluster, saved, 'auto', options))).plan
 }

@@ -6,27 +6,26 @@ import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
 import { designatedLeadersText, planToJson } from '../../recovery/files/plan-json.js'
 import { reportToJson } from '../../recovery/files/report-json.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { comparedIn, replicasToJson } from '../json/replicas-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { PlacementOptions, RecoveryOptions, SelectionOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import type { Output } from '../process/output.js'
 import { noteWhatWillBeDone, savingOf, termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { electAndReport, refuseElection } from '../tasks/elect.js'
 import { notePlacement, placementGiven } from '../tasks/placement.js'
-import { exitOfPlan, exitOfPlanned, planFor } from '../tasks/plan.js'
+import { exitOfPlan, exitOfPlanned, type GuidedPlan, planFor } from '../tasks/plan.js'
 import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
 import { selectionOf } from '../tasks/selection.js'
-import { adviceText, alarmText } from '../text/advice-text.js'
+import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
+import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
-import { nextLines, runLines } from '../text/command-line.js'
-import { afterAlarm, afterElection, electWords } from '../text/next-steps.js'
+import { runLines } from '../text/command-line.js'
 import { noteReported } from '../text/noted.js'
+import { electWords } from '../text/plan-commands.js'
 import { leftOf, planText, skipRemark } from '../text/plan-text.js'
 import { requestsText } from '../text/preview-text.js'
 import { replicasText } from '../text/replicas-text.js'
@@ -80,11 +79,11 @@ function isEmpty({ partitions, skipped }: RecoveryPlan): boolean {
 async function finish(
   context: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: GuidedPlan,
   options: UncleanRecoveryOptions,
 ): Promise<number> {
   const { output, interruption } = context
-  const { plan, snapshot, situation } = planned
+  const { plan, snapshot, guide } = planned
   const show = options.showReplicaInfo === true
   const texts = { width: output.columns, all: options.all === true }
   const left = leftOf(plan).map(skipRemark)
@@ -100,14 +99,13 @@ async function finish(
     const requests = await interruption.whileReading(requestsFor(connected, plan))
     noteReported(output, left, texts.all, !output.json)
     if (output.json) {
-      noteAlarms(output, planned)
+      noteDanger(output, connected, guide)
       output.document({ plan: planToJson(plan), ...replicas, requests })
     } else {
       output.text([
-        ...adviceText(situation),
         ...planText(plan, texts),
         ...requestsText(requests, texts),
-        ...(situation.alarms.length > 0 ? nextLines(connected.connection, afterAlarm(), output.columns) : []),
+        ...closingLines(guide, connected.connection, output.columns),
       ])
     }
     return exitOfPlanned(planned)
@@ -116,17 +114,16 @@ async function finish(
     await refuseElection(planned, connected, options)
     await noteWhatWillBeDone(context, connected, planned, plan, savingOf(options))
     const saved = await saveBefore(context, connected, planned, options, false)
-    return electAndReport(context, connected, saved.planned, saved.options, {
+    const exit = await electAndReport(context, connected, saved.planned, saved.options, {
       all: texts.all,
-      nextSteps: (report) => [
-        ...saved.lines,
-        ...afterElection(report, null).flatMap((step) => nextLines(connected.connection, step, output.columns)),
-      ],
+      nextSteps: () => saved.lines,
       salvage: saved.report,
       beside: replicas,
     })
+    await printStepAfterElection(context, connected, guide)
+    return exit
   }
-  noteAlarms(output, planned)
+  noteDanger(output, connected, guide)
   noteReported(output, left, texts.all, !output.json && options.manualRecoveryOutputFile !== undefined)
   const file = options.manualRecoveryOutputFile
   if (file !== undefined) await writeManualFile(context, connected, file, plan, options)
@@ -136,10 +133,6 @@ async function finish(
   } else if (file !== undefined) output.text(planText(plan, texts))
   // Showing is done when the cluster could be read; what it does not have is still named, and a failure.
   return file === undefined ? exitOfShowing(plan) : exitOfPlan(plan)
-}
-
-function noteAlarms(output: Output, { situation }: PlannedRecovery): void {
-  for (const line of alarmText(situation.alarms)) output.note(line)
 }
 
 function exitOfShowing({ skipped }: RecoveryPlan): number {

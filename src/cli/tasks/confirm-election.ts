@@ -1,4 +1,5 @@
 import { readReadingDanger } from '../../cluster/failed-directories.js'
+import type { Guide } from '../../guide/read-guide.js'
 import {
   acceptText,
   admittedPlan,
@@ -23,13 +24,17 @@ import type { SalvageBeforeOption } from '../options/salvage.js'
 import { confirm, confirmPart, refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { adviceText, alarmText } from '../text/advice-text.js'
+import type { Output } from '../process/output.js'
+import { beforeElectionLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { planDetails, planSummary } from '../text/plan-text.js'
 import { readAnywayWords } from '../text/taken-text.js'
 import { askedLines, refusedLines, unacceptedLines, wantedLines } from '../text/terms-text.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
+
+/** `guide` absent: the steps were shown above an earlier election of the same command. */
+export type PlannedToConfirm = PlannedRecovery & { readonly guide?: Guide }
 
 /** What electing a plan wants, and what of it the command line has given already. */
 export interface Terms extends ElectionTerms {
@@ -96,17 +101,20 @@ function howToReadAnyway(brokers: readonly number[]): string {
   return `you add ${readAnywayWords(brokers).join(' ')}`
 }
 
-/** What an operator sees who elects without being asked: alarms, what is elected, what that loses, what is left out. On stderr. */
+function noteSteps(output: Output, guide: Guide | undefined): void {
+  if (guide !== undefined) for (const line of beforeElectionLines(guide, output.stderrColumns)) output.note(line)
+}
+
+/** What an operator sees who elects without being asked: the danger, what is elected, what that loses, what is left out. On stderr. */
 export async function noteWhatWillBeDone(
   context: CommandContext,
   connected: Pick<Connected, 'cluster'>,
-  planned: PlannedRecovery,
+  { guide }: PlannedToConfirm,
   plan: RecoveryPlan,
   saving: Saving,
 ): Promise<void> {
   const { output } = context
-  const { situation } = planned
-  for (const line of alarmText(situation.alarms)) output.note(line)
+  noteSteps(output, guide)
   if (plan.partitions.length === 0) return
   for (const line of planSummary(plan)) output.note(line)
   await noteCut(context, connected, plan, saving)
@@ -121,7 +129,7 @@ export async function noteWhatWillBeDone(
 export async function confirmElection(
   context: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: PlannedToConfirm,
   terms: Terms,
   options: RecoveryOptions,
   {
@@ -140,7 +148,7 @@ export async function confirmElection(
   },
 ): Promise<RecoveryPlan> {
   const { output } = context
-  const { plan, snapshot, situation } = planned
+  const { plan, snapshot, guide } = planned
   if (yes || !output.canAsk) {
     const admitted = admittedPlan(plan, terms, terms.isAccepted)
     await noteWhatWillBeDone(context, connected, planned, admitted, saving)
@@ -150,9 +158,10 @@ export async function confirmElection(
   }
   const width = output.stderrColumns
   output.note(clusterHeading(snapshot, connected.name, connected.readOnly))
-  for (const line of [...adviceText(situation), ...more]) output.note(line)
+  for (const line of more) output.note(line)
   for (const line of planDetails(plan, { width, all }, terms)) output.note(line)
   for (const line of refusedLines(terms)) output.note(line)
+  noteSteps(output, guide)
   const admitted = await askForAcknowledgements(context, plan, terms, all)
   // The totals stand right above the question.
   for (const line of planSummary(admitted)) output.note(line)

@@ -18,14 +18,15 @@ import type { SalvageBeforeOption } from '../options/salvage.js'
 import { refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, InterruptedError } from '../process/exit.js'
-import { alarmText } from '../text/advice-text.js'
 import { nextLines } from '../text/command-line.js'
 import { namesText } from '../text/grouping.js'
 import { counted } from '../text/words.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
-import { planningOptions } from './plan.js'
+import { guideFor } from './guide-session.js'
+import { type GuidedPlan, planningOptions } from './plan.js'
 import { saveBeforeWait } from './save-before.js'
+import { noteDanger } from './steps-around.js'
 
 type Options = RecoveryOptions & SalvageBeforeOption & { readonly yes?: boolean }
 
@@ -38,7 +39,7 @@ type Options = RecoveryOptions & SalvageBeforeOption & { readonly yes?: boolean 
 export async function electWhenBetter<Given extends Options>(
   context: CommandContext,
   connected: Connected,
-  first: PlannedRecovery,
+  first: GuidedPlan,
   options: Given,
   waitMs: number,
   electOnce: (planned: PlannedRecovery, options: Given) => Promise<number>,
@@ -48,7 +49,8 @@ export async function electWhenBetter<Given extends Options>(
   if (begun.held.length === 0) return electOnce(first, options)
   await refuseElection(first, connected, options)
   if (isDangerousToWait(first.situation.alarms)) {
-    refuseToWait(context, first, ', then elect without --wait-for-better; nothing was sent')
+    noteDanger(output, connected, first.guide)
+    throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}, then elect without --wait-for-better; nothing was sent`)
   }
   // Not after ten minutes.
   if (options.yes !== true) refuseWithoutTerminal(context)
@@ -75,15 +77,10 @@ interface Wait extends ReturnType<typeof holdForBetter> {
   readonly saved: SalvageReport | null
 }
 
-function refuseToWait({ output }: CommandContext, { situation }: PlannedRecovery, rest: string): never {
-  for (const line of alarmText(situation.alarms)) output.note(line)
-  throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}${rest}`)
-}
-
 async function electInTurn<Given extends Options>(
   context: CommandContext,
   connected: Connected,
-  first: PlannedRecovery,
+  first: GuidedPlan,
   options: Given,
   wait: Wait,
   electOnce: (planned: PlannedRecovery, options: Given) => Promise<number>,
@@ -127,7 +124,11 @@ async function electInTurn<Given extends Options>(
         if (!(error instanceof InterruptedError)) throw error
         throw new CliError(error.exit, `${error.message} while waiting: not elected: ${heldText(held)}`)
       })
-    if (answer.kind === 'danger') return refuseToWait(context, answer.planned, `; not elected: ${heldText(held)}`)
+    if (answer.kind === 'danger') {
+      const guide = await interruption.whileReading(guideFor(connected)).catch(() => null)
+      if (guide !== null) noteDanger(output, connected, guide)
+      throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}; not elected: ${heldText(held)}`)
+    }
     if (answer.kind === 'timeOver') {
       if (answer.planned === null) {
         throw new CliError(EXIT.unreachable, `the cluster did not answer while waiting; not elected: ${heldText(held)}`)

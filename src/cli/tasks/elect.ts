@@ -109,7 +109,7 @@ export async function electAndReport(
   const failures = failuresOf(report).filter((failure) => !explained.has(partitionName(failure)))
   noteFailures(output, report, all, connected.connection, failures)
   const clusterName = connected.reportName
-  const kept = await keepReport(output, connected.memory, { clusterName, report, plan: planned.plan, salvage })
+  await keepReport(output, connected.memory, { clusterName, report, plan: planned.plan, salvage })
   const impact =
     consumers === null ? null : await impactAfterElection(connected.cluster, consumers, planned.plan.partitions, report)
   if (output.json) {
@@ -124,7 +124,6 @@ export async function electAndReport(
       ...reportText(report, planned.plan, { width: output.columns, all }, failures),
       ...(impact === null ? [] : impactLines(impact, all, connected.tools)),
       ...nextSteps(report),
-      ...kept,
     ])
   }
   return exitCodeOf(report)

@@ -2,21 +2,18 @@ import { stateFolders } from '../../config/state-folder.js'
 import { keepRun } from '../../history/keep-run.js'
 import type { KeptRun } from '../../history/kept-run.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
-import { saveDisksSteps } from '../../recovery/missing-brokers/unread-disks-advice.js'
 import { keepUnreadDisks } from '../../recovery/missing-brokers/unread-disks-memory.js'
 import type { Output } from '../process/output.js'
-import { nextLines } from '../text/command-line.js'
 
 /**
  * Keeps the report of a run that tried to elect something, and names it on stderr: a disk that turns up later is compared with the leaders in it.
- * Remembers which disks the elections left unread.
- * @returns lines for below the report: what comes before the start of their brokers
+ * Remembers which disks the elections left unread, so that the steps save them before their brokers start.
  */
 export async function keepReport(
   output: Output,
   memory: SeenEmptyStorage,
   run: Omit<KeptRun, 'by' | 'endedAt'>,
-): Promise<string[]> {
+): Promise<void> {
   const { report, plan } = run
   const { elected = 0, failed = 0, unknown = 0 } = report.summary
   const saved =
@@ -26,5 +23,4 @@ export async function keepReport(
   if (path !== null) output.note(`report: ${path}`)
   const { disks, problem } = await keepUnreadDisks(memory, plan, report, path)
   if (problem !== null && disks.length > 0) output.note(`warning: ${problem}`)
-  return saveDisksSteps(disks).flatMap((step) => nextLines({}, step, output.columns))
 }

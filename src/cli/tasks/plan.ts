@@ -1,12 +1,16 @@
+import type { LiveGuide } from '../../guide/read-guide.js'
 import { viewIsOld } from '../../recovery/diagnosis/reachability.js'
+import { withSituation } from '../../recovery/diagnosis/situation-warnings.js'
 import { ACCEPTABLE_CODES, isLedAsWanted, type RecoveryPlan } from '../../recovery/planning/plan.js'
-import { type PlannedRecovery, type PlanningOptions, planRecovery } from '../../recovery/use-cases/plan-recovery.js'
+import { planInSituation, refuseOtherCluster } from '../../recovery/use-cases/plan-from-file.js'
+import { type PlannedRecovery, type PlanningOptions, planPartitions } from '../../recovery/use-cases/plan-recovery.js'
 import type { Selection } from '../../recovery/use-cases/select-partitions.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { noteProblems } from '../text/noted.js'
 import type { Connected } from './connected.js'
+import { guideFor } from './guide-session.js'
 import { startProgress } from './progress.js'
 
 type Further = Pick<PlanningOptions, 'choices' | 'readLed' | 'placement'>
@@ -21,29 +25,48 @@ export function planningOptions(options: RecoveryOptions): PlanningOptions {
   }
 }
 
-/** planRecovery with the command line's options, its progress on stderr; a signal ends it. */
+/** A plan with the steps of the whole cluster, from one reading. */
+export interface GuidedPlan extends PlannedRecovery {
+  readonly guide: LiveGuide
+}
+
+/** Plans with the command line's options, its progress on stderr; a signal ends it. */
 export async function planFor(
   context: CommandContext,
-  { cluster, memory }: Pick<Connected, 'cluster' | 'memory'>,
+  connected: Connected,
   selection: Selection,
   options: RecoveryOptions,
   further: Further = {},
-): Promise<PlannedRecovery> {
+): Promise<GuidedPlan> {
   const progress = startProgress(context.output)
-  const planned = await context.interruption
-    .whileReading(
-      planRecovery(cluster, selection, {
-        ...planningOptions(options),
-        ...further,
-        memory,
-        onProgress: progress.readingLogs,
-      }),
-    )
-    .finally(progress.stop)
+  const planning = { ...planningOptions(options), ...further, logDirs: true, onProgress: progress.readingLogs }
+  const read = async (): Promise<GuidedPlan> => {
+    const { evidences: known, ...made } = await planPartitions(connected.cluster, selection, planning)
+    const { snapshot, capabilities } = made
+    const guide = await guideFor(connected, { durationMs: planning.durationMs, snapshot, capabilities, known })
+    return { ...made, plan: withSituation(made.plan, guide.situation), situation: guide.situation, guide }
+  }
+  const planned = await context.interruption.whileReading(read()).finally(progress.stop)
   noteProblems(context.output, planned.snapshot.problems)
   const old = viewIsOld(planned.snapshot)
   if (old !== null) context.output.note(`warning: ${old}. Other partitions may be offline than those that are listed`)
   return planned
+}
+
+/** Takes up a saved plan, as planFromFile does. Its evidence may be old, so the steps read the logs as they are now. */
+export async function savedPlanFor(
+  { interruption }: CommandContext,
+  connected: Connected,
+  saved: RecoveryPlan,
+  { durationMs, method, accepted }: Pick<PlanningOptions, 'durationMs' | 'method' | 'accepted'>,
+): Promise<GuidedPlan> {
+  const { cluster } = connected
+  const [snapshot, capabilities] = await interruption.whileReading(
+    Promise.all([cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true }), cluster.capabilities()]),
+  )
+  refuseOtherCluster(saved, snapshot)
+  const guide = await interruption.whileReading(guideFor(connected, { durationMs, snapshot, capabilities }))
+  return { ...planInSituation(saved, { snapshot, capabilities, situation: guide.situation }, method, accepted), guide }
 }
 
 /** As exitOfPlan; and 1 where the metadata may be old: what is not in the plan may still be offline. */

@@ -6,7 +6,6 @@ import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
 import { noteDisksOfRunbook } from '../../recovery/missing-brokers/unread-disks-memory.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { type RecoveryCommand, runbookFiles } from '../../recovery/runbook/runbook.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { counted } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { RecoveryOptions } from '../options/recovery.js'
@@ -16,6 +15,7 @@ import { connectionWords, startedAs } from '../text/command-line.js'
 import type { Terms } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
+import type { GuidedPlan } from './plan.js'
 
 /**
  * Writes what an election of this plan would do now as a folder for Kafka's own tools. Refuses what an election refuses; but not under --read-only: others
@@ -24,7 +24,7 @@ import { refuseElection } from './elect.js'
 export async function writeRunbook(
   { output }: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: GuidedPlan,
   terms: Terms,
   options: RecoveryOptions,
   folder: string,
@@ -42,6 +42,7 @@ export async function writeRunbook(
     connection: connected.tools,
     brokers: planned.snapshot.brokers,
     seenEmpty: planned.situation.remembered.seenEmpty,
+    steps: planned.guide.steps,
     recovery: commandIn(resolve(folder), connected.connection),
   })
   await writeFolder(folder, files)
@@ -64,7 +65,7 @@ function whyNothing({ partitions }: RecoveryPlan, terms: Terms): string {
     const need = unacknowledged.size === 1 ? 'needs' : 'need'
     return `${counted(unacknowledged.size, 'partition')} ${need} your acknowledgement: add --accept ${missing.map(({ code }) => code).join(',')}`
   }
-  return partitions.length === 0 ? 'no leader can be elected' : 'do what the ALARM says first'
+  return partitions.length === 0 ? 'no leader can be elected' : 'follow the recovery steps first'
 }
 
 /** As it is started from this folder: relative paths do not hold there. */

@@ -6,6 +6,7 @@ import type { SalvageReport } from '../../salvage/events.js'
 import { salvageTotals } from '../../salvage/report.js'
 import { saveBeforeElection } from '../../salvage/save-before-election.js'
 import { cutByReturn } from '../../salvage/take/cut-by-return.js'
+import type { PlanToSave } from '../../salvage/take/take.js'
 import { counted, offsetsText } from '../../text/wording.js'
 import type { AllOption } from '../options/connection.js'
 import type { RecoveryOptions } from '../options/recovery.js'
@@ -19,8 +20,10 @@ import { incompleteIn, readAnywayLines, savedBeforeText } from '../text/taken-te
 import { askedLines } from '../text/terms-text.js'
 import { refuseWhatBegan } from './confirm-election.js'
 import type { Connected } from './connected.js'
+import { guidePortsOf } from './guide-session.js'
 import { noteSalvage } from './known-salvages.js'
-import { saveWithProgress } from './take-salvage.js'
+import { noteInIncident } from './steps-around.js'
+import { type SalvageLimits, saveWithProgress } from './take-salvage.js'
 
 /** An election with its salvage, if one was asked for. */
 export interface SavedBefore {
@@ -52,7 +55,7 @@ export async function saveBefore(
   const without = { planned, report: null, lines: [], options }
   if (folder === undefined) return without
   const { plan, report } = await saveBeforeElection(planned.plan, planned.snapshot, {
-    take: (cut) => beforeElection(saveWithProgress(context, connected, cut, folder, options)),
+    take: (cut) => saveAndRecord(context, connected, cut, folder, options),
     async acceptsIncomplete(wanted) {
       if (accept.includes(wanted.code)) return true
       if (!asks) return false
@@ -98,12 +101,24 @@ export async function saveBeforeWait(
     return null
   }
   const toSave = { clusterId, planId, partitions }
-  const report = await beforeElection(saveWithProgress(context, connected, toSave, options.salvage, options))
+  const report = await saveAndRecord(context, connected, toSave, options.salvage, options)
   await noteSalvage(output, clusterId, report.folder)
   const { records } = salvageTotals(report)
   output.note(`Saved ${counted(records, 'record')} that a returning broker may cut in ${report.folder}`)
   noteReported(output, incompleteIn(report), options.all === true)
   for (const line of readAnywayLines(report)) output.note(line)
+  return report
+}
+
+async function saveAndRecord(
+  context: CommandContext,
+  connected: Connected,
+  plan: PlanToSave,
+  folder: string,
+  limits: SalvageLimits,
+): Promise<SalvageReport> {
+  const report = await beforeElection(saveWithProgress(context, connected, plan, folder, limits))
+  await noteInIncident(context.output, guidePortsOf(connected), report.folder)
   return report
 }
 

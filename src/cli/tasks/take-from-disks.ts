@@ -1,8 +1,10 @@
 import { resolve } from 'node:path'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { type IncidentStores, record } from '../../guide/incident-stores.js'
 import { groupBy } from '../../lib/groups.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { type ElectedPartition, type ElectionReport, parseReportFile } from '../../recovery/files/report-file.js'
+import { nodeProgressStore } from '../../recovery/incident/store.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
 import { forgetSaved, type SavedDisk } from '../../recovery/missing-brokers/unread-disks-memory.js'
@@ -19,14 +21,15 @@ import { commandText, shellWord } from '../../text/command-text.js'
 import { brokerList, count } from '../../text/wording.js'
 import type { AllOption, ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
-import { CliError, EXIT } from '../process/exit.js'
+import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { connectionWords, startedAs } from '../text/command-line.js'
 import { EXAMPLES, listsEach, namesText, type Remark } from '../text/grouping.js'
 import { noteReported } from '../text/noted.js'
 import { incompleteIn, takenText } from '../text/taken-text.js'
 import { counted } from '../text/words.js'
-import { seenEmptyIn } from './journals.js'
+import { seenEmptyIn, seenFolder } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
+import { noteInIncident } from './steps-around.js'
 import { type SalvageLimits, saveWithProgress } from './take-salvage.js'
 
 interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
@@ -52,6 +55,8 @@ export async function takeFromDisks(
   const source = { cluster: lost.disk, requestTimeoutMs: 0 }
   const taken = await saveWithProgress(context, source, lost.plan, options.output, limits)
   await noteSalvage(output, report.clusterId, taken.folder)
+  const stores = { memory: seenEmptyIn([]), progress: nodeProgressStore(seenFolder()) }
+  await noteInIncident(output, stores, taken.folder)
   const { missing } = await readManifest(taken.folder)
 
   const checked = await checkReplicas(lost, missing)
@@ -66,7 +71,7 @@ export async function takeFromDisks(
     const own = (replicas: LostOnDisk['replicas']) =>
       replicas.filter((replica) => replica.broker === broker).map(({ elected }) => elected)
     const disk = { clusterId: report.clusterId, broker, path: resolve(reportPath) }
-    for (const remark of await noteSaved(context, disk, own(saved), own(empty))) problems.push(remark)
+    for (const remark of await noteSaved(context, stores, disk, own(saved), own(empty))) problems.push(remark)
   }
   noteReported(output, problems, all)
   for (const line of unsavedAdvice(lost, taken, missing, options)) output.note(line)
@@ -176,14 +181,20 @@ function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition):
  */
 async function noteSaved(
   { output }: CommandContext,
+  stores: IncidentStores,
   source: SavedDisk,
   saved: readonly ElectedPartition[],
   empty: readonly TopicPartition[],
 ): Promise<Remark[]> {
-  const { disks, problem } = await forgetSaved(seenEmptyIn([]), source, saved)
+  const { disks, problem } = await forgetSaved(stores.memory, source, saved)
   if (problem !== null) output.note(`warning: ${problem}`)
   for (const unread of disks) output.note(`warning: ${stillUnsavedText(unread)}`)
   const unsaved = new Set(disks.flatMap(({ partitions }) => partitions.map(partitionName)))
+  const whole = saved.filter((partition) => !unsaved.has(partitionName(partition)))
+  if (problem === null && whole.length > 0) {
+    const event = { type: 'diskSaved', broker: source.broker, partitions: whole, at: new Date() } as const
+    await record(stores, source.clusterId, event).catch((error: unknown) => output.note(`warning: ${messageOf(error)}`))
+  }
   const remarks = (partitions: readonly TopicPartition[], code: string, text: string) =>
     partitions
       .filter((one) => unsaved.has(partitionName(one)))

@@ -131,7 +131,7 @@ export function alarmRefusals(
     if (leads !== undefined) {
       return {
         alarm: leads.alarm,
-        reason: `broker ${planned.designatedLeader} would lead it, and an ALARM is active for that broker: do what the ALARM says first, then plan again`,
+        reason: `broker ${planned.designatedLeader} would lead it, and an ALARM is active for that broker: follow the recovery steps first, then plan again`,
       }
     }
     const name = partitionName(planned)
@@ -139,7 +139,7 @@ export function alarmRefusals(
     if (named === undefined) return null
     return {
       alarm: named.alarm,
-      reason: `the ALARM about broker ${named.alarm.broker} names this partition: do what the ALARM says first, then plan again`,
+      reason: `the ALARM about broker ${named.alarm.broker} names this partition: follow the recovery steps first, then plan again`,
     }
   }
 }
@@ -228,5 +228,5 @@ export function refusedText(refused: readonly RefusedPartition[]): string | null
   if (first === undefined) return null
   const brokers = [...new Set(refused.flatMap(({ alarm }) => alarm.broker ?? []))].sort((a, b) => a - b)
   const many = refused.length === 1
-  return `an ALARM is active for ${brokerList(brokers)}, and ${many ? '1 partition' : `${refused.length} partitions`} (${partitionName(first.planned)}${many ? '' : ', ...'}) would depend on it: do what the ALARM says first`
+  return `an ALARM is active for ${brokerList(brokers)}, and ${many ? '1 partition' : `${refused.length} partitions`} (${partitionName(first.planned)}${many ? '' : ', ...'}) would depend on it: follow the recovery steps first`
 }

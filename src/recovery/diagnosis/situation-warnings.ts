@@ -94,6 +94,6 @@ function notProbablyMore(
 function warningFor({ designatedLeader }: PlannedPartition): Warning {
   return {
     code: 'alarmedLeader',
-    text: `its leader would be broker ${designatedLeader}, which the ALARM says to stop: then it is offline again unless another is in ISR by that time`,
+    text: `its leader would be broker ${designatedLeader}, which has to be stopped: then it is offline again unless another is in ISR by that time`,
   }
 }

@@ -3,6 +3,7 @@ import { chunks } from '../../lib/groups.js'
 import { commandText } from '../../text/command-text.js'
 import { terminalText } from '../../text/terminal-text.js'
 import { counted, lossText, utcText } from '../../text/wording.js'
+import type { Step } from '../advice/step.js'
 import { MAX_BATCH } from '../apply/ports.js'
 import { reassignmentJson, sameOrder } from '../apply/restore-guard.js'
 import { planFileText } from '../files/plan-json.js'
@@ -21,6 +22,8 @@ export interface RunbookOptions {
   readonly brokers: ClusterSnapshot['brokers']
   /** What is remembered of emptied logs: there is nothing to save from their disks. */
   readonly seenEmpty: readonly SeenEmpty[]
+  /** The recovery steps at the time of writing. Absent: none. */
+  readonly steps?: readonly Step[]
   readonly recovery: RecoveryCommand
   /** Partitions in each batch; default as an election of ours has it. */
   readonly batchSize?: number
@@ -41,7 +44,7 @@ const PLAN_FILE = 'plan.json'
  */
 export function runbookFiles(
   plan: RecoveryPlan,
-  { connection, brokers, seenEmpty, recovery, batchSize = MAX_BATCH }: RunbookOptions,
+  { connection, brokers, seenEmpty, steps = [], recovery, batchSize = MAX_BATCH }: RunbookOptions,
 ): ReadonlyMap<string, string> {
   const up = brokers.flatMap(({ id, state }) => (isCountedOn(state) ? id : [])).sort((a, b) => a - b)
   const files = new Map<string, string>()
@@ -49,7 +52,7 @@ export function runbookFiles(
   const disks = saveDisksSteps(
     awayAmong(disksLeftUnread(plan.partitions, PLAN_FILE, replicasWithNothing(seenEmpty)), plan.partitions),
   )
-  const lines = headLines(plan, recovery, disks.length > 0)
+  const lines = headLines(plan, recovery, steps, disks.length > 0)
   for (const [index, batch] of batches.entries()) {
     const folder = `batch-${index + 1}`
     const moved = batch.filter(({ electionOrder, evidence }) => !sameOrder(electionOrder, evidence.state.replicas))
@@ -96,6 +99,7 @@ export function runbookFiles(
 function headLines(
   { planId, clusterId, createdAt, partitions, skipped }: RecoveryPlan,
   { program, connection }: RecoveryCommand,
+  steps: readonly Step[],
   leavesUnread: boolean,
 ): string[] {
   const save = [...program, 'salvage', 'take', '--plan', PLAN_FILE, '--output', 'saved', ...connection]
@@ -104,6 +108,7 @@ function headLines(
       `Elects ${counted(partitions.length, 'leader')} on cluster ${terminalText(clusterId)} with Kafka's own tools.`,
       `Plan ${terminalText(planId)} of ${utcText(createdAt)}.`,
       '',
+      ...stepLines(steps),
       'Run all of it (sh runbook.sh), or line by line in this folder. Each line looks at the cluster before it acts, does',
       'nothing that is done already, and stops where a broker came or went or a partition changed. Run again what stopped.',
       "Kafka's tools do not compare logs: use it soon after the plan was made, and start no broker meanwhile.",
@@ -132,6 +137,18 @@ function headLines(
   ]
 }
 
+/** The danger and the first step, as `status` gave them. */
+function stepLines(steps: readonly Step[]): string[] {
+  const [first] = steps
+  if (first === undefined) return []
+  const urgent = steps.find(({ isUrgent }) => isUrgent)
+  const lines = [
+    ...(urgent === undefined ? [] : [`DANGER: ${urgent.reason}`]),
+    `The first recovery step when this was written: ${first.title}`,
+  ]
+  return [...lines.map((line) => terminalText(line)), '']
+}
+
 /** Text that no shell acts on, also pasted: zsh takes the words of a pasted comment for a command, and an apostrophe in it for an open quote. */
 function note(lines: readonly string[]): string[] {
   return [": << 'END'", ...lines, 'END']
@@ -149,10 +166,14 @@ function remarksOn({ loss, evidence, warnings }: PlannedPartition): string[] {
 }
 
 /** Printed, since who runs all of it reads no comments. */
-function afterwards(disks: readonly SaveDisksStep[], { program }: RecoveryCommand): string[] {
-  if (disks.length === 0) return []
-  const lines = disks.flatMap(({ text, words }) => [terminalText(text), `  ${commandText([...program, ...words])}`])
-  return ['', "cat << 'END'", ...lines, 'END']
+function afterwards(disks: readonly SaveDisksStep[], { program, connection }: RecoveryCommand): string[] {
+  // The operator who runs this may have no incident record, so the steps cannot know which disks it leaves unread.
+  const unread = disks.flatMap(({ text, words }) => [terminalText(text), `  ${commandText([...program, ...words])}`])
+  const next = [
+    'This command gives the steps that are left:',
+    `  ${commandText([...program, 'status', ...connection])}`,
+  ]
+  return ['', "cat << 'END'", ...unread, ...next, 'END']
 }
 
 /** For guard.sh: topic, partition, leader, order before, order for the election, ISR; separated by tabs. */

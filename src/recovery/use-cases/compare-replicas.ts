@@ -1,11 +1,8 @@
 import type { Cluster, LogReadProgress } from '../../cluster/cluster.js'
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import type { SeenEmptyStorage } from '../missing-brokers/remembered.js'
-import type { Situation } from '../missing-brokers/situation.js'
 import type { RankedReplica, SkippedPartition, Strategy } from '../planning/plan.js'
 import { rankReplicas } from '../planning/rank.js'
-import { readSituation } from './read-situation.js'
 import { type Selection, selectPartitions } from './select-partitions.js'
 
 interface ComparedPartition {
@@ -19,7 +16,6 @@ export interface ComparedReplicas {
   /** By topic, then partition; also of partitions that have a leader. */
   readonly partitions: readonly ComparedPartition[]
   readonly missing: readonly SkippedPartition[]
-  readonly situation: Situation
 }
 
 /** Every replica's log of the selected partitions, side by side, with its rank. Sends nothing that writes. */
@@ -29,11 +25,10 @@ export async function compareReplicas(
   options: {
     readonly durationMs: number
     readonly strategy: Strategy
-    readonly memory?: SeenEmptyStorage
     readonly onProgress?: (progress: LogReadProgress) => void
   },
 ): Promise<ComparedReplicas> {
-  const snapshot = await cluster.snapshot({ logDirs: false, elr: true, configs: true, quorum: true })
+  const snapshot = await cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true })
   const { found, missing } = selectPartitions(selection, snapshot)
   const evidences =
     found.length === 0
@@ -50,7 +45,6 @@ export async function compareReplicas(
   return {
     snapshot,
     missing,
-    situation: await readSituation(cluster, snapshot, { ...options, known: evidences }),
     partitions: evidences.map((evidence) => ({ evidence, ranking: rankReplicas(evidence, context).replicas })),
   }
 }

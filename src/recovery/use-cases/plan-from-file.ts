@@ -44,9 +44,19 @@ export async function planFromFile(
   refuseOtherCluster(saved, snapshot)
   // Its evidence may be old; what threatens now is read now.
   const situation = await readSituation(cluster, snapshot, options)
+  return planInSituation(saved, { snapshot, capabilities, situation }, method, options.accepted)
+}
+
+/** planFromFile, where the cluster was read already. Pure. */
+export function planInSituation(
+  saved: RecoveryPlan,
+  { snapshot, capabilities, situation }: Pick<PlannedRecovery, 'snapshot' | 'capabilities' | 'situation'>,
+  method: PlanningOptions['method'],
+  accepted: PlanningOptions['accepted'] = new Set(),
+): PlannedRecovery {
   const context = {
     ...contextOf(saved, snapshot, capabilities, method),
-    accepted: options.accepted ?? new Set(),
+    accepted,
     emptyBrokers: situation.emptyBrokers,
   }
   const redone = saved.partitions.map((entry) => {
@@ -140,7 +150,7 @@ export function brokersChangedSince(
     .sort((a, b) => a.broker - b.broker)
 }
 
-function refuseOtherCluster(saved: RecoveryPlan, { clusterId }: ClusterSnapshot): void {
+export function refuseOtherCluster(saved: RecoveryPlan, { clusterId }: ClusterSnapshot): void {
   if (clusterId === saved.clusterId) return
   throw new RefusedError(
     'otherCluster',

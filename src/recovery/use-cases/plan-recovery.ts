@@ -27,6 +27,8 @@ export interface PlanningOptions {
   readonly choices?: ReadonlyMap<string, LeaderChoice>
   /** Read the logs of partitions that have a leader, too: to show them. */
   readonly readLed?: boolean
+  /** Read the log directories, too: the steps can then use the plan's snapshot. */
+  readonly logDirs?: boolean
   readonly onProgress?: (progress: LogReadProgress) => void
 }
 
@@ -65,7 +67,7 @@ export async function planPartitions(
   options: PlanningOptions,
 ): Promise<Planned & { readonly evidences: readonly PartitionEvidence[] }> {
   const [snapshot, capabilities] = await Promise.all([
-    cluster.snapshot({ logDirs: false, elr: true, configs: true, quorum: true }),
+    cluster.snapshot({ logDirs: options.logDirs === true, elr: true, configs: true, quorum: true }),
     cluster.capabilities(),
   ])
   const { found, missing } = selectPartitions(selection, snapshot)

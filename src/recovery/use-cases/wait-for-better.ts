@@ -37,7 +37,7 @@ export function isDangerousToWait(alarms: Situation['alarms']): boolean {
   return anyStartHarms(alarms)
 }
 
-export const DANGEROUS_TO_WAIT = 'waiting is dangerous while this ALARM is active: do what it says first'
+export const DANGEROUS_TO_WAIT = 'waiting is dangerous while an ALARM is active: follow the recovery steps first'
 
 /** What a look at the cluster found while partitions wait. */
 export type Answer =

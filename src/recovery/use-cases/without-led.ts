@@ -8,7 +8,7 @@ import type { PlannedRecovery } from './plan-recovery.js'
  * A saved plan without what has a leader by now: that is skipped as `hasLeader`, so that nothing which is counted, lost or asked for is about it. A topic that
  * was created again stays as planned: it is another one, and found to be stale.
  */
-export function withoutLed(planned: PlannedRecovery): PlannedRecovery {
+export function withoutLed<Planned extends PlannedRecovery>(planned: Planned): Planned {
   const { plan, snapshot } = planned
   const led: SkippedPartition[] = []
   const isLed = (one: RecoveryPlan['partitions'][number] | SkippedPartition, chosenByHand: number | undefined) => {

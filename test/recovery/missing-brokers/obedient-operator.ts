@@ -1,10 +1,10 @@
-import { isUseful } from '../../../src/cli/text/advice-text.js'
 import { type PartitionState, partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
 import { alarmedBrokers, anyStartHarms, forbidsStarts } from '../../../src/recovery/missing-brokers/alarm.js'
 import { electionsBeforeStarts } from '../../../src/recovery/missing-brokers/seen-empty-advice.js'
 import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
 import { isPlanned, planPartition } from '../../../src/recovery/planning/plan-partition.js'
 import { planningContext } from '../scenario-evidence.js'
+import { isUseful } from './advice-of.js'
 import type { PlayedNight } from './played-night.js'
 
 /** Whether records are missing in the log of this partition's leader: the operator knows from those who need them. */

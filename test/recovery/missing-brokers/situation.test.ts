@@ -1,7 +1,5 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { plainText } from '../../../src/cli/process/lines.js'
-import { startText } from '../../../src/cli/text/advice-text.js'
 import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
 import { type BrokerState, type ClusterSnapshot, partitionName } from '../../../src/cluster/snapshot.js'
 import { anyStartHarms } from '../../../src/recovery/missing-brokers/alarm.js'
@@ -11,7 +9,6 @@ import { situationOf, toReadForSituation } from '../../../src/recovery/missing-b
 import type { PlanningContext } from '../../../src/recovery/planning/planning-context.js'
 import { offlinePartitions } from '../evidences.js'
 import { notRead, scenarioCase, scenarioNames } from '../scenario-evidence.js'
-import { startAdvice } from './advice-of.js'
 
 function snapshotOf(
   evidences: readonly PartitionEvidence[],
@@ -46,7 +43,7 @@ const reading = (evidences: readonly PartitionEvidence[]) => ({
 })
 
 describe('the situation of the whole cluster', () => {
-  it('advises no start while an alarm is active, in whatever words', () => {
+  it('advises no start while an alarm is active', () => {
     fc.assert(
       fc.property(fc.array(offlinePartitions(), { minLength: 1, maxLength: 4 }), (partitions) => {
         // One cluster: the first one's brokers, for all of its partitions.
@@ -58,11 +55,6 @@ describe('the situation of the whole cluster', () => {
         const situation = situationOf(snapshotOf(evidences, context), reading(evidences))
         if (!anyStartHarms(situation.alarms)) return
         expect(situation.starts).toEqual([])
-        const advised = /^Start first|^ {2}broker \d/m
-        expect(startText(situation).map(plainText).join('\n')).not.toMatch(advised)
-        // Even were there any to show.
-        const shown = startText({ ...situation, starts: startAdvice(evidences, context) })
-        expect(shown.map(plainText).join('\n')).not.toMatch(advised)
       }),
     )
   })

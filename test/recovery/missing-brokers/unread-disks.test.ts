@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { plainText } from '../../../src/cli/process/lines.js'
-import { startText } from '../../../src/cli/text/advice-text.js'
+import { unreadDisksText } from '../../../src/cli/text/advice-text.js'
 import { partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
 import type { PartitionOutcome, RecoveryReport } from '../../../src/recovery/apply/outcome.js'
 import { leaderLogIn } from '../../../src/recovery/apply/partition-outcome.js'
@@ -93,7 +93,7 @@ async function electAll(night: PlayedNight): Promise<readonly PlannedPartition[]
 }
 
 async function advice(night: PlayedNight): Promise<string> {
-  return startText(await night.situation(night.snapshot()))
+  return unreadDisksText((await night.situation(night.snapshot())).unreadDisks)
     .map(plainText)
     .join('\n')
 }

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
-import { isUseful } from '../../../src/cli/text/advice-text.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
 import { partitionName } from '../../../src/cluster/snapshot.js'
 import { watchCluster } from '../../../src/cluster/watcher.js'
@@ -18,6 +17,7 @@ import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/sc
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { withoutSilent } from '../../runs.js'
 import { OPTIONS } from '../live/watched-night.js'
+import { isUseful } from '../missing-brokers/advice-of.js'
 
 // `status`, `plan` and the console read one cluster in their own ways: what they say of it has to be the same.
 

@@ -4,9 +4,8 @@ import { placementOf } from '../../../src/cli/options/recovery.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
 import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
 import { allCommands } from '../../../src/cli/programs/program.js'
-import { afterDryRun, afterPlan, afterStatus } from '../../../src/cli/text/next-steps.js'
-import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
-import type { ClusterStatus } from '../../../src/recovery/use-cases/read-status.js'
+import { afterDryRun, afterPlan } from '../../../src/cli/text/plan-commands.js'
+import type { Action, Step } from '../../../src/recovery/advice/step.js'
 import { simulate } from '../../recovery/record-by-record.js'
 import { PlayedCluster } from '../../salvage/take/played-cluster.js'
 
@@ -28,7 +27,11 @@ const logs = simulate(3, [
   { kind: 'elect', broker: 0 },
   { kind: 'append', records: 1 },
 ])
-const situation = { alarms: [] } as unknown as Situation
+const made = new PlayedCluster([logs]).plan([1])
+const step = (action: Partial<Action>, more: Partial<Step> = {}): Step =>
+  ({ kind: action.kind, action, partitions: made.partitions, isOptional: false, isUrgent: false, ...more }) as Step
+const ELECT = step({ kind: 'elect' })
+const advice = { steps: [ELECT] }
 
 function planCommand() {
   const program = kafkaRecovery({} as CommandContext, () => {})
@@ -37,42 +40,32 @@ function planCommand() {
   return command
 }
 
-describe('the next steps after status, where an election left the disk of a broker unread', () => {
-  const unreadDisks = [
-    { broker: 1, report: '/r.json', partitions: [{ topic: 'a', topicId: null, partition: 0, leaderEpoch: 3 }] },
-  ]
-  const statusWith = (harms: readonly object[]) =>
-    ({
-      situation: {
-        alarms: [],
-        seenEmpty: [],
-        remembered: { wiped: [] },
-        unreadDisks,
-        starts: [{ broker: 1, harms, emptiedWipes: [] }],
-        noneAlive: new Set(),
-        onlyEmpty: new Set(),
-      },
-      snapshot: { brokers: [{ id: 1, state: 'down' }] },
-      offline: [],
-      failedLogDirs: [],
-      underMinIsr: [{}],
-      healthy: false,
-    }) as unknown as ClusterStatus
-
-  test('are to save it, then to start the broker, and last to give it up', () => {
-    const steps = afterStatus(statusWith([]), [])
-    expect(steps.map(({ words }) => words.slice(0, 2).join(' '))).toEqual([
-      'salvage take',
-      'status --watch',
-      'status --acknowledge-unsaved',
-    ])
-    expect(steps[1]?.why).toBe('then start broker 1, and watch the return')
-  })
-
-  test('do not start a broker that would harm others', () => {
-    const steps = afterStatus(statusWith([{ topic: 'b', partition: 0 }]), [])
-    expect(steps.map(({ why }) => why).join()).not.toContain('start broker 1')
-    expect(steps.at(-1)?.words).toEqual(['status', '--acknowledge-unsaved', '1'])
+describe('the elect command for a plan file', () => {
+  test.each<[string, Step[], boolean]>([
+    ['is named where the election is next', [ELECT], true],
+    [
+      'is named after a save that it does itself',
+      [step({ kind: 'save', disk: null, failingBrokers: [] }), ELECT],
+      true,
+    ],
+    ['is named after an optional step', [step({ kind: 'disableUnclean' }, { isOptional: true }), ELECT], true],
+    [
+      'waits for an urgent step',
+      [step({ kind: 'disableUnclean' }, { isOptional: true, isUrgent: true }), ELECT],
+      false,
+    ],
+    ['waits for a failing broker to be saved', [step({ kind: 'save', disk: null, failingBrokers: [3] }), ELECT], false],
+    ['waits for a declaration', [step({ kind: 'declare' }), ELECT], false],
+    ['waits where the steps elect other partitions', [step({ kind: 'elect' }, { partitions: [] })], false],
+  ])('%s', (_title, steps, isNamed) => {
+    const options = planCommand().opts<PlanOptions>()
+    const named = [
+      ...afterPlan(made, { steps }, 'p.json', { options: {}, names: [] }, options),
+      ...afterDryRun(made, { steps }, 'p.json', false, options),
+    ]
+    expect(named.map(({ words }) => words.slice(0, 3).join(' '))).toEqual(
+      Array(isNamed ? 2 : 0).fill('elect --plan p.json'),
+    )
   })
 })
 
@@ -81,12 +74,11 @@ describe('the next command after a plan that was only shown', () => {
     const command = planCommand()
     command.parseOptions([flag, value])
     const options = command.opts<PlanOptions>()
-    const made = new PlayedCluster([logs]).plan([1])
     const plan = { ...made, strategy: options.strategy, placement: placementOf(options) }
     const selection = { options: { allOfflinePartitions: true }, names: [] }
     const steps = [
-      ...afterPlan(plan, situation, null, selection, options),
-      ...afterDryRun(plan, situation, 'p', true, options),
+      ...afterPlan(plan, advice, null, selection, options),
+      ...afterDryRun(plan, advice, 'p', true, options),
     ]
     expect(steps).toHaveLength(2)
     for (const { words } of steps) expect(words.join(' ')).toContain(`${flag} ${value}`)

@@ -1,0 +1,58 @@
+import type { IncidentStores } from '../../guide/incident-stores.js'
+import type { Guide } from '../../guide/read-guide.js'
+import { recordSalvage } from '../../guide/record-salvage.js'
+import type { CommandContext } from '../process/context.js'
+import { messageOf } from '../process/exit.js'
+import { plainText } from '../process/lines.js'
+import type { Output } from '../process/output.js'
+import { closingLines, isAlarming } from '../text/advice-text.js'
+import { type NextStep, nextLines } from '../text/command-line.js'
+import { dangerLines, screenWidth } from '../text/steps-text.js'
+import type { Connected } from './connected.js'
+import { guideFor } from './guide-session.js'
+
+/** The steps for commands that do one part of a recovery by themselves. */
+
+/** Where stdout is not for people: a danger or an alarm goes to stderr, with the next step. */
+export function noteDanger(output: Output, { connection }: Pick<Connected, 'connection'>, guide: Guide): void {
+  if (isAlarming(guide)) for (const line of closingLines(guide, connection, output.stderrColumns)) output.note(line)
+}
+
+/**
+ * Reads the cluster after an election, and prints the step that is next now. Never rejects: the election's result stands.
+ * @param before its danger was shown before the election
+ * @param rest the command that goes on with the same plan; null: nothing of it is left
+ */
+export async function printStepAfterElection(
+  { output, interruption }: CommandContext,
+  connected: Connected,
+  before: Guide,
+  rest: NextStep | null = null,
+): Promise<void> {
+  if (output.json) return
+  const { connection } = connected
+  const { columns } = output
+  interruption.deferTo(null)
+  const guide = interruption.signal.aborted
+    ? null
+    : await interruption.whileReading(guideFor(connected)).catch(() => null)
+  const width = screenWidth(columns)
+  const dangerOf = (read: Guide): string[] => dangerLines(read, width).map(plainText)
+  const shown = guide !== null && dangerOf(guide).join() === dangerOf(before).join() ? dangerOf(guide) : []
+  output.text([
+    ...(guide === null
+      ? nextLines(connection, { why: 'see the steps that are left', words: ['status'] }, columns)
+      : closingLines(guide, connection, columns).filter((line) => !shown.includes(plainText(line)))),
+    ...(guide?.steps.length === 0 ? ['No recovery step is left.'] : []),
+    ...(rest === null ? [] : nextLines(connection, rest, columns)),
+  ])
+}
+
+/** Notes a salvage in the incident record, so that the steps ask to produce it and not to save it again. */
+export async function noteInIncident(output: Output, stores: IncidentStores, folder: string): Promise<void> {
+  try {
+    await recordSalvage(stores, folder)
+  } catch (error) {
+    output.note(`warning: the steps will not know of ${folder}, so produce it yourself: ${messageOf(error)}`)
+  }
+}
