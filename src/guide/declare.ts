@@ -43,10 +43,15 @@ export async function declare(
     throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
   }
   const known = disksIn(incident)(broker)
-  const { mounts, named } = await sortPaths(statement, known.failedDirs, snapshot.clusterId, ports)
   const questions = steps.filter((step) => step.kind === 'declare' && step.broker === broker && step.state === 'ready')
   const isAsked = (question: string): boolean =>
     questions.some(({ action }) => action.kind === 'declare' && action.question === question)
+  // The paths of an emptied broker name what is lost, unless the question is where the rest can be read.
+  const mayBeMounts = disks === 'intact' || disks === 'readable' || isAsked('mount')
+  const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
+  const { mounts, named } = mayBeMounts
+    ? await sortPaths(statement, brokerPaths, snapshot.clusterId, ports)
+    : { mounts: [], named: statement.logDirs }
   const isUp = state === 'up'
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
   // A broker that runs, or was stopped for a repair, has no disk in question but those that failed.
@@ -126,29 +131,24 @@ export function declarationText({ broker, disks, logDirs }: Statement): string {
   return `broker ${broker} ${disks}${logDirs.length === 0 ? '' : ` (${logDirs.join(', ')})`}`
 }
 
-/** Separates the paths that this machine can read from those that only name a directory on the broker. */
+/** Separates the paths that this machine can read from those that are known as directories on the broker. */
 async function sortPaths(
-  { broker, disks, logDirs }: Statement,
-  failedDirs: readonly string[],
+  { broker, logDirs }: Statement,
+  brokerPaths: readonly string[],
   clusterId: string,
   { identify }: DeclarePorts,
 ): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
   const mounts: string[] = []
-  const named: string[] = []
   for (const path of logDirs) {
-    const found = disks === 'gone' || disks === 'emptied' ? null : await identify(path).catch(errorText)
-    const isOwn =
-      found !== null &&
-      typeof found !== 'string' &&
-      found.broker === broker &&
-      (found.clusterId ?? clusterId) === clusterId
-    if (isOwn) mounts.push(resolve(path))
-    if (failedDirs.includes(path) || found === null) named.push(path)
+    const found = await identify(path).catch(errorText)
+    if (typeof found !== 'string' && found.broker === broker && (found.clusterId ?? clusterId) === clusterId)
+      mounts.push(resolve(path))
+    else if (brokerPaths.includes(path)) continue
     else if (typeof found === 'string') throw new InputFileError(`--log-dir ${found}; nothing was recorded`)
-    else if (!isOwn) {
+    else {
       const owner = `broker ${found.broker} of cluster ${found.clusterId ?? clusterId}`
       throw new InputFileError(`--log-dir ${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
     }
   }
-  return { mounts, named }
+  return { mounts, named: logDirs.filter((path) => brokerPaths.includes(path)) }
 }

@@ -36,6 +36,7 @@ export function stillAdvised(confirmed: Step, { steps }: Guide): Step | null {
   if (step.kind === 'save') return step
   const scope = ({ action, partitions }: Step): string[] => {
     if (action.kind === 'elect') return action.leaders.map((at) => `${partitionName(at)} ${at.leader}`)
+    if (action.kind === 'start') return action.changed.map(({ path, disks }) => `${path} ${disks}`)
     if ('moves' in action) return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
     return action.kind === 'disableUnclean' ? [...action.topics] : partitions.map(partitionName)
   }
@@ -52,6 +53,7 @@ export async function performStep(guide: LiveGuide, step: Step, performer: Perfo
   const { clock } = performer
   const missing = step.accept.filter((code) => !performer.accepted.has(code))
   if (missing.length > 0) throw new RefusedError('step', `not acknowledged: ${missing.join(', ')}`)
+  if (step.kind === 'giveUp') return giveUpDisk(guide, step, performer)
   if (writesToCluster(step)) {
     if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     await performer.cluster.refuseMixedClusters()
@@ -72,6 +74,21 @@ export async function performStep(guide: LiveGuide, step: Step, performer: Perfo
   const text = `${outcome.text}${accepted}`
   await record(performer, clusterId, ...(outcome.events ?? []), { type: 'step', step, result, text, at: clock.now() })
   return outcome
+}
+
+/** Does a `giveUp` step. It needs no broker, so it also works while none answers. */
+export async function giveUpDisk({ view }: Guide, step: Step, stores: IncidentStores): Promise<StepOutcome> {
+  if (step.action.kind !== 'giveUp') throw new TypeError(`step ${step.id} gives up no disk`)
+  const { broker } = step.action
+  const text = `Gave up what only the disk of broker ${broker} holds.`
+  const at = view.snapshot.readAt
+  await record(
+    stores,
+    view.snapshot.clusterId,
+    { type: 'diskGivenUp', broker, at },
+    { type: 'step', step, result: 'done', text, at },
+  )
+  return { isDone: true, text, notes: [] }
 }
 
 /** Leaves an optional step out for the rest of this incident. */
@@ -103,14 +120,11 @@ async function run(guide: LiveGuide, step: Step, performer: Performer): Promise<
     case 'recreate':
     case 'reassign':
       return move({ ...job, action }, performer)
-    case 'giveUp': {
-      const events = [{ type: 'diskGivenUp' as const, broker: action.broker, at: performer.clock.now() }]
-      return { isDone: true, text: `Gave up what only the disk of broker ${action.broker} holds.`, notes: [], events }
-    }
     case 'acknowledgeWiped': {
       const wiped = await acknowledgeWiped(performer.memory, guide.view.snapshot.clusterId)
       return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
     }
+    case 'giveUp':
     case 'restoreQuorum':
     case 'fixRecord':
     case 'chooseLeader':

@@ -2,7 +2,7 @@ import { type Incident, played } from './incident.js'
 import { Mishaps } from './mishaps.js'
 import { type Cause, type Failure, Oracle, type Verdict } from './oracle.js'
 import type { Answer, OpenProgram, Program, RobotStep } from './program.js'
-import { World } from './world.js'
+import { type Disk, World } from './world.js'
 
 /** Five brokers and six partitions need far fewer. */
 const MAX_STEPS = 80
@@ -116,6 +116,9 @@ class Robot {
         `  broker ${broker} ${logDir ?? 'all'} ${disks}, mounted [${mounted.map(({ path }) => path)}]`,
       )
       await this.program.declare(answer)
+      // One statement has one state, so the directories that are still intact are offered in a second one.
+      const rest = disks === 'emptied' && step.question === 'down' ? this.#mountable(this.world.disksOf(broker)) : []
+      if (rest.length > 0) await this.program.declare({ broker, disks: 'intact', logDir: null, mounted: rest })
     } else if (kind === 'stop') {
       this.mishaps.keptDown.add(step.broker!)
       await this.world.play({ brokerDown: step.broker! })
@@ -127,20 +130,24 @@ class Robot {
 
   /** The truth about the directory that the step asks about, or else about the broker. */
   #answer(broker: number, { logDir = null, question }: RobotStep): Answer {
-    const { world, oracle } = this
+    const { world } = this
     const asked = world.disksOf(broker, logDir ?? undefined)
     // A failed directory of a running broker has a question of its own.
     const disks =
       question === 'returned' ? asked.filter((disk) => world.fateOf(disk) === 'emptied' || world.isLive(disk)) : asked
-    const mountable = disks.filter((disk) => !world.isLive(disk) && oracle.canMount(disk))
+    const mountable = this.#mountable(disks)
     const changed = disks.filter((disk) => world.fateOf(disk) !== 'intact')
     const [first] = changed
     if (first === undefined) return { broker, disks: 'intact', logDir, mounted: mountable }
     const isWhole = logDir === null && changed.length === asked.length
     const fate = isWhole && !world.dead.has(broker) ? 'emptied' : world.fateOf(first)
-    // The other directory of an emptied one is intact, but one answer has one state: it is offered only when asked for.
+
     const mounted = fate === 'readable' || question === 'mount' ? mountable : []
-    return { broker, disks: fate, logDir: isWhole ? null : first.path, mounted }
+    return { broker, disks: fate, logDir: isWhole || question === 'mount' ? null : first.path, mounted }
+  }
+
+  #mountable(disks: readonly Disk[]): Disk[] {
+    return disks.filter((disk) => !this.world.isLive(disk) && this.oracle.canMount(disk))
   }
 
   async #start(broker: number, { disks: changed = [] }: RobotStep): Promise<void> {

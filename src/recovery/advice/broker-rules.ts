@@ -1,8 +1,8 @@
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { hasRole, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { costOfStopping } from '../missing-brokers/stopping-cost.js'
 import { isEmptyLog } from '../planning/rank.js'
-import { type Blocker, blockersOf, dangersOf, isHandled } from './check-start.js'
+import { type Blocker, blockersOf, dangersOf, isHandled, isReadableUnread } from './check-start.js'
 import { electDraft, isElectable } from './elect-rules.js'
 import { findingsOf } from './findings.js'
 import { afterStop } from './forecast.js'
@@ -70,12 +70,11 @@ export function brokersToRepair({ hosts, settled }: World): Host[] {
   )
 }
 
-/** Brokers that are down or fenced and hold replicas. */
+/** Brokers that are down or fenced and hold replicas, or are needed for those of a broker that will not return. */
 export function missingHosts({ hosts, view }: World): Host[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
-  return missing.filter(
-    ({ id }) => !view.isLive || view.snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
-  )
+  if (!view.isLive || missing.some(({ disks }) => !disks.returns)) return missing
+  return missing.filter(({ id }) => view.snapshot.partitions.some(({ replicas }) => replicas.includes(id)))
 }
 
 /** Those that are down come first, the least harmful and then the most useful one at the head. */
@@ -188,7 +187,25 @@ function partitionsOf(blockers: readonly Blocker[]): TopicPartition[] {
   return [...new Set(blockers.flatMap(({ partition }) => partition ?? []))]
 }
 
-/** A disk that can be read, and whose place is not known. */
+/**
+ * Asks where a disk is mounted before its broker is passed over: it was declared readable, or the broker has lost some
+ * directory and may still hold the best log in another.
+ */
+export function askForMounts({ cases, hosts }: World): Draft[] {
+  const unsure = new Map<number, TopicPartition[]>()
+  for (const { id, disks } of hosts.values()) if (isReadableUnread(disks)) unsure.set(id, [])
+  for (const { state, copies } of cases) {
+    if (state.leader !== null || copies.length === 1) continue
+    for (const { broker, fate } of copies) if (fate === 'unsure' && hasRole(broker, state)) addTo(unsure, broker, state)
+  }
+  return [...unsure].flatMap(([broker, partitions]) => {
+    const { pending = [], mounts = [], isGivenUp = false } = hosts.get(broker)?.disks ?? {}
+    const isAnswered = isGivenUp || mounts.length > 0 || pending.some(({ mountAsked }) => mountAsked)
+    return isAnswered ? [] : [{ action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }]
+  })
+}
+
+/** What is left of a readable disk once its mounts are read: the rest is found, or given up. */
 export function findReadableDisk(world: World): Draft | null {
   for (const { id, disks } of world.hosts.values()) {
     if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue

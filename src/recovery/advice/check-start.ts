@@ -1,4 +1,5 @@
 import { hasRole, type TopicPartition } from '../../cluster/snapshot.js'
+import type { BrokerDisks } from '../incident/disks.js'
 import { rangesOf } from '../incident/observe-partitions.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
 import type { LostRange } from '../planning/plan.js'
@@ -53,6 +54,13 @@ export function doubtedBrokers({ hosts, declared }: World, { state, copies, isDo
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 
+/** Whether a disk was declared readable, and has neither been read nor given up. */
+export function isReadableUnread({ pending, mounts, unreadMounts, isGivenUp }: BrokerDisks): boolean {
+  return (
+    !isGivenUp && pending.some(({ disks }) => disks === 'readable') && (mounts.length === 0 || unreadMounts.length > 0)
+  )
+}
+
 export function alarmOf({ view }: World, code: Alarm['code']): Alarm | undefined {
   return view.alarms.find((alarm) => alarm.code === code)
 }
@@ -67,6 +75,9 @@ export function blockersOf(world: World, broker: number): Blocker[] {
       ? []
       : [general('unclean')]),
   ]
+  const disks = world.hosts.get(broker)?.disks
+  if (disks !== undefined && isReadableUnread(disks))
+    blockers.push({ code: 'unreadDisk', holder: broker, partition: null })
   for (const partition of world.cases) {
     const { state } = partition
     // Any start makes the controller look at every offline partition.

@@ -62,7 +62,7 @@ export interface Findings {
 }
 
 /** Salvages of an emptied leader before it is stopped anyway: producers may never pause. */
-const MOST_SAVES = 3
+export const MOST_SAVES = 3
 
 const cache = new WeakMap<Case, Findings>()
 
@@ -134,7 +134,15 @@ function ofOffline({ state, copies, secured, isWatched }: Case): Findings {
   )
   const unsaved = copies.flatMap((copy): Unsaved[] => {
     const { held, returns, fate } = copy
-    if (held === null || !returns || fate === 'readable') return []
+    if (held === null) return []
+    if (!returns || fate === 'readable') {
+      // The disk of a broker that stays down can wait for the leader, unless the partition comes back empty.
+      const isKeptWhole = references.length === 0 || !copies.some(mayHold)
+      if (copy.source !== 'disk' || (!returns && copies.some(mayHold))) return []
+      const lost = isKeptWhole ? rangesOf(held) : references.flatMap((log) => lossOf(log, held).ranges)
+      const diverged = withoutRanges(mergeRanges(lost), secured)
+      return diverged.length === 0 ? [] : [{ copy, diverged, doubtful: [] }]
+    }
     // The best log is elected unless no order of steps allows it, and then `lastResort` saves it.
     const leaders = copy === best ? references.filter(({ broker }) => broker !== live?.broker) : references
     const lost = leaders.flatMap((log) => (log.broker === copy.broker ? [] : lossOf(log, held).ranges))
@@ -176,9 +184,11 @@ function ofOffline({ state, copies, secured, isWatched }: Case): Findings {
     }
   })
   const isAwaited = (copy: Copy): boolean =>
-    copy.log === null
-      ? mayHold(copy) && !(copy.isSuspect && hasRole(copy.broker, state))
-      : copy === best && mayHold(copy)
+    mayHold(copy) &&
+    (copy.log === null
+      ? !(copy.isSuspect && hasRole(copy.broker, state))
+      : // A role lets Kafka elect it cleanly, and producers may have written to it since it was read.
+        copy === best || (hasRole(copy.broker, state) && !copy.isSuspect && victimsOf(copy).length === 0))
   return {
     // Kafka elects a replica with a role whatever the order, so an equally good one has to be the choice.
     candidate: touched?.access === 'live' && victimsOf(touched).length === 0 ? touched : live,

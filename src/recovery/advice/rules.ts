@@ -8,6 +8,7 @@ import type { LostRange } from '../planning/plan.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../planning/ranges.js'
 import { rankOrder } from '../planning/rank.js'
 import {
+  askForMounts,
   brokersToRepair,
   brokersToStop,
   findReadableDisk,
@@ -40,6 +41,7 @@ const RULES: readonly Rule[] = [
   restoreAssignments,
   awaitAnswers,
   declare,
+  askForMounts,
   inspect,
   // Partitions come back.
   electDecided,

@@ -1,10 +1,11 @@
+import { rangesOf } from '../incident/observe-partitions.js'
 import { byEpoch, distinctOffsets } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
 import { mergeRanges, withoutRanges } from '../planning/ranges.js'
 import { lastResortRanges } from './check-start.js'
-import { findingsOf } from './findings.js'
+import { findingsOf, MOST_SAVES, mayHold } from './findings.js'
 import type { Draft, WantedRecords } from './step.js'
-import type { Case, Copy, World } from './world.js'
+import { type Case, type Copy, leadsAloneWithoutHistory, type World } from './world.js'
 
 /**
  * A killed broker can lose records that it had not flushed, and still be elected. So the newest records of the best live
@@ -33,7 +34,10 @@ export function saveFromBrokers(world: World, toStop: number | null = null): Dra
   const isFailing = ({ broker }: Copy): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const isSource = (copy: Copy): boolean => copy.source === 'broker' && (toStop === null || copy.broker === toStop)
   const extent = toStop === null ? 'newest' : 'diverged'
-  const healthy = wantedFrom(world, (copy) => isSource(copy) && !isFailing(copy), extent)
+  const healthy = [
+    ...wantedFrom(world, (copy) => isSource(copy) && !isFailing(copy), extent),
+    ...(toStop === null ? [] : maybeRefilled(world, (copy) => isSource(copy) && !isFailing(copy))),
+  ]
   if (healthy.length > 0) return saveDraft(healthy, null, [])
   // Reading a failing broker is a risk, which the precaution alone does not justify.
   if (wantedFrom(world, isSource, toStop === null ? 'doubtful' : 'diverged').length === 0) return null
@@ -47,6 +51,25 @@ export function saveFromBrokers(world: World, toStop: number | null = null): Dra
     ),
     accept: ['readFailingBroker'],
   }
+}
+
+/** Small logs that a broker leads alone and that may have been emptied: once it is stopped, an older log may be elected. */
+function maybeRefilled({ cases }: World, isSource: (copy: Copy) => boolean): Wanted[] {
+  return cases.flatMap((partition) => {
+    const { state, copies, secured, saves } = partition
+    const leader = copies.find(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log))
+    if (
+      leader?.log == null ||
+      !isSource(leader) ||
+      saves >= MOST_SAVES ||
+      (leader.log.sizeBytes ?? 0) > PRECAUTION_BYTES
+    )
+      return []
+    const isCovered = findingsOf(partition).unsaved.some(({ copy }) => copy === leader)
+    const ranges = withoutRanges(rangesOf(leader.log), secured)
+    if (isCovered || ranges.length === 0 || !copies.some((copy) => copy !== leader && mayHold(copy))) return []
+    return [{ partition, replicas: [{ broker: leader.broker, ranges }], diverged: [] }]
+  })
 }
 
 /** The records that a mounted disk has to give, one broker at a time. */

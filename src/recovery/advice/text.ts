@@ -250,7 +250,8 @@ export const ANSWERS: Readonly<Record<Exclude<Question, 'mount'>, Partial<Record
 export function blockersText(blockers: readonly Blocker[]): string[] {
   return [...new Set(blockers.map(({ code }) => code))].map((code) => {
     const same = blockers.filter((blocker) => blocker.code === code)
-    const names = partitionsText([...new Set(same.flatMap(({ partition }) => partition ?? []))])
+    const partitions = [...new Set(same.flatMap(({ partition }) => partition ?? []))]
+    const names = partitionsText(partitions)
     const holders = brokerList([...new Set(same.flatMap(({ holder }) => holder ?? []))].sort((a, b) => a - b))
     const clauses: Readonly<Record<Blocker['code'], string>> = {
       noQuorum: 'the controllers have no quorum',
@@ -264,7 +265,7 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
       silent: `${holders} did not report the logs of ${names}`,
       onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,
       unsaved: `records of ${names} on ${holders} are not saved yet`,
-      unreadDisk: `the disk of ${holders} may hold records of ${names} that are not saved`,
+      unreadDisk: `the disk of ${holders} may hold records${partitions.length === 0 ? '' : ` of ${names}`} that are not saved`,
     }
     return clauses[code]
   })

@@ -84,11 +84,12 @@ export function worldOf(view: ClusterView, incident: Incident, settled: Readonly
   const { snapshot, alarms, doubts } = view
   const { remembered, progress } = incident
   const disks = disksIn(incident)
+  // A dead broker leaves the metadata with its last replica, and its disk may still have to be saved.
+  const unlisted = (remembered.declarations ?? []).map(({ broker }) => ({ id: broker, state: 'down' as const }))
   const hosts = new Map(
-    snapshot.brokers.map(({ id, state }): [number, Host] => [
-      id,
-      { id, state, disks: disks(id), failedDirs: disks(id).failedDirs },
-    ]),
+    [...unlisted, ...snapshot.brokers]
+      .sort((a, b) => a.id - b.id)
+      .map(({ id, state }): [number, Host] => [id, { id, state, disks: disks(id), failedDirs: disks(id).failedDirs }]),
   )
   const namesOf = (lists: readonly { readonly partitions: readonly { topic: string; partition: number }[] }[]) =>
     new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
@@ -146,14 +147,16 @@ function caseOf(state: PartitionState, watched: WatchedPartition | undefined, fa
   const name = partitionName(state)
   const evidence = facts.view.logs.get(name) ?? null
   const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? []
+  const copies = holdersOf(state, watched).map((broker) => copyOf(broker, state, name, evidence, watched, facts))
   return {
     state,
-    copies: holdersOf(state, watched).map((broker) => copyOf(broker, state, name, evidence, watched, facts)),
+    copies,
     secured: watched === undefined ? NOTHING : [...watched.givenUp, ...saved.flatMap(({ ranges }) => ranges)],
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
     isWatched: watched !== undefined,
-    isDoubtful: facts.doubtful.has(name),
+    isDoubtful:
+      facts.doubtful.has(name) || copies.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
   }
 }
 
@@ -205,6 +208,12 @@ function copyOf(
   }
 }
 
+/** Whether the only replica in sync has a log that begins at offset 0 after at least one outage, as an emptied one does. */
+export function leadsAloneWithoutHistory(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
+  if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
+  return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= LEAST_EPOCH
+}
+
 function showsRefill(
   broker: number,
   state: PartitionState,
@@ -215,9 +224,9 @@ function showsRefill(
   if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
   const seen = facts.seenEmpty(broker, state)
   if (seen !== undefined && isSurelyEmpty(seen)) return log === null || !hasOlderThan(seen.leaderEpoch, log)
-  // Under a leader the detectors have weighed the declarations already (led-by-emptied.ts).
-  if (log === null || state.leader !== null || log.logStartOffset > 0) return false
   const { emptied } = facts.declared
+  if (state.leader !== null) return emptied.has(broker) && leadsAloneWithoutHistory(broker, state, log)
+  if (log === null || log.logStartOffset > 0) return false
   if (isEmptyLog(log)) return emptied.has(broker)
   const [first] = log.epochs
   const beginsLate =

@@ -127,7 +127,8 @@ function passedOver(
   const leader = now.leader === null ? lastLeader(now) : knownLeader(now.leader)
   if (before === null || before.leader !== null || leader === null) return { unread: [], emptied: [] }
   const last = lastLeader(before)
-  if (now.leader === null && leader === last) return { unread: [], emptied: [] }
+  const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
+  if (!hasBeenLed) return { unread: [], emptied: [] }
   // With its original disk, a last leader that is up would have been elected at once.
   const isBackEmpty = (id: number): boolean =>
     id === last &&
@@ -182,6 +183,7 @@ function withLogs(
   const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
+    watched.logs.length > 0 &&
     earlier(broker) === undefined &&
     read.some((log) => log.broker === broker) &&
     !wasEmptied(broker, state)
