@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
+import type { StepJson } from '../../src/cli/json/steps-json.js'
 import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import { emptiedNight } from './emptied-night.js'
 import { caseFile, contentsOf, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
@@ -8,16 +9,21 @@ import { caseFile, contentsOf, documentOf, ownFolder, recovery, simulators, uncl
 
 const folder = ownFolder()
 const simulated = simulators()
-const START = /start first|may bring back/i
 
-/** The words of the command that `next:` prints; undefined: none for that command. */
-function nextWords(stdout: string, command: string): string[] | undefined {
-  const flat = stdout.replace(/ \\\n\s*/g, ' ')
-  const line = flat.split('\n').find((one) => new RegExp(`kafka-recovery(\\.js)? ${command} `).test(one))
-  return line
-    ?.replace(/^.*kafka-recovery(\.js)? /, '')
-    .trim()
-    .split(/\s+/)
+type Server = readonly string[]
+
+/** The ids of the steps that are left, without the questions and the salvages. */
+async function pathOf(server: Server): Promise<string[]> {
+  const { steps } = documentOf(await recovery('status', '--json', ...server)) as { steps: StepJson[] }
+  return steps
+    .filter(({ state, kind }) => state !== 'done' && kind !== 'declare' && kind !== 'save')
+    .map(({ id }) => id)
+}
+
+async function declareIntact(server: Server, ...brokers: readonly number[]): Promise<void> {
+  for (const broker of brokers) {
+    expect((await recovery('declare', '--broker', String(broker), '--disks', 'intact', ...server)).exit).toBe(0)
+  }
 }
 
 describe.each([
@@ -29,40 +35,32 @@ describe.each([
     const { simulator } = await simulated(emptiedNight(leads, { clusterId }))
     const server = ['--bootstrap-server', [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`).join()]
     if (!leads) {
-      const { stdout } = await recovery('status', ...server)
+      const { stdout } = await recovery('status', '--all', ...server)
       expect(stdout).toMatch(/^ALARM: Broker 1 .* is up with an EMPTY log of 3 partitions/m)
-      expect(stdout).not.toMatch(START)
+      expect((await pathOf(server))[0]).toBe('stop-1')
       // The controller's timer, a restart, anything that touches them.
       await simulator.apply({ brokerRestart: 1 })
     }
-    const standing = await recovery('status', '--exit-code', ...server)
+    const standing = await recovery('status', '--all', '--exit-code', ...server)
     expect(standing.exit).toBe(1)
     expect(standing.stdout).toMatch(
       /^ALARM: Broker 1 \(.*\) leads 3 partitions with an EMPTY log \(directory \/a\): p-0 p-2 q-0\. .*brokers 2 and 3 .*may still hold/m,
     )
-    expect(standing.stdout).toMatch(/^ {2}NOW stop broker 1 /m)
-    expect(standing.stdout).toMatch(/^ {2}THEN start brokers 2 and 3 .*start broker 1 last/m)
-    expect(standing.stdout).not.toMatch(START)
+    expect(standing.stdout).toMatch(/^DO NOW +Stop broker 1\./m)
     expect((await recovery('plan', '--all-offline-partitions', ...server)).stdout).toMatch(/^ALARM: Broker 1 /m)
 
     await simulator.apply({ brokerDown: 1 })
     const none = await recovery('status', ...server)
     expect(none.exit).toBe(3)
-    expect(none.stderr).toMatch(
-      /Do NOT start broker 1: .*p-0 p-2 q-0.* First start brokers 2 and 3 with their original disks/,
-    )
+    await declareIntact(server, 2, 3)
+    expect((await pathOf(server)).slice(0, 2).sort()).toEqual(['start-2', 'start-3'])
 
     for (const broker of [3, 2]) {
       await simulator.apply({ brokerUp: { broker, kill: true } })
-      const { stdout } = await recovery('status', ...server)
-      expect(stdout).toMatch(/^Do NOT start broker 1: .*EMPTY log of 3 partitions .*directory \/a/m)
-      expect(stdout).not.toMatch(/^ {2}broker 1 /m)
+      const path = await pathOf(server)
+      expect(path.indexOf('start-1'), path.join()).toBeGreaterThan(path.indexOf('elect'))
+      expect(path).toContain('elect')
     }
-    const before = await recovery('status', ...server)
-    expect(before.stdout).toMatch(/^Do NOT start broker 1: .*Elect these 3 first/m)
-    const words = nextWords(before.stdout, 'plan')
-    expect(words?.slice(0, 4)).toEqual(['plan', 'p-0', 'p-2', 'q-0'])
-    expect(before.stdout).not.toContain('--all-offline-partitions')
     const planned = documentOf(await recovery('plan', 'p-0', 'p-2', 'q-0', '--json', ...server))
     expect(planned.partitions).toMatchObject([0, 2, 0].map((partition) => ({ partition, designatedLeader: 2 })))
     const codes = planned.partitions.flatMap(({ warnings }: { warnings: { code: string }[] }) =>
@@ -73,12 +71,10 @@ describe.each([
     const chosen = ['p-0', 'p-2', 'q-0'].flatMap((name) => ['--leader', `${name}=2`])
     expect((await recovery('elect', ...chosen, '--yes', ...server)).stdout).toMatch(/3 elected/)
 
-    const after = await recovery('status', ...server)
-    expect(after.stdout).not.toMatch(/^Do NOT start/m)
-    expect(after.stdout).toMatch(
-      /^Broker 1 was up with EMPTY logs of 3 partitions .*directory \/a.*refills as a follower/m,
-    )
-    expect(after.stdout).toMatch(/^ {2}broker 1 \(down\): may bring back 2 partitions by itself/m)
+    const after = documentOf(await recovery('status', '--json', ...server))
+    expect(after.seenEmpty).toEqual([])
+    expect(after.refills).toMatchObject([{ broker: 1, partitions: { length: 3 } }])
+    expect(after.start).toMatchObject([{ broker: 1, bringsBack: 2 }])
     await simulator.apply({ brokerUp: 1 })
     for (const { topic, partition, leader, logs } of contentsOf(simulator)) {
       const end = topic === 'p' && partition % 2 === 1 ? 15 : 13
@@ -123,7 +119,7 @@ test('started in spite of the alarm, the others are cut: reported with what they
     if (topic === 'q' || partition % 2 === 0) expect(logs.map(({ logEndOffset }) => logEndOffset)).toEqual([0, 0, 0])
   }
   for (const _ of [1, 2]) {
-    const reported = await recovery('status', '--exit-code', ...server)
+    const reported = await recovery('status', '--all', '--exit-code', ...server)
     expect(reported.exit).toBe(1)
     expect(reported.stdout).toMatch(
       /^ALARM: WIPED: 2 partitions\. The empty log of broker 1 .*p-0: broker 2 up to 13, broker 3 up to 10 \(2026-03-01 02:03:04 UTC\); p-2: /m,
@@ -143,14 +139,18 @@ test('started in spite of the alarm, the others are cut: reported with what they
   expect((await recovery('status', ...server)).stdout).toMatch(/^all is well/m)
 })
 
-test('a log that its broker leads alone and that was never written to is a note, not an alarm', async () => {
+test('a log that its broker leads alone and that was never written to is a question, not an alarm', async () => {
   // The same night, all in one directory: its other logs have older records, so it was not emptied.
   const scenario = JSON.stringify(emptiedNight(true, { clusterId: 'SIMULATED-never' })).replaceAll('"/b"', '"/a"')
   const { server } = await simulated(JSON.parse(scenario.replaceAll('["/a","/a"]', '["/a"]')) as object)
-  const { stdout } = await recovery('status', ...server)
-  expect(stdout).not.toContain('ALARM')
-  expect(stdout).toMatch(
-    /^Note: Broker 1 leads 3 partitions with logs that have no record from before this outage \(p-0 p-2 q-0\)\. Either nothing was ever written there, or the records are lost .* that is unknown\. If records are missing there, do not start brokers? [23]/m,
+  const { alarms, steps } = documentOf(await recovery('status', '--json', ...server))
+  expect(alarms).toEqual([])
+  expect(steps).toContainEqual(
+    expect.objectContaining({
+      broker: 1,
+      question: 'returned',
+      reason: expect.stringContaining('3 partitions have no record from before'),
+    }),
   )
 })
 
@@ -158,20 +158,17 @@ describe('situations from public reports', () => {
   test('two of three brokers were emptied: both are stopped, then exactly the plan, all led by 3, then both start; nothing is lost', async () => {
     const { simulator } = await simulated(await report('two-emptied'))
     const server = ['--bootstrap-server', [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`).join()]
-    const standing = await recovery('status', ...server)
+    const standing = await recovery('status', '--all', ...server)
     for (const broker of [1, 2])
       expect(standing.stdout).toMatch(new RegExp(`^ALARM: Broker ${broker} .*EMPTY log`, 'm'))
-    expect(standing.stdout).not.toMatch(START)
+    expect((await pathOf(server)).slice(0, 2)).toEqual(['stop-1', 'stop-2'])
     await simulator.apply({ brokerDown: 1 })
     await simulator.apply({ brokerDown: 2 })
-    const stopped = await recovery('status', ...server)
-    expect(stopped.stdout).not.toMatch(START)
-    const next = stopped.stdout.slice(stopped.stdout.indexOf('next:'))
-    expect(next).toMatch(/^next: before brokers 1 and 2 starts?, elect exactly these/)
+    expect(await pathOf(server)).toEqual(['elect', 'start-1', 'start-2'])
     const ends = contentsOf(simulator).map(({ logs }) => Math.max(...logs.map(({ logEndOffset }) => logEndOffset)))
-    const file = folder.path('two.json')
-    await recovery(...(nextWords(stopped.stdout, 'plan') ?? []).map((word) => (word === 'plan.json' ? file : word)))
-    expect((await recovery('elect', '--plan', file, '--yes', ...server)).exit).toBe(0)
+    const elected = documentOf(await recovery('recover', '--yes', '--json', ...server))
+    expect(elected.performed).toContainEqual(expect.objectContaining({ id: 'elect', done: true }))
+    expect(elected.stopped).toBe('byHand')
     await simulator.apply({ brokerUp: 1 })
     await simulator.apply({ brokerUp: 2 })
     for (const [index, { leader, logs }] of contentsOf(simulator).entries()) {
@@ -180,19 +177,17 @@ describe('situations from public reports', () => {
     }
   })
 
-  test('no controller quorum: controllers first, no start and no election is advised', async () => {
+  test('no controller quorum: controllers first, before any start or election', async () => {
     const { server } = await simulated(await report('no-quorum'))
     const { stdout } = await recovery('status', ...server, '--request-timeout-ms', '2000')
-    expect(stdout).toMatch(/^SIMULATED-wedged .*NO CONTROLLER/)
-    expect(stdout).toMatch(/^ALARM: .*quorum/m)
-    expect(stdout).not.toMatch(START)
-    expect(stdout).not.toMatch(/elect (these|this|exactly)|kafka-recovery(\.js)? plan/i)
-    expect(stdout).toMatch(/^next: bring the controllers back/m)
+    expect(stdout).toMatch(/^Brokers .*NO CONTROLLER/m)
+    expect(stdout).toMatch(/^> +1 +Bring the controller quorum back/m)
+    expect(stdout).toMatch(/^DO NOW +Bring the controller quorum back/m)
   })
 
   test('every log of live brokers is empty: an alarm for each, nothing is elected, nothing is called complete', async () => {
     const { server, requests } = await simulated(await report('all-empty'))
-    const { stdout } = await recovery('status', ...server)
+    const { stdout } = await recovery('status', '--all', ...server)
     for (const broker of [1, 2, 3]) {
       expect(stdout).toMatch(
         new RegExp(`^ALARM: Broker ${broker} .*every one of the 56 logs .* is EMPTY.* are its disks mounted\\?`, 'm'),

@@ -7,22 +7,21 @@ const simulated = simulators()
 const linesOf = (text: string) => text.split('\n')
 
 describe('1,200 of 1,800 partitions offline', () => {
-  test('status fits 60 lines, the sum and what comes next stand last; --all lists every one', async () => {
+  test('status fits 24 lines and ends with the next step; --all lists every one', async () => {
     const { server } = await simulated(rackWithoutPower())
     const { stdout } = await recovery('status', ...server)
     const lines = linesOf(stdout)
-    expect(lines.length).toBeLessThanOrEqual(60)
-    expect(stdout).toMatch(/^OFFLINE: 1,200 of 1,800 partitions, in 4 topics$/m)
-    expect(stdout).toMatch(/^clickstream +450 +1 \(150\) 2 \(150\) 3 \(150\)$/m)
-    const last = lines.slice(-6)
-    expect(last[0]).toBe('under min ISR: 1,200 partitions, all of them offline')
-    expect(last[1]).toMatch(
-      /^summary: 1,200 partitions OFFLINE, 0 more under min ISR, 3 brokers unavailable, .*no alarms$/,
-    )
-    expect(last[2]).toMatch(/^next: /)
-    expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(400)
+    expect(lines.length).toBeLessThan(24)
+    expect(stdout).toMatch(/^Partitions +1,200 of 1,800 OFFLINE$/m)
+    expect(stdout).toMatch(/^DO NOW [\s\S]* recover [^A-Z]*$/m)
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80)
 
     const all = await recovery('status', '--all', ...server)
+    expect(all.stdout).toMatch(/^OFFLINE: 1,200 of 1,800 partitions, in 4 topics$/m)
+    expect(all.stdout).toMatch(/^under min ISR: 1,200 partitions, all of them offline$/m)
+    expect(all.stdout).toMatch(
+      /^summary: 1,200 partitions OFFLINE, 0 more under min ISR, 3 brokers unavailable, .*no alarms$/m,
+    )
     expect(all.stdout.match(/^(orders|payments\.transactions\.settled|clickstream|audit)-\d+ /gm)).toHaveLength(1_200)
   })
 

@@ -1,9 +1,8 @@
-import { writeFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { caseFile, documentOf, ownFolder, recovery, simulators, start, WRITES } from './harness.js'
 
-const folder = ownFolder()
+ownFolder()
 const simulated = simulators()
 
 describe('commands that only read', () => {
@@ -46,8 +45,8 @@ describe('commands that only read', () => {
       broker: 1,
       text: expect.stringMatching(/NOW stop 1/),
     })
-    const text = await recovery('status', ...server)
-    expect(text.stdout.match(/^ALARM: /gm)).toHaveLength(1)
+    expect((await recovery('status', ...server)).stdout.match(/^DANGER /gm)).toHaveLength(1)
+    expect((await recovery('status', '--all', ...server)).stdout.match(/^ALARM: /gm)).toHaveLength(1)
   })
 
   test.each([
@@ -157,31 +156,5 @@ describe('endings', () => {
     expect((await recovery('status', '--bootstrap-server', bootstrapServers)).exit).toBe(0)
     running.kill('SIGTERM')
     expect((await running).exitCode).toBe(143)
-  })
-
-  test('demo without a terminal walks through the job as text, exit 0, and says SIMULATED throughout', async () => {
-    const ran = await recovery('demo')
-    expect(ran.exit).toBe(0)
-    for (const title of ['status', 'replicas', 'dry run', 'automated recovery']) {
-      expect(ran.stdout).toContain(`== SIMULATED: ${title}`)
-    }
-    // What needed a decision is named; what the alarm was about was elected once that broker was stopped.
-    expect(ran.stderr).toMatch(/^audit-0: skipped: /m)
-    expect(ran.stdout).toMatch(/stop broker 6, start none[\s\S]*ledger-0 +elected +4/)
-    expect(ran.stdout).toContain('== SIMULATED: what counts')
-  })
-  test('demo without a terminal waits for the disk that fails, and walks through what follows', async () => {
-    const scenario = loadNamedScenario('failing-directory')
-    const soon = { ...scenario, events: scenario.events?.map((event) => ({ ...event, afterMs: 1_500 })) }
-    const file = folder.path('failing.json')
-    await writeFile(file, JSON.stringify(soon))
-    const ran = await recovery('demo', '--scenario', file)
-    expect(ran.exit).toBe(0)
-    const [well = '', failed = ''] = ran.stdout.split('== SIMULATED: waiting for the disk under /data/b of broker 1')
-    expect(well).toContain('failed log directories: none')
-    expect(failed).toMatch(/clicks/)
-    expect(failed).toContain('== SIMULATED: dry run')
-    expect(failed).toMatch(/Offline before: 1\./)
-    expect(failed).toContain('/data/b of broker 1 is still failed: kafka-recovery repair')
   })
 })

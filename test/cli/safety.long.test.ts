@@ -13,11 +13,14 @@ async function fileWith(name: string, content: object): Promise<string> {
   await writeFile(path, JSON.stringify(content))
   return path
 }
+async function stepsOf(server: readonly string[]): Promise<string[]> {
+  return documentOf(await recovery('status', '--json', ...server)).steps.map(({ id }: { id: string }) => id)
+}
 const led = (topic: string, partition: number, designatedLeader: number) => ({ topic, partition, designatedLeader })
 
 describe('while an alarm is active, it is shown whatever was chosen, and no start is advised', () => {
   test.each<[string, string[]]>([
-    ['status', ['status']],
+    ['status --all', ['status', '--all']],
     ['replicas of another partition', ['replicas', 'other-0']],
     ['log-dirs', ['log-dirs']],
     ['check', ['check']],
@@ -61,7 +64,10 @@ test('once the alarmed broker was stopped, its empty log is remembered: it is no
   const { server, simulator } = await simulated(emptiedLeader({ clusterId: 'SIMULATED-remembered' }))
   await recovery('plan', 'other-0', ...server)
   await simulator.apply({ brokerDown: 1 })
-  for (const args of [['status'], ['plan', 'other-0']]) {
+  const starts = async () => (await stepsOf(server)).filter((id) => /^(start|elect)/.test(id))
+  expect((await starts())[0]).not.toBe('start-1')
+  expect((await starts()).at(-1)).toBe('start-1')
+  for (const args of [['plan', 'other-0']]) {
     const { stdout } = await recovery(...args, ...server)
     expect(stdout).not.toContain('ALARM')
     expect(stdout).toMatch(
@@ -76,7 +82,7 @@ test('once the alarmed broker was stopped, its empty log is remembered: it is no
 
   // It was elected: what was seen is over, and is not said of the next night.
   expect((await unclean('--all-offline-partitions', '--automated-recovery', ...server)).stdout).toMatch(/5 elected/)
-  expect((await recovery('status', ...server)).stdout).not.toContain('Do NOT start')
+  expect(documentOf(await recovery('status', '--json', ...server)).seenEmpty).toEqual([])
 })
 
 test('an emptied directory that only `status` saw: after its broker was stopped and others were elected, its repair still knows', async () => {
@@ -225,9 +231,9 @@ describe('what is left to the operator has a way on', () => {
     expect(skipped.map(({ code }: { code: string }) => code)).toContain('noCandidate')
   })
 
-  test('status says what to start, and what to do next', async () => {
+  test('status says what to do next', async () => {
     const { server } = await simulated('three-lags')
     const { stdout } = await recovery('status', ...server)
-    expect(stdout).toMatch(/^next: .*what can be elected.*:\n {2}node .*kafka-recovery\.js plan .*--bootstrap-server /m)
+    expect(stdout).toMatch(/^DO NOW [\s\S]*:\n {2}node .*kafka-recovery\.js recover[\s\\]+--bootstrap-server /m)
   })
 })

@@ -115,13 +115,14 @@ describe('an election with --salvage', () => {
     // Broker 1 is down: what its disk alone holds can be compared with this election later.
     const [, report = ''] = /salvage take --log-dir MOUNTED_DIR --report (\S+)/.exec(ran.stdout) ?? []
     expect(parseReportFile(readFileSync(report), report).elected).toMatchObject([{ leader: 2 }, { leader: 2 }])
-    const first = 'Before broker 1 starts again, mount its disk and save what only it holds'
-    const status = await recovery('status', ...server)
-    expect(status.stdout).toContain(first)
-    expect(status.stdout).toContain(`salvage take --log-dir MOUNTED_DIR --report ${report}`)
+    const unread = async () => documentOf(await recovery('status', '--json', ...server)).unreadDisks
+    expect(await unread()).toMatchObject([{ broker: 1, report }])
+    const first = 'Declare where this machine can read the disk of broker 1'
+    expect((await recovery('declare', '--broker', '1', '--disks', 'intact', ...server)).stdout).toContain(first)
     const givenUp = await recovery('status', '--acknowledge-unsaved', '1', ...server)
     expect(givenUp.stderr).toContain('what only the disk of broker 1 holds of first-0 second-0 may be deleted')
     expect(givenUp.stdout).not.toContain(first)
+    expect(await unread()).toEqual([])
   })
 
   test('skips a partition that is not saved whole, unless salvageIncomplete is accepted', async () => {

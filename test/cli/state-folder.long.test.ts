@@ -77,7 +77,7 @@ describe.each(HOMES)('KAFKA_RECOVERY_HOME is %s', (_, make) => {
     const { server, requests } = await simulated('longer-log-older-epoch')
     const status = await run(home, 'kafka-recovery', 'status', ...server)
     expect(status.exit, status.stderr).toBe(0)
-    expect(status.stdout).toContain('OFFLINE: 1 of 1 partition')
+    expect(status.stdout).toContain('1 of 1 OFFLINE')
     const dirs = await run(home, 'kafka-recovery', 'log-dirs', ...server)
     expect(dirs.exit, dirs.stderr).toBe(0)
     expect(dirs.stderr).toMatch(/^warning: what was seen of the log directories cannot be kept: /m)

@@ -25,19 +25,20 @@ const night = (name: string) => ({
 })
 
 describe('status and failed log directories', () => {
-  test('names log-dirs before any plan, and reports what was seen of them once their broker is down', async () => {
+  test('asks about the directory before any election, and reports what was seen of them once their broker is down', async () => {
     const { simulator, server } = await simulated(night('one-dir'))
     await simulator.apply({ failLogDir: { broker: 1, path: '/data/b' } })
     const failed = await recovery('status', ...server)
-    expect(failed.stdout).toMatch(
-      /next: see what the failed log directories hold, before[\s\S]*log-dirs[\s\S]*next: [\s\S]*plan /,
-    )
+    expect(failed.stdout).toMatch(/^Disks +\/data\/b on broker 1 FAILED$/m)
+    expect(failed.stdout).toContain('Declare the state of /data/b on broker 1')
+    expect(failed.stdout).not.toContain('Elect')
     await simulator.apply({ brokerDown: 1 })
-    const stopped = await recovery('status', ...server)
+    expect((await recovery('status', ...server)).stdout).toMatch(/^Disks +\/data\/b on broker 1 FAILED$/m)
+    const stopped = await recovery('status', '--all', ...server)
     expect(stopped.stdout).toMatch(
       /SEEN BEFORE ITS BROKER WENT DOWN: 1 log directory .*\n {2}broker 1 \/data\/b: failed, first seen at \d{4}-\d\d-\d\d [\d:]+ UTC; it held 1 partition$/m,
     )
-    expect(stopped.stdout).toMatch(/next: see what the failed log directories hold/)
+    expect(stopped.stdout).toMatch(/^DO NOW +Declare the state /m)
     expect(stopped.stdout).toMatch(/^summary: .*, 1 log directory seen failed or empty before, /m)
     expect(documentOf(await recovery('status', '--json', ...server)).seenFailedLogDirs).toMatchObject([
       { broker: 1, path: '/data/b', kind: 'failed', partitions: 1 },
@@ -50,15 +51,15 @@ describe('status and failed log directories', () => {
     await recovery('status', ...server)
     await simulator.apply({ failLogDir: { broker: 1, path: '/data/a' } })
     expect(simulator.inspect().brokers.get(1)).toBe('down')
-    expect((await recovery('status', ...server)).stdout).toMatch(
+    expect((await recovery('status', '--all', ...server)).stdout).toMatch(
       /SEEN BEFORE .* \(a broker whose directories have all failed exits\)\n {2}broker 1 \/data\/b: failed/,
     )
   })
 
   test('reports nothing of the kind while all directories are well, or were never seen to fail', async () => {
     const { simulator, server } = await simulated(night('no-dir'))
-    expect((await recovery('status', ...server)).stdout).not.toContain('SEEN BEFORE')
+    expect((await recovery('status', '--all', ...server)).stdout).not.toContain('SEEN BEFORE')
     await simulator.apply({ brokerDown: 1 })
-    expect((await recovery('status', ...server)).stdout).not.toContain('SEEN BEFORE')
+    expect((await recovery('status', '--all', ...server)).stdout).not.toContain('SEEN BEFORE')
   })
 })

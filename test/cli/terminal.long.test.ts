@@ -94,16 +94,16 @@ describe('plan and elect on night-shift', () => {
   )
 })
 
-describe('an ALARM', () => {
+describe('the DANGER of status', () => {
   test.each<[string, Record<string, string>, string | null]>([
-    ['is bold and red', {}, '\x1b[1m\x1b[38;5;131mALARM: '],
-    ['is bold alone with NO_COLOR', { NO_COLOR: '1' }, '\x1b[1mALARM: '],
-    ['is bold alone with sixteen colours', { TERM: 'linux' }, '\x1b[1mALARM: '],
+    ['is bold and red', {}, '\x1b[1m\x1b[38;5;131mDANGER '],
+    ['is bold alone with NO_COLOR', { NO_COLOR: '1' }, '\x1b[1mDANGER '],
+    ['is bold alone with sixteen colours', { TERM: 'linux' }, '\x1b[1mDANGER '],
     ['is plain on a dumb terminal', { TERM: 'dumb' }, null],
   ])('%s', async (_name, looks, set) => {
     const { server } = await simulated(emptiedLeader())
     const { written } = await onTerminal(['status', ...server], () => {}, { NO_COLOR: '', COLORTERM: '', ...looks })
-    expect(written).toMatch(/ALARM: /)
+    expect(written).toMatch(/DANGER /)
     if (set === null) expect(written).not.toContain('\x1b')
     else {
       expect(written).toContain(set)
@@ -115,7 +115,7 @@ describe('an ALARM', () => {
   test('is plain in a pipe', async () => {
     const { server } = await simulated(emptiedLeader())
     const { stdout, stderr } = await recovery('status', ...server)
-    expect(`${stdout}${stderr}`).toContain('ALARM: ')
+    expect(`${stdout}${stderr}`).toContain('DANGER ')
     expect(`${stdout}${stderr}`).not.toContain('\x1b')
   })
 })

@@ -7,23 +7,31 @@ const simulated = simulators()
 const START = /start first|may bring back/i
 
 describe('a topic with unclean elections on, whose last leader is down', () => {
-  test.each([['status'], ['plan', '--all-offline-partitions'], ['replicas', 'kept-0']])(
-    '%s: switch it off first, with the exact lines, and no start',
-    async (...args) => {
-      const { server, simulator } = await simulated(uncleanNight())
-      const { stdout, stderr } = await recovery(...args, ...server)
-      const text = stdout + stderr
-      expect(text).toMatch(/^ALARM: unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/m)
-      expect(text).toMatch(/^ {2}NOW switch it off for topics audit, orders\./m)
-      const port = simulator.ports.get(2)
-      for (const topic of ['audit', 'orders']) {
-        expect(text).toContain(
-          `\n    kafka-configs.sh --bootstrap-server 127.0.0.1:${port} --alter --entity-type topics --entity-name ${topic} --add-config unclean.leader.election.enable=false\n`,
-        )
-      }
-      expect(text).not.toMatch(START)
-    },
-  )
+  test.each([
+    ['status', '--all'],
+    ['plan', '--all-offline-partitions'],
+    ['replicas', 'kept-0'],
+  ])('%s: switch it off first, with the exact lines, and no start', async (...args) => {
+    const { server, simulator } = await simulated(uncleanNight())
+    const { stdout, stderr } = await recovery(...args, ...server)
+    const text = stdout + stderr
+    expect(text).toMatch(/^ALARM: unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/m)
+    expect(text).toMatch(/^ {2}NOW switch it off for topics audit, orders\./m)
+    const port = simulator.ports.get(2)
+    for (const topic of ['audit', 'orders']) {
+      expect(text).toContain(
+        `\n    kafka-configs.sh --bootstrap-server 127.0.0.1:${port} --alter --entity-type topics --entity-name ${topic} --add-config unclean.leader.election.enable=false\n`,
+      )
+    }
+    expect(text).not.toMatch(START)
+  })
+
+  test('status: the first step switches it off', async () => {
+    const { server } = await simulated(uncleanNight())
+    const { stdout } = await recovery('status', ...server)
+    expect(stdout).toMatch(/^DANGER +Kafka can elect any replica/m)
+    expect(stdout).toMatch(/^DO NOW +Switch unclean leader election off for 2 topics/m)
+  })
 
   test('as JSON: an alarm for each partition with its commands, and no start', async () => {
     const { server } = await simulated(uncleanNight({ topics: ['orders'] }))
@@ -37,17 +45,15 @@ describe('a topic with unclean elections on, whose last leader is down', () => {
 
   test('once it is off: the last leader first', async () => {
     const { server } = await simulated(uncleanNight({ topics: [] }))
-    const { stdout } = await recovery('status', ...server)
-    expect(stdout).not.toContain('ALARM')
-    expect(stdout).toMatch(/Start first.*\n {2}broker 1 \(down\): may bring back 6 partitions by itself/)
+    const { alarms, start } = documentOf(await recovery('status', '--json', ...server))
+    expect(alarms).toEqual([])
+    expect(start[0]).toMatchObject({ broker: 1, bringsBack: 6 })
   })
 
   test('where the configuration cannot be read that is said before any start', async () => {
     const refuse = [{ resource: 'TOPIC', operation: 'DESCRIBE_CONFIGS' }]
     const { server } = await simulated(uncleanNight({ more: { refuse } }))
     const { stdout } = await recovery('status', ...server)
-    expect(stdout).toMatch(
-      /Unknown: whether unclean\.leader\.election\.enable is on for topics audit, kept, orders .*\n {2}kafka-configs\.sh .* --describe --all .*\n(.*\n)*.*Start first/,
-    )
+    expect(stdout).toMatch(/^DO NOW +Switch unclean leader election off for 3 topics\. .*\s+.*cannot\s+be\s+read/m)
   })
 })

@@ -34,7 +34,8 @@ test.each([
 ])('ISR $isr with min ISR $minIsr is under-replicated, and exits $exit', async ({ isr, minIsr, behind, exit }) => {
   const scenario = clusterWith(isr, minIsr)
   const { server } = await simulated(scenario)
-  const text = await recovery('status', '--exit-code', ...server)
+  expect((await recovery('status', ...server)).stdout).toMatch(/^Partitions .*1 under-replicated$/m)
+  const text = await recovery('status', '--all', '--exit-code', ...server)
   expect(text.exit).toBe(exit)
   expect(text.stdout).not.toContain('all is well')
   expect(text.stdout).toContain(`under-replicated: 1 online partition, out of sync on ${behind}: orders-0`)

@@ -26,7 +26,10 @@ it('a dead broker that is still listed, without a quorum: not up, its partitions
   expect(now.leaderNotOnListener).toEqual([])
   expect(now.viewIsOld).toContain('no controller answers')
 
-  const text = await status('--exit-code')
+  const { stdout } = await status()
+  expect(stdout).toMatch(/^Partitions .*t-0 and t-3 with a leader that does not answer/m)
+  expect(stdout).toMatch(/^Brokers +2 of 3 up; broker 1 UNREACHABLE; NO CONTROLLER$/m)
+  const text = await status('--all', '--exit-code')
   expect(text.exit).toBe(1)
   expect(text.stdout).toContain('3 brokers: 2 up, 1 UNREACHABLE (1)')
   expect(text.stdout).toContain('LEADER DOES NOT ANSWER: 2 of 6 partitions, led by broker 1: t-0 t-3')
@@ -44,8 +47,8 @@ it('the quorum is wedged: no controller is named, and the metadata is called old
   const { server } = await simulated(await report('no-quorum'))
   const { exit, stdout } = await recovery('status', '--exit-code', ...server, ...QUICKLY)
   expect(exit).toBe(1)
-  expect(stdout.split('\n')[0]).toMatch(/no controller/i)
-  expect(stdout.split('\n')[0]).not.toMatch(/controller \d/)
+  expect(stdout).toMatch(/^Brokers .*NO CONTROLLER$/m)
+  expect(stdout).not.toMatch(/controller \d/)
   expect(stdout).toContain('the metadata may be old')
 })
 
@@ -54,7 +57,8 @@ it('a leader that has no address on this listener: named apart, not offline, not
   const { events: _, ...healthy } = scenario
   healthy.brokers[2].notOnListener = true
   const { server } = await simulated(healthy)
-  const { exit, stdout } = await recovery('status', '--exit-code', ...server, ...QUICKLY)
+  expect((await recovery('status', ...server, ...QUICKLY)).stdout).toContain('t-2 and t-5 led on another listener')
+  const { exit, stdout } = await recovery('status', '--all', '--exit-code', ...server, ...QUICKLY)
   expect(exit).toBe(1)
   expect(stdout).toContain('offline partitions: none of 6')
   expect(stdout).toContain('LEADER NOT ON THIS LISTENER: 2 of 6 partitions: t-2 t-5')

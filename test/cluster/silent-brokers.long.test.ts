@@ -3,9 +3,9 @@ import type { LogReadProgress } from '../../src/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
 import { NoBrokerReachableError } from '../../src/cluster/connections.js'
 import { checkCluster } from '../../src/recovery/use-cases/check-cluster.js'
-import { readStatus } from '../../src/recovery/use-cases/read-status.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
+import { readStatus } from '../read-status.js'
 
 // A broker that accepts connections and leaves one kind of request, or every one, unanswered: the rest of the cluster is read all
 // the same, the silent one is named, and a whole read takes no longer than it may.

@@ -3,10 +3,10 @@ import type { ConnectedCluster } from '../../src/cluster/connect.js'
 import { reachabilityOf } from '../../src/recovery/diagnosis/reachability.js'
 import { acceptableAsLeader } from '../../src/recovery/planning/predicted-winner.js'
 import { planPartitions } from '../../src/recovery/use-cases/plan-recovery.js'
-import { readStatus } from '../../src/recovery/use-cases/read-status.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 import { connectTo } from '../cli/harness.js'
+import { readStatus } from '../read-status.js'
 
 // What is true of a broker that the metadata lists and that does not answer, of one that has no address on this listener, and of one that is cut off
 // from the controllers: neither is called up, nor down where it is not. The same is held on real brokers by test/kafka/unreachable.test.ts.

@@ -33,6 +33,10 @@ const ALL = '--all-offline-partitions'
 
 test.each([
   ['status', []],
+  ['status', ['--all']],
+  ['recover', ['--dry-run', '--all']],
+  ['recover', ['--yes', '--all']],
+  ['declare', ['--broker', '1', '--disks', 'emptied', '--log-dir', `/${HOSTILE_TEXT}`]],
   ['replicas', [ALL]],
   ['plan', [ALL, '--accept', 'empty,contested']],
   ['log-dirs', ['--all']],

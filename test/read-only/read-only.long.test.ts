@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { Election } from '../../src/cluster/cluster.js'
 import { createRuns, type RunServices } from '../../src/console/applying/runs.js'
 import { systemClock } from '../../src/lib/clock.js'
+import { STEP_CODES } from '../../src/recovery/advice/step.js'
 import { runPlan } from '../../src/recovery/apply/apply-plan.js'
 import { findUnfinished } from '../../src/recovery/journal/found.js'
 import { nodeJournalStorage } from '../../src/recovery/journal/node-storage.js'
@@ -214,6 +215,10 @@ describe('by the command line, with --read-only and with a read-only profile', (
         expect(ran.exit, ran.stderr).toBe(4)
         expect(documentOf(ran).error.message).toMatch(/read-only: nothing is elected/)
       }
+      expect((await recovery('declare', '--broker', '1', '--disks', 'gone', ...connection)).exit).toBe(0)
+      const guided = await recovery('recover', '--yes', '--accept', STEP_CODES.join(), '--json', ...connection)
+      expect(guided.exit, guided.stderr).toBe(4)
+      expect(documentOf(guided).error.message).toMatch(/read-only: nothing is changed/)
       expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
       expect(contentsOf(simulator)).toEqual(before)
     },

@@ -2,7 +2,7 @@ import { statusToJson } from '../../src/cli/json/status-json.js'
 import type { Cluster } from '../../src/cluster/cluster.js'
 import { planToJson } from '../../src/recovery/files/plan-json.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
-import { readStatus } from '../../src/recovery/use-cases/read-status.js'
+import { readStatus } from '../read-status.js'
 
 /** What differs from run to run. */
 const OF_THE_RUN = new Set(['planId', 'createdAt', 'readAt', 'host', 'port', 'usableBytes', 'controllerHeardAt'])

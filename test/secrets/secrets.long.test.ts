@@ -50,6 +50,10 @@ async function everyCommand(cluster: Cluster, connection: readonly string[]): Pr
     [0, 'check'],
     [0, 'status'],
     [0, 'status', '--json'],
+    [0, 'recover', '--dry-run'],
+    [0, 'recover', '--dry-run', '--json'],
+    [4, 'recover', '--step', 'produce', '--yes'],
+    [2, 'declare', '--broker', '99', '--disks', 'gone'],
     [0, 'replicas', 'orders-0'],
     [0, 'plan', 'orders-0', '--output', plan],
     [0, 'plan', 'orders-1', '--json', '--dry-run'],
@@ -75,6 +79,9 @@ async function everyCommand(cluster: Cluster, connection: readonly string[]): Pr
   ]
   writeFileSync(cluster.path('work/one.json'), '{"partitions":[{"topic":"orders","partitions":[1]}]}', { mode: 0o600 })
   expect((await cluster.run('kafka-unclean-recovery', tool)).exit).toBe(0)
+  // Both print commands that repeat the connection options, and write the incident record.
+  expect((await recovery('declare', '--broker', '1', '--disks', 'intact')).exit).toBe(0)
+  expect([0, 1]).toContain((await recovery('recover', '--yes')).exit)
 }
 
 /** What fails in the middle, in every method, and a run that is killed, so that a journal stays. */

@@ -11,8 +11,8 @@ import { type GuideSession, type Reading, withGuide } from '../tasks/guide-sessi
 import { atTerminal, unattended } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
-import { clusterHeading } from '../text/cluster-heading.js'
 import { endLines, offlineIn, stoppedLines } from '../text/recover-text.js'
+import { headingOf } from '../text/status-screen.js'
 import { labelled, nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -43,12 +43,8 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     const operator = isAsked ? atTerminal(context, accepted) : unattended(options.yes === true, accepted)
     const walk = new Walk(context, session, operator, walkOptions(options))
     const first = await session.read()
-    const { name, readOnly } = session.target
-    walk.say(
-      first.connected === null
-        ? 'No broker answers. These steps come from the incident record.'
-        : clusterHeading(first.guide.view.snapshot, name, readOnly),
-    )
+    walk.say(...headingOf(first.guide.view.snapshot, session.target, screenWidth(output.columns)))
+    if (first.connected === null) walk.say('No broker answers. These steps come from the incident record.')
     const walking =
       options.dryRun === true
         ? dryRun(context, walk, first)
@@ -134,7 +130,7 @@ async function dryRun({ output }: CommandContext, walk: Walk, reading: Reading):
   const { steps, done } = reading.guide
   const [step] = steps
   if (step === undefined) return { reading, turn: 'next' }
-  walk.say(...wholePathLines(reading.guide, screenWidth(output.columns)))
+  walk.say('', ...wholePathLines(reading.guide, screenWidth(output.columns)))
   if (writesToCluster(step)) {
     walk.say('', `Step ${done.length + 1} in detail:`)
     await walk.preview(step, reading)

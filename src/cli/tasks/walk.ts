@@ -163,10 +163,13 @@ export class Walk {
     if (step.action.kind === 'stop' && step.action.goOffline > 0) {
       this.#tell(`${counted(step.action.goOffline, 'more partition')} will be offline until it returns.`)
     }
-    if (command === null && !isPresent) return 'byHand'
+    // Between the stop and the start of a repair, someone has to work on the disk.
+    const awaitsRepair = step.kind === 'start' && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
+    if (!isPresent && (command === null || awaitsRepair)) return 'byHand'
     if (command !== null || (step.kind === 'stop' && step.isOptional)) {
       await this.preview(step, reading)
-      if (command !== null) this.say('  To be run on this machine:', ...commandLines(command.argv, this.#width))
+      if (command !== null)
+        this.say('  Your profile runs, on this machine:', ...commandLines(command.argv, this.#width))
       const confirmed = await this.#confirmed(step, reading, command && `${command.name} broker ${step.broker}`)
       if (typeof confirmed === 'string') return confirmed
     }
@@ -209,7 +212,7 @@ export class Walk {
       ? outcome.notes
       : [...outcome.notes.slice(0, EXAMPLES), `--all shows ${counted(outcome.notes.length - EXAMPLES, 'more line')}`]
     for (const line of [...notes, ...findingsText(outcome.produced?.findings ?? [], all)]) output.note(line)
-    this.#tell(outcome.text)
+    this.#tell(`${outcome.isDone ? 'Done' : 'Not done'}: ${outcome.text}`)
     interruption.signal.throwIfAborted()
     if (outcome.isDone) return 'next'
     // A partition that changed meanwhile is no failure, and the next reading shows it. A second time it is one.
@@ -228,6 +231,10 @@ export class Walk {
     }
     this.say(...previewLines(step, reading.guide, { width: this.#width, all }))
   }
+}
+
+function isRepairOf(broker: number | null, { action }: Step): boolean {
+  return action.kind === 'stop' && action.cause === 'repair' && action.broker === broker
 }
 
 function isStillDown({ broker }: Step, { view }: Reading['guide']): boolean {

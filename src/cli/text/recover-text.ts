@@ -52,7 +52,9 @@ export function stoppedLines(step: Step, stop: Stop, guide: Guide, rerun: Rerun)
   switch (stop) {
     case 'byHand':
       return [
-        ...say(['Stopped: do this step yourself.', hostAdvice(step, guide), 'Then run:'].filter(Boolean).join(' ')),
+        ...say(
+          ['Stopped: this step needs work by hand.', hostAdvice(step, guide), 'Then run:'].filter(Boolean).join(' '),
+        ),
         ...again,
         ...skipping,
       ]

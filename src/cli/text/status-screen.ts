@@ -51,9 +51,9 @@ function rowsOf(lines: readonly TextLine[], width: number): number {
   return broken.reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / width)), 0)
 }
 
-function headingOf(
+export function headingOf(
   { clusterId, simulated, readAt }: ClusterSnapshot,
-  { name, readOnly }: ScreenOptions,
+  { name, readOnly }: Pick<ScreenOptions, 'name' | 'readOnly'>,
   width: number,
 ): string[] {
   const marks = [...(simulated ? ['SIMULATED'] : []), ...(readOnly ? ['READ-ONLY'] : [])]

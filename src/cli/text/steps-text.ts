@@ -92,11 +92,14 @@ export function dangerLines({ steps }: Pick<Guide, 'steps'>, width: number): Tex
 }
 
 /** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
-export function hostAdvice({ action }: Step, { view }: Pick<Guide, 'view'>): string {
+export function hostAdvice({ action, accept }: Step, { view }: Pick<Guide, 'view'>): string {
   if (action.kind !== 'stop' && action.kind !== 'start') return ''
   const host = view.snapshot.brokers.find(({ id }) => id === action.broker)?.host
   const where = host ? `Its host is ${host}.` : ''
-  if (action.kind === 'start') return where
+  if (action.kind === 'start') {
+    const isRepair = accept.includes('repairDisk')
+    return `${isRepair ? 'Repair or replace the failed disk first. ' : ''}${where}`.trim()
+  }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
   return `${where} ${hold}${pause}${action.cause === 'repair' ? '' : ' Start no other broker.'}`.trim()

@@ -1,11 +1,8 @@
-import type { Cluster } from '../../cluster/cluster.js'
 import type { ClusterSnapshot, LogDir, PartitionState } from '../../cluster/snapshot.js'
 import { isUnderMinIsr, isUnderReplicated } from '../diagnosis/in-sync.js'
 import { type Reachability, reachabilityOf } from '../diagnosis/reachability.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
-import type { SeenEmptyStorage } from '../missing-brokers/remembered.js'
 import type { Situation } from '../missing-brokers/situation.js'
-import { readSituationNow } from './read-situation.js'
 
 export interface ClusterStatus {
   readonly snapshot: ClusterSnapshot
@@ -23,17 +20,7 @@ export interface ClusterStatus {
   readonly underReplicated: readonly PartitionState[]
 }
 
-/** What is wrong with a cluster. `logDurationMs`: how long logs may take that are read to see whether there is an alarm. */
-export async function readStatus(
-  cluster: Cluster,
-  logDurationMs: number,
-  memory?: SeenEmptyStorage,
-): Promise<ClusterStatus> {
-  const options = { logDirs: true, durationMs: logDurationMs, ...(memory ? { memory } : {}) }
-  const { snapshot, situation } = await readSituationNow(cluster, options)
-  return statusOf(snapshot, situation)
-}
-
+/** What is wrong with a cluster. */
 export function statusOf(snapshot: ClusterSnapshot, situation: Situation): ClusterStatus {
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))

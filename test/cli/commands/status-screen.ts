@@ -24,7 +24,6 @@ export async function expectOneScreenThroughout(name: string, ...connection: rea
   const screen = async (): Promise<string> => {
     const { stdout, stderr } = await run('status')
     const shown = `${stderr}\n${stdout}`.trim()
-    if (process.env.DUMP) console.log(shown)
     // The prompt needs the 24th row.
     expect(rowsOf(shown).length, shown).toBeLessThan(24)
     expect(stdout.split('\n').filter((line) => line.length > 80 && !line.includes(LONG_PATH))).toEqual([])

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { connectCluster } from '../../../src/cluster/connect.js'
-import { readStatus } from '../../../src/recovery/use-cases/read-status.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { readStatus } from '../../read-status.js'
 
 // A new cluster, with a topic that nothing was ever written to, looks like one whose records are all gone: leaders with empty logs, after some restarts, while
 // a broker is down. It must not be stopped by an alarm; what to do if records are missing is said.

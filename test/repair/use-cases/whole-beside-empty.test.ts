@@ -3,12 +3,12 @@ import { connectCluster } from '../../../src/cluster/connect.js'
 import { partitionName } from '../../../src/cluster/snapshot.js'
 import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
 import { electionsBeforeStarts } from '../../../src/recovery/missing-brokers/seen-empty-advice.js'
-import { readStatus } from '../../../src/recovery/use-cases/read-status.js'
 import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
+import { readStatus } from '../../read-status.js'
 
 // Half of the logs of broker 1 are lost, the others are whole, with records that only it has. A repair that has others elected for the whole ones loses these:
 // it wants exactly the elections that status wants. Measured on 4.4.0 as well.
