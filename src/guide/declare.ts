@@ -1,4 +1,5 @@
-import { resolve } from 'node:path'
+import { posix, resolve } from 'node:path'
+import type { ClusterSnapshot } from '../cluster/snapshot.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { type BrokerDisks, disksIn } from '../recovery/incident/disks.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
@@ -51,7 +52,7 @@ export async function declare(
   const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
   const { mounts, named } = mayBeMounts
     ? await sortPaths(statement, brokerPaths, snapshot.clusterId, ports)
-    : { mounts: [], named: statement.logDirs }
+    : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
   const isUp = state === 'up'
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
   // A broker that runs, or was stopped for a repair, has no disk in question but those that failed.
@@ -129,6 +130,17 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
 /** "broker 3 intact", "broker 3 emptied (/data/b)". */
 export function declarationText({ broker, disks, logDirs }: Statement): string {
   return `broker ${broker} ${disks}${logDirs.length === 0 ? '' : ` (${logDirs.join(', ')})`}`
+}
+
+/** A directory as its broker spells it. @throws InputFileError if the broker cannot have it */
+function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot): string {
+  const spelled = posix.normalize(path).replace(/(?<=.)\/$/, '')
+  const reported = (logDirs ?? [])
+    .filter((dir) => dir.broker === broker && dir.state !== 'unknown')
+    .map((dir) => dir.path)
+  if (reported.length > 0 ? reported.includes(spelled) : posix.isAbsolute(path)) return spelled
+  const how = reported.length > 0 ? `it has ${reported.join(', ')}` : 'give the absolute path from its log.dirs'
+  throw new InputFileError(`--log-dir ${path}: is no log directory of broker ${broker}; ${how}`)
 }
 
 /** Separates the paths that this machine can read from those that are known as directories on the broker. */

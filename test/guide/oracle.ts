@@ -188,8 +188,11 @@ export class Oracle {
     return { failures: [...this.forbiddenLosses(), ...failures], exemptions: [...exemptions] }
   }
 
+  /** ZooKeeper's metadata knows nothing of a broker that is down and has no replica. */
   get #startable(): number {
-    return this.world.brokers.length - this.world.dead.size
+    const { brokers, dead, cluster, partitions } = this.world
+    const hasReplica = (id: number) => partitions.some(({ registration }) => registration.current.replicas.includes(id))
+    return brokers.filter(({ id, isUp }) => !dead.has(id) && (isUp || !cluster.usesZookeeper || hasReplica(id))).length
   }
 
   #canBeWritten(name: string): boolean {

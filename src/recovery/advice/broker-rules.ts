@@ -27,7 +27,7 @@ export function stopDangerous(world: World): Draft | null {
   if (first === undefined) return null
   const [broker, cases] = first
   const cause = cases.some(({ state }) => state.leader !== null) ? 'leads' : 'mayLead'
-  return saveFromBrokers(world, broker) ?? stopDraft(world, broker, cause, cases)
+  return saveFromBrokers(world, { broker, isUrgent: cause === 'mayLead' }) ?? stopDraft(world, broker, cause, cases)
 }
 
 function stopDraft(world: World, broker: number, cause: StopCause, cases: readonly Case[]): Draft {
@@ -137,7 +137,11 @@ export function startBroker(world: World): Draft | null {
 
 function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host): Draft {
   if (state === 'up') {
-    return catchUpFirst(world, broker) ?? saveFromBrokers(world, broker) ?? stopDraft(world, broker, 'repair', [])
+    return (
+      catchUpFirst(world, broker) ??
+      saveFromBrokers(world, { broker, isUrgent: false }) ??
+      stopDraft(world, broker, 'repair', [])
+    )
   }
   const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
   const changed: ChangedDisk[] = [

@@ -71,9 +71,7 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   const blockers = [
     ...(alarmOf(world, 'noQuorum') === undefined ? [] : [general('noQuorum')]),
     ...(alarmOf(world, 'memoryFails') === undefined ? [] : [general('record')]),
-    ...(uncleanTopics(world, new Set()).on.length === 0 || world.settled.has('disableUnclean')
-      ? []
-      : [general('unclean')]),
+    ...(uncleanTopics(world).on.length === 0 || world.settled.has('disableUnclean') ? [] : [general('unclean')]),
   ]
   const disks = world.hosts.get(broker)?.disks
   if (disks !== undefined && isReadableUnread(disks))

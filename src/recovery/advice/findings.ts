@@ -162,7 +162,9 @@ function ofOffline({ state, copies, secured, isWatched }: Case): Findings {
       leaders.length === 0 ? [] : unsaved.filter((entry) => entry.copy.access !== 'away' || entry.copy === copy)
     const isBlind = [...leaders, ...mayLeadSoon].some(({ isSuspect }) => isSuspect)
     const silent = copies.filter((other) => other.access === 'silent' && (isBlind || leaders.includes(other)))
-    const passed = leaders.length === 0 ? [] : unread.filter((other) => other !== copy)
+    // A stopped replica whose log is known has to be back, and saved, before an unread one leads.
+    const atStake = leaders.some(({ log }) => log === null) ? away.filter(mayHold) : unread
+    const passed = leaders.length === 0 ? [] : atStake.filter((other) => other !== copy)
     return {
       broker: copy.broker,
       risks: [

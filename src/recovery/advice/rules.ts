@@ -79,10 +79,7 @@ function fixRecord(world: World): Draft | null {
 
 function disableUnclean(world: World): Draft | null {
   const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
-  const { on, unknown } = uncleanTopics(
-    world,
-    new Set([...brokersToStop(world).keys(), ...repaired.map(({ id }) => id)]),
-  )
+  const { on, unknown } = uncleanTopics(world, [[...brokersToStop(world).keys()], ...repaired.map(({ id }) => [id])])
   const topics = [...on, ...unknown].sort()
   return topics.length === 0
     ? null

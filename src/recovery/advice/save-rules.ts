@@ -29,18 +29,25 @@ interface Wanted {
  */
 type Extent = 'diverged' | 'doubtful' | 'newest'
 
-/** The records that running brokers have to give. `toStop`: only what must not wait until this broker is back. */
-export function saveFromBrokers(world: World, toStop: number | null = null): Draft | null {
+/**
+ * The records that running brokers have to give. `toStop`: only those of a broker that is about to be stopped, and
+ * without precautions if Kafka may elect it at any moment.
+ */
+export function saveFromBrokers(
+  world: World,
+  toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
+): Draft | null {
   const isFailing = ({ broker }: Copy): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
-  const isSource = (copy: Copy): boolean => copy.source === 'broker' && (toStop === null || copy.broker === toStop)
-  const extent = toStop === null ? 'newest' : 'diverged'
+  const isSource = (copy: Copy): boolean =>
+    copy.source === 'broker' && (toStop === null || copy.broker === toStop.broker)
+  const extent = toStop?.isUrgent === true ? 'diverged' : 'newest'
   const healthy = [
     ...wantedFrom(world, (copy) => isSource(copy) && !isFailing(copy), extent),
     ...(toStop === null ? [] : maybeRefilled(world, (copy) => isSource(copy) && !isFailing(copy))),
   ]
   if (healthy.length > 0) return saveDraft(healthy, null, [])
   // Reading a failing broker is a risk, which the precaution alone does not justify.
-  if (wantedFrom(world, isSource, toStop === null ? 'doubtful' : 'diverged').length === 0) return null
+  if (wantedFrom(world, isSource, extent === 'newest' ? 'doubtful' : extent).length === 0) return null
   const failing = wantedFrom(world, isSource, extent)
   const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
   return {

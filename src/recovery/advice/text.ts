@@ -90,7 +90,7 @@ export function stepWords({ action, partitions }: Draft): Words {
     case 'produce':
       return {
         title: `Produce the saved records ${action.offsets === 0 ? 'that were cut' : `of ${names}`} again.`,
-        reason: `The leaders lack ${action.offsets === 0 ? 'them' : offsetsText(action.offsets)}, which consumers then get after newer records.`,
+        reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
       }
   }
 }
@@ -154,7 +154,7 @@ function startWords({ broker, changed, isFenced, recovers, electable }: ActionOf
   }
   const how = changed.length === 0 ? 'without changing a disk' : changed.map(change).join(' and ')
   const gains = [
-    ...(recovers === 0 ? [] : [`up to ${counted(recovers, 'partition')} ${recovers === 1 ? 'recovers' : 'recover'}`]),
+    ...(recovers === 0 ? [] : [`${counted(recovers, 'partition')} can recover`]),
     ...(electable === 0
       ? []
       : [
@@ -184,7 +184,10 @@ function saveWords({ disk, offsets, failingBrokers }: ActionOf<'save'>, names: s
     }
   }
   return {
-    title: `Save ${count(offsets)}${disk === null ? ' or more' : ''} records of ${names}${source}.`,
+    title:
+      disk === null
+        ? `Save the records of ${names} that may be cut (${count(offsets)} or more)${source}.`
+        : `Save ${offsetsText(offsets)} of ${names}${source}.`,
     reason: disk === null ? 'The logs differ, and the next leader cuts what it lacks.' : 'Only this disk holds them.',
   }
 }
@@ -223,7 +226,7 @@ export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
   unsavedDisk: 'Records that only this disk holds are lost for good.',
   repairDisk: 'You repair or replace the disk while the broker is stopped.',
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
-  fewerReplicas: 'Too few brokers are left, so the partitions get fewer replicas.',
+  fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
   wiped: 'The wiped records are reported no more.',
 }
 

@@ -9,8 +9,8 @@ export interface UncleanTopics {
   readonly unknown: readonly string[]
 }
 
-/** Among the topics with a partition that is offline, or will be once the `stopped` brokers are. */
-export function uncleanTopics(world: World, stopped: ReadonlySet<number>): UncleanTopics {
+/** Among the topics with a partition that is offline, or will be while one of the `stopped` groups of brokers is. */
+export function uncleanTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
   const { snapshot, isLive } = world.view
   const atRisk = new Map<string, boolean>()
   const note = ({ topic, replicas }: PartitionState, mayStart: boolean): void => {
@@ -19,16 +19,22 @@ export function uncleanTopics(world: World, stopped: ReadonlySet<number>): Uncle
   for (const partition of isLive ? world.cases : []) {
     if (partition.state.leader === null) note(partition.state, findingsOf(partition).starts.length > 0)
   }
-  for (const state of stopped.size === 0 ? [] : snapshot.partitions) {
-    if (state.leader !== null && state.isr.every((id) => stopped.has(id))) note(state, true)
+  for (const state of stopped.flat().length === 0 ? [] : snapshot.partitions) {
+    if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)
   }
   const controller = snapshot.quorum?.leader ?? null
   const isDefaultUnknown =
     controller !== null && !world.hosts.has(controller) && world.incident.progress.isUncleanOffByDefault !== true
+  const switchedOff = new Set(world.settings.map(({ topic }) => topic))
   const on: string[] = []
   const unknown: string[] = []
   for (const [topic, mayStart] of atRisk) {
-    if (world.isForecast && world.settings.some((setting) => setting.topic === topic)) continue
+    // The configuration of a healthy topic is not read, and that of a forecast is the one from before its steps.
+    const isUnread =
+      world.isForecast ||
+      !snapshot.topicConfigs.has(topic) ||
+      snapshot.topicConfigs.get(topic)?.uncleanLeaderElection === null
+    if (isUnread && switchedOff.has(topic)) continue
     const { uncleanLeaderElection = null, uncleanLeaderElectionOfBroker } = snapshot.topicConfigs.get(topic) ?? {}
     if (uncleanLeaderElection === true) on.push(topic)
     else if (mayStart && (uncleanLeaderElection === null || (uncleanLeaderElectionOfBroker && isDefaultUnknown))) {

@@ -55,13 +55,19 @@ function disksOf(
   )
   const handled = progress.disks.find((disk) => disk.broker === broker)
   const mounts = [...new Set(pending.flatMap((fact) => fact.mounts))]
+  // A mistyped path must not make the directory that was meant count as intact.
+  const isSpelledAsSeen = [...changed.keys()].every(
+    (path) =>
+      failed.has(path) ||
+      progress.partitions.some(({ logs }) => logs.some(({ log }) => log.broker === broker && log.logDir === path)),
+  )
   const fateInDirectory = (partition: TopicPartition, seen: SeenLog | undefined): Fate => {
     if (changed.size === 0) return 'kept'
     // A log that was found on a mounted disk is in none of the directories whose data is lost.
     if (seen?.source === 'disk' && [...changed.values()].every((fate) => fate === 'lost')) return 'kept'
     const name = partitionName(partition)
     // The path of a log on a mounted disk is not its path on the broker.
-    const seenIn = seen?.source === 'broker' ? seen.log.logDir : null
+    const seenIn = seen?.source === 'broker' && isSpelledAsSeen ? seen.log.logDir : null
     const paths = seenIn !== null ? [seenIn] : [...failed].flatMap(([path, held]) => (held.has(name) ? [path] : []))
     if (paths.length === 0) return [...changed.keys()].every((path) => failed.has(path)) ? 'kept' : 'unsure'
     const [fate = 'kept', ...others] = new Set(paths.map((path): Fate => changed.get(path) ?? 'kept'))

@@ -6,7 +6,7 @@ import {
   partitionName,
 } from '../../cluster/snapshot.js'
 import type { AlarmCode } from '../missing-brokers/alarm.js'
-import type { Declaration } from '../missing-brokers/declarations.js'
+import { type Declaration, declaredBrokers } from '../missing-brokers/declarations.js'
 import type { FailedDir, Incident, Progress, TimelineEntry } from './record.js'
 import type { ClusterView } from './view.js'
 
@@ -52,7 +52,15 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
     )
   })
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
-  const unread = [...newlyAway.map(({ id }) => id), ...newlyFailed.map(({ broker }) => broker)]
+  const unread = [...newlyAway.map(({ id }) => id), ...newlyFailed.map(({ broker }) => broker)].filter((id) =>
+    snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
+  )
+  // A broker that has just come back with its data, and follows no other leader, has had nothing cut.
+  const isBackWhole = (id: number): boolean =>
+    !isUnavailable(id) &&
+    progress.brokers.some((broker) => broker.id === id && broker.state === 'down') &&
+    !declaredBrokers(declarations).emptied.has(id) &&
+    snapshot.partitions.every(({ leader, replicas }) => leader === null || leader === id || !replicas.includes(id))
   const entries: TimelineEntry[] = [
     ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
     ...snapshot.brokers.flatMap(({ id, state }) => {
@@ -73,7 +81,9 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
       brokers: view.isLive ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
-      unreadBrokers: [...new Set([...progress.unreadBrokers, ...unread])].sort((a, b) => a - b),
+      unreadBrokers: [...new Set([...progress.unreadBrokers.filter((id) => !isBackWhole(id)), ...unread])].sort(
+        (a, b) => a - b,
+      ),
       silent: silentBrokers(progress, view, at),
       asked: finished === null ? progress.asked : null,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],

@@ -11,6 +11,8 @@ import {
 } from '../../cluster/snapshot.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
 import { declaredBrokers } from '../missing-brokers/declarations.js'
+import { hasOlderThan, readLog } from '../missing-brokers/held-logs.js'
+import { LEAST_EPOCH } from '../missing-brokers/led-to-read.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { seenPartition } from '../missing-brokers/seen-partition.js'
 import { type UnreadDisk, withNewer, withoutPartitions } from '../missing-brokers/unread-disks.js'
@@ -42,7 +44,8 @@ export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): read
 
 interface Knowledge {
   readonly disks: (broker: number) => BrokerDisks
-  readonly wasEmptied: (broker: number, partition: TopicPartition) => boolean
+  /** `log`: the replica's log now, if it was read. A broker can lose one directory and keep another. */
+  readonly wasEmptied: (broker: number, partition: TopicPartition, log: ReplicaLog | null) => boolean
 }
 
 /** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
@@ -52,7 +55,9 @@ export function observePartitions(incident: Incident, view: ClusterView): Incide
   const { emptied } = declaredBrokers(remembered.declarations)
   const knowledge: Knowledge = {
     disks: disksIn(incident),
-    wasEmptied: (broker, partition) => emptied.has(broker) || isSurelyEmpty(seenEmpty(broker, partition)),
+    wasEmptied: (broker, partition, log) =>
+      isSurelyEmpty(seenEmpty(broker, partition)) ||
+      (emptied.has(broker) && (log === null || (log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)))),
   }
   const owed: UnreadDisk[] = []
   const watched = new Map<string, WatchedPartition>()
@@ -64,12 +69,15 @@ export function observePartitions(incident: Incident, view: ClusterView): Incide
       continue
     }
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
-    const passed = passedOver(kept, state, knowledge)
-    for (const broker of passed.unread) {
+    const evidence = view.logs.get(partitionName(state))
+    const passed = passedOver(kept, state, evidence, knowledge)
+    for (const broker of passed) {
       if (kept.state !== null) owed.push({ broker, report: null, partitions: [seenPartition(kept.state)] })
     }
-    const unknownOn = [...new Set([...kept.unknownOn, ...passed.unread, ...passed.emptied])].sort((a, b) => a - b)
-    const after = withLogs({ ...kept, unknownOn }, state, view.logs.get(partitionName(state)), knowledge)
+    const unknownOn = [...new Set([...kept.unknownOn, ...passed, ...emptiedLeaders(state, evidence, knowledge)])].sort(
+      (a, b) => a - b,
+    )
+    const after = withLogs({ ...kept, unknownOn }, state, evidence, knowledge)
     if (after.logs.length > 0 || state.leader === null || hasAccount(after)) watched.set(partitionName(state), after)
   }
   const isNoted = new Set(
@@ -83,7 +91,7 @@ export function observePartitions(incident: Incident, view: ClusterView): Incide
     const seen = watched.get(partitionName(log))?.logs.find((known) => known.log.broker === broker)
     const fate = disks.fateOf(log, seen)
     // What a known log holds is tracked offset by offset, and needs no entry here.
-    return disks.isGivenUp || fate === 'lost' || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
+    return disks.isGivenUp || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
   })
   return {
     remembered: { ...remembered, unreadDisks },
@@ -117,41 +125,50 @@ function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: Cluster
 
 /**
  * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
- * operator, a broker's start or Kafka's timer elected it. `emptied`: they had a role, and their original disk is lost.
+ * operator, a broker's start or Kafka's timer elected it.
  */
 function passedOver(
   { state: before, logs }: WatchedPartition,
   now: PartitionState,
+  evidence: PartitionEvidence | undefined,
   { disks, wasEmptied }: Knowledge,
-): { readonly unread: readonly number[]; readonly emptied: readonly number[] } {
+): readonly number[] {
   const leader = now.leader === null ? lastLeader(now) : knownLeader(now.leader)
-  if (before === null || before.leader !== null || leader === null) return { unread: [], emptied: [] }
+  if (before === null || before.leader !== null || leader === null) return []
   const last = lastLeader(before)
   const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
-  if (!hasBeenLed) return { unread: [], emptied: [] }
-  // With its original disk, a last leader that is up would have been elected at once.
-  const isBackEmpty = (id: number): boolean =>
-    id === last &&
-    !before.offlineReplicas.includes(id) &&
-    (before.elr ?? []).every((member) => member === id) &&
-    logs.some(({ log }) => log.broker === id && log.logEndOffset === 0)
-  const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before)
+  if (!hasBeenLed) return []
+  const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before, readLog(leader, evidence))
   const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
-  const unread = rivals.filter((id) => {
+  return rivals.filter((id) => {
     const seen = logs.find(({ log }) => log.broker === id)
-    const isLedThen = seen !== undefined && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before)
+    // A log that was read while it took writes may have taken more before its broker stopped.
+    const isLedThen =
+      seen !== undefined && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before) && seen.log.logEndOffset > 0
     return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
   })
-  const emptied = before.replicas.filter((id) => hasRole(id, before) && (wasEmptied(id, before) || isBackEmpty(id)))
-  return { unread, emptied: emptied.filter((id) => id === leader || rivals.includes(id)) }
+}
+
+/** The leader or last leader, if it runs with another disk than the one on which it led: that one may have held more. */
+function emptiedLeaders(
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { wasEmptied }: Knowledge,
+): number[] {
+  const log = readLog(knownLeader(state.leader) ?? lastLeader(state) ?? Number.NaN, evidence)
+  if (log === null) return []
+  // With its original disk, a last leader that is up would have been elected at once.
+  const isPassed = state.leader === null && log.logEndOffset === 0 && (state.elr ?? []).every((id) => id === log.broker)
+  return isPassed || wasEmptied(log.broker, state, log) ? [log.broker] : []
 }
 
 function withLogs(
   watched: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { wasEmptied }: Knowledge,
+  knowledge: Knowledge,
 ): WatchedPartition {
+  const { wasEmptied } = knowledge
   const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
@@ -186,7 +203,8 @@ function withLogs(
     watched.logs.length > 0 &&
     earlier(broker) === undefined &&
     read.some((log) => log.broker === broker) &&
-    !wasEmptied(broker, state)
+    !wasEmptied(broker, state, readLog(broker, evidence)) &&
+    !emptiedLeaders(state, evidence, knowledge).includes(broker)
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
   return {
     ...watched,

@@ -43,6 +43,11 @@ export function isPending({ phase, contradiction }: Declaration): boolean {
   return (phase === 'down' || phase === 'failed') && contradiction === undefined
 }
 
+/** Whether no disk of the broker has a record left to save. */
+export function isWhollyLost(fact: Declaration): boolean {
+  return isPending(fact) && fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied')
+}
+
 /** What the detectors of emptied logs need to know of the declarations. */
 export interface Declared {
   /** Brokers that are down and will not come back with a record: no leader can cut anything from them. */

@@ -15,6 +15,7 @@ import { type Alarm, forbidsStarts } from './alarm.js'
 import { alarmsAndDoubts, logsDecide } from './alarms.js'
 import { allEmptyBrokers, upAndInSyncWithNone } from './all-empty.js'
 import { touchFindings } from './broker-alarms.js'
+import { isWhollyLost } from './declarations.js'
 import type { LedReading, UnsureLeaders } from './led-by-emptied.js'
 import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
 import { refillsOnStart, type SeenEmpty, seenEmptyAway, seenEmptyNames } from './seen-empty.js'
@@ -147,6 +148,8 @@ export function situationOf(snapshot: ClusterSnapshot, reading: SituationReading
   }
   for (const partitions of candidates.values()) partitions.sort(byTopicPartition)
   const seenEmpty = seenEmptyAway(remembered.seenEmpty, snapshot)
+  const isLost = (broker: number): boolean =>
+    remembered.declarations?.some((fact) => fact.broker === broker && isWhollyLost(fact)) === true
   return {
     alarms,
     uncleanTopics: uncleanTopics(unsure, snapshot, context),
@@ -156,7 +159,7 @@ export function situationOf(snapshot: ClusterSnapshot, reading: SituationReading
     starts: forbidsStarts(alarms) ? [] : advice.advice(new Set(seenEmpty.map(({ broker }) => broker))),
     seenEmpty,
     refills: refillsOnStart(remembered.seenEmpty, snapshot),
-    unreadDisks: cutByStart(remembered.unreadDisks, snapshot),
+    unreadDisks: cutByStart(remembered.unreadDisks, snapshot).filter(({ broker }) => !isLost(broker)),
     remembered,
     unsureLeaders: unsure,
     emptyBrokers,
