@@ -21,6 +21,7 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
       label: 'stop what is running: a recovery after its batch, a command at once',
       enabled: ({ data }) =>
         data.run !== null ||
+        data.stepRun?.state === 'running' ||
         data.restore?.kind === 'running' ||
         (data.command !== null && data.command.result === null),
       run: ({ control }) => leaving.interrupt(control),

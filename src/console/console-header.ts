@@ -12,6 +12,7 @@ import { partitionsText } from './planning/plan-words.js'
 import { waitingText } from './planning/waiting.js'
 import { dirNotices } from './repairing/dir-notices.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
+import { RECOVERY_SCREEN } from './screens/recovery/alarm-actions.js'
 import { TABS, tabOf } from './screens/tabs.js'
 import { colourToken } from './terminal/theme.js'
 
@@ -48,7 +49,7 @@ export function headerOf({ data, view, look }: AppView<ConsoleData>, width: numb
         ...(waiting === null ? [] : [waiting]),
       ],
       alarms: alarmLines(diagnosis?.alarms ?? []),
-      running: runningText(data),
+      running: runningText(data) ?? (view.screen === RECOVERY_SCREEN ? null : stepText(data)),
       tabs: TABS.map(({ screen, digit, label }) => ({
         digit,
         label: label(data),
@@ -97,6 +98,10 @@ function offers({ unfinished, earlierDraft }: ConsoleData): string[] {
           `Choices of ${clockText(earlierDraft.savedAt)} for ${partitionsText(earlierDraft.draft.entries.size)}: restore them? Y`,
         ]),
   ]
+}
+
+function stepText({ stepRun }: ConsoleData): string | null {
+  return stepRun?.state === 'running' ? `RUNNING: ${stepRun.title}` : null
 }
 
 function runningText({ run, restore, command, now }: ConsoleData): string | null {

@@ -33,6 +33,7 @@ export function firstData(place: Place, { watcher, live, steps }: Readers, now: 
     alarmOpened: null,
     sent: [],
     requestsSent: 0,
+    stepsSent: 0,
     ran: [],
     repairs: new Map(),
     command: null,

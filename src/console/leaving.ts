@@ -8,7 +8,8 @@ import type { EndSignal } from './terminal/process-events.js'
 type Control = ConsoleControl<ConsoleData>
 
 /** What is done with what is in progress before the console may be left. */
-function waitedFor({ command, run }: ConsoleData): string {
+function waitedFor({ command, run, stepRun }: ConsoleData): string {
+  if (stepRun?.state === 'running') return 'the step is stopped cleanly, and recorded'
   if (run !== null && isSaving(run)) return 'the salvage is stopped, and nothing is elected'
   return runs(command)
     ? `${command.name} is stopped (SIGTERM, and SIGKILL if that does not help), and recorded`
@@ -20,7 +21,8 @@ function runs(command: ConsoleData['command']): command is CommandRun {
 }
 
 /** Why ctrl-z is refused while something is in progress. */
-export function suspendRefusal({ command, run }: ConsoleData): string {
+export function suspendRefusal({ command, run, stepRun }: ConsoleData): string {
+  if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it, then ctrl-z works'
   if (run !== null && isSaving(run)) return 'a salvage is running: ctrl-c stops it, then ctrl-z works'
   return runs(command)
     ? `${command.name} is running: ctrl-c stops it, then ctrl-z works`
@@ -30,6 +32,9 @@ export function suspendRefusal({ command, run }: ConsoleData): string {
 function quitQuestion(data: ConsoleData): { readonly label: string; readonly body: readonly string[] } {
   const { command, run } = data
   const then = waitedFor(data)
+  if (data.stepRun?.state === 'running') {
+    return { label: 'A step is running. Stop it, then quit? y/n', body: [`If you quit, ${then}.`] }
+  }
   if (runs(command)) {
     return {
       label: `${command.name} of broker ${command.broker} runs. End it and leave? y/n`,
@@ -87,7 +92,8 @@ export function createLeaving(underWay: Runs): Leaving {
 }
 
 function withStopping(data: ConsoleData, stopping: string): ConsoleData {
-  const { run, command } = data
+  const { run, command, stepRun } = data
+  if (stepRun?.state === 'running') return { ...data, stepRun: { ...stepRun, text: `${stopping}.` } }
   if (command !== null && runs(command)) return { ...data, command: { ...command, stopping } }
   return run === null ? data : { ...data, run: { ...run, stopping } }
 }

@@ -37,6 +37,7 @@ export interface OpenOptions {
   /** Which brokers were seen with empty logs, from run to run, as the command line keeps it. */
   readonly memory: SeenEmptyStorage
   readonly guidePorts: ConsoleServices['guidePorts']
+  readonly stepTools: ConsoleServices['stepTools']
   /** Folder of what was seen of log directories, and of the commands that were run for repairs. */
   readonly seenFolder: string
   readonly method: MethodChoice
@@ -102,8 +103,18 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
   const readers = { watcher, live, steps }
   const drafts = nodeDraftStorage(options.draftFolder)
   const { notes, ...repairs } = openRepairs(cluster, watcher, options)
-  const { salvagesFolder } = options
-  const services: ConsoleServices = { ...base, salvagesFolder, watcher, steps, drafts, method, runs, repairs }
+  const { salvagesFolder, stepTools } = options
+  const services: ConsoleServices = {
+    ...base,
+    salvagesFolder,
+    watcher,
+    steps,
+    stepTools,
+    drafts,
+    method,
+    runs,
+    repairs,
+  }
   const leaving = createLeaving(runs)
   const keeper = createDraftKeeper(drafts)
   const running = runConsole<ConsoleData>({

@@ -61,7 +61,7 @@ describe('a rack outage', () => {
     await screen.waitFor((lines) => lines.join('\n').includes('6 of 9 up, DOWN 7 8 9'))
     await screen.waitFor(/ B .* 490 /)
     await screen.waitFor(/ C {2}.*contested 10 +10$/m)
-    await screen.waitFor(/ 8 .* 1st +300 of B/)
+    await screen.waitFor(/broker 9\.\s+Start broker 8 without/)
 
     // Marked: some that 8 led last, some that 7 did.
     await moveTo(screen, /^> +B /)

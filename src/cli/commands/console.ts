@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { type Profile, Profiles } from '../../config/profiles.js'
 import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import type { Place } from '../../console/model/console-data.js'
@@ -7,6 +8,7 @@ import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recover
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
+import { stepToolsFor } from '../tasks/console-steps.js'
 import { guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
 import { connectionWords, startedAs } from '../text/command-line.js'
@@ -64,6 +66,13 @@ export async function consoleOn(
     salvagesFolder: folders.salvages,
     memory,
     guidePorts: guidePortsOf(connected),
+    stepTools: stepToolsFor(
+      { ...connected, repairCommands: place.repairCommands },
+      {
+        ...folders,
+        salvageIndex: place.filesKept ? inStateFolder('salvage-index') : join(folders.seen, 'salvage-index'),
+      },
+    ),
     seenFolder: folders.seen,
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,

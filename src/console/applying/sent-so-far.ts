@@ -1,3 +1,4 @@
+import { counted } from '../../text/wording.js'
 import { wholeNumber } from '../layout/amounts.js'
 import type { ConsoleData } from '../model/console-data.js'
 import { isSaving, phaseText } from '../model/run-progress.js'
@@ -7,11 +8,16 @@ export function sentSoFar({
   run,
   restore,
   requestsSent,
-}: Pick<ConsoleData, 'run' | 'restore' | 'requestsSent'>): string {
+  stepsSent,
+}: Pick<ConsoleData, 'run' | 'restore' | 'requestsSent' | 'stepsSent'>): string {
   if (run !== null && isSaving(run)) return 'Saving what is lost: nothing was elected yet.'
   if (run !== null) return `Electing now: ${phaseText(run)}; ${requestsText(requestsSent)} sent so far.`
   if (restore?.kind === 'running') return 'Restoring assignments now.'
-  return requestsSent === 0 ? 'Nothing has been sent.' : `Sent by this console: ${requestsText(requestsSent)}.`
+  const sent = [
+    ...(requestsSent === 0 ? [] : [requestsText(requestsSent)]),
+    ...(stepsSent === 0 ? [] : [`the writes of ${counted(stepsSent, 'step')}`]),
+  ]
+  return sent.length === 0 ? 'Nothing has been sent.' : `Sent by this console: ${sent.join(' and ')}.`
 }
 
 /** The same of one plan alone: earlier requests of this console belong to others. */

@@ -123,7 +123,9 @@ export interface ConsoleData {
   readonly sent: readonly SentEntry[]
   /** Writing requests that this console has sent, those of a run in progress among them. */
   readonly requestsSent: number
-  /** Commands of repairs that this console ran on this machine; oldest first. */
+  /** Steps that write to the cluster and that this console began. Their requests are not in `requestsSent`. */
+  readonly stepsSent: number
+  /** Steps, and commands of repairs, that this console ran on this machine; oldest first. */
   readonly ran: readonly SentEntry[]
   /** Repairs that were opened, by repairKey. */
   readonly repairs: ReadonlyMap<string, RepairState>

@@ -1,8 +1,9 @@
-import type { Capabilities, Cluster } from '../../cluster/cluster.js'
-import type { ClusterRecords } from '../../cluster/records.js'
+import type { Capabilities } from '../../cluster/cluster.js'
 import type { Watcher } from '../../cluster/watcher.js'
 import type { DeclarePorts } from '../../guide/declare.js'
+import type { Performer } from '../../guide/performing.js'
 import type { Guide, GuidePorts, LiveGuide } from '../../guide/read-guide.js'
+import type { Step } from '../../recovery/advice/step.js'
 import type { DraftStorage } from '../../recovery/drafts/draft.js'
 import type { JournalPlace } from '../../recovery/journal/journal.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
@@ -18,12 +19,13 @@ import type { AdvisedSteps } from './steps-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
 export interface ConsoleServices {
-  readonly cluster: Cluster & { readonly records: Pick<ClusterRecords, 'fetch'> }
+  readonly cluster: Performer['cluster']
   readonly watcher: Watcher
   readonly live: LiveDiagnosis
   readonly steps: LiveSteps
   /** The incident record, and what else the steps need of this machine. */
   readonly guidePorts: GuidePorts & DeclarePorts
+  readonly stepTools: StepTools
   readonly drafts: DraftStorage
   /** Emptied logs and unread disks, from run to run. */
   readonly memory: SeenEmptyStorage
@@ -56,6 +58,20 @@ export interface LiveSteps {
   /** The steps from a reading that begins now, for the check before a write. Rejects if the cluster cannot be read. */
   readNow(): Promise<Guide | LiveGuide>
   stop(): void
+}
+
+/** What the console has from `recover`, so that both show and run the same for a step. */
+export interface StepTools {
+  readonly folders: Performer['folders']
+  /** What the step changes, and what its codes mean. Sends nothing that writes. */
+  preview(step: Step, guide: Guide | LiveGuide, width: number): Promise<readonly string[]>
+  /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
+  hostAdvice(step: Step, guide: Guide): string
+  /** The profile's command for it. A string: why that cannot be used. Null: there is none. */
+  hostCommand(
+    step: Step,
+    guide: Guide,
+  ): { readonly name: string; readonly argv: readonly [string, ...string[]] } | string | null
 }
 
 export interface RunOrder {

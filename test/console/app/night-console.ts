@@ -1,3 +1,5 @@
+import type { Connected } from '../../../src/cli/tasks/connected.js'
+import { stepToolsFor } from '../../../src/cli/tasks/console-steps.js'
 import { type RunningConsole, runConsole } from '../../../src/console/app/run-console.js'
 import type { ActionContext, AppView } from '../../../src/console/app/screen.js'
 import { appActions } from '../../../src/console/app-actions.js'
@@ -51,6 +53,11 @@ export class NightConsole {
       live,
       steps,
       guidePorts: this.ports,
+      stepTools: stepToolsFor({ readOnly: false, repairCommands: null } as Connected, {
+        salvages: '',
+        salvageIndex: '',
+        reports: '',
+      }),
       runs,
       journals: { storage: { list: async () => [] }, processes: {} },
       salvagesFolder: '/nowhere/salvages',

@@ -11,6 +11,7 @@ import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
 import { simulate } from '../../recovery/record-by-record.js'
 import { PlayedCluster } from '../../salvage/take/played-cluster.js'
 import { NightConsole } from '../app/night-console.js'
+import { memoryPorts } from '../steps-on.js'
 
 // What an election cuts is saved before it, and nothing is elected that the operator did not mean to elect without that.
 
@@ -57,16 +58,17 @@ function started({ answers = [] as (string | null)[], refusal = null as string |
       return answer === expected ? answer : null
     },
   }
-  const services = { cluster, journals: { processes: systemProcesses }, requestTimeoutMs: 1000 }
+  const guidePorts = memoryPorts()
+  const services = { cluster, guidePorts, journals: { processes: systemProcesses }, requestTimeoutMs: 1000 }
   const lookAgain = async () => (refusal === null ? { mode: 'kraft' as const } : { refusal })
   const order = { folder: path, lookAgain }
   const run = () => saveFirst(control as never, services as never, plan, order, stop.signal)
-  return { cluster, plan, path, notices, asked, control, run }
+  return { cluster, plan, path, notices, asked, control, run, guidePorts }
 }
 
 describe('a run that saves first', () => {
   it('elects the whole plan once all of it is saved, and asks nothing', async () => {
-    const { run, plan, path, control } = started({})
+    const { run, plan, path, control, guidePorts } = started({})
     const saved = await run()
     expect(saved?.plan.partitions).toHaveLength(plan.partitions.length)
     expect(saved?.report?.partitions.map((one) => [one.lost, one.saved])).toEqual([
@@ -75,6 +77,8 @@ describe('a run that saves first', () => {
     ])
     expect((await openSalvage(path)).manifest.missing).toEqual([])
     expect(control.data.run).toMatchObject({ salvage: { isOver: true } })
+    const { partitions } = await guidePorts.progress.load(plan.clusterId)
+    expect(partitions.map(({ saved }) => saved.map(({ folder }) => folder))).toEqual([[path], [path]])
   })
 
   it('reads a broker with a failed log directory only after that was typed', async () => {

@@ -33,7 +33,7 @@ function finishedWith(outcomes: readonly PartitionOutcome[], endedAt: Date, requ
 }
 
 describe('what was sent', () => {
-  const idle = { run: null, restore: null, requestsSent: 0 }
+  const idle = { run: null, restore: null, requestsSent: 0, stepsSent: 0 }
   const electing: RunUnderWay = afterEvent(
     newRun(EMPTY_PLAN, 'all', new Date(0)),
     { type: 'phase', phase: 'elect', batch: 2, batches: 4 },

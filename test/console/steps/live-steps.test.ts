@@ -1,45 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { connectCluster } from '../../../src/cluster/connect.js'
 import { declare } from '../../../src/guide/declare.js'
-import type { Guide } from '../../../src/guide/read-guide.js'
-import { readGuide } from '../../../src/guide/read-guide.js'
-import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
-import { startSimulator } from '../../../src/simulator/simulator.js'
 import { held, settled, WatchedNight } from '../../recovery/live/watched-night.js'
-import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 import { memoryPorts, stepsOn, UNCLEAN_OFF } from '../steps-on.js'
-
-const told = (guide: Guide | null) =>
-  guide?.steps.map(({ id, state, title, reason, accept }) => ({ id, state, title, reason, accept }))
-
-describe.each(listNamedScenarios().map(({ name }) => name))('on %s', (name) => {
-  it('the console has the steps that status reads, and shows the first', async () => {
-    const { events: _, ...scenario } = loadNamedScenario(name)
-    const simulator = await startSimulator(scenario)
-    const [host = '', port] = simulator.bootstrapServers.split(',')[0]?.split(':') ?? []
-    const cluster = await connectCluster({
-      bootstrapServers: [{ host, port: Number(port) }],
-      endpoints: new Map(),
-      transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
-      requestTimeoutMs: 5_000,
-      replicaLogInfoApiKey: 93,
-    })
-    try {
-      const [guide, data] = await Promise.all([
-        readGuide(cluster, memoryPorts(), { durationMs: 5_000 }),
-        dataOf(scenario),
-      ])
-      expect(told(data.steps.guide)).toEqual(told(guide))
-      const [first] = guide.steps
-      const shown = new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body.join(' ').replace(/ +/g, ' ')
-      if (first === undefined) expect(shown).not.toContain('DO NOW')
-      else expect(shown).toContain(`DO NOW ${first.title}`)
-    } finally {
-      await cluster.close()
-      await simulator.stop()
-    }
-  })
-})
 
 /** Advising takes `tookMs`, and its rests end when the test says so. */
 async function watched(tookMs = 0) {

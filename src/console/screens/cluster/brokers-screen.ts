@@ -65,7 +65,7 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
       want: 8,
       drop: 2,
       left: rows.every(({ start }) => start === null),
-      cell: ({ start }) => (start === null ? '' : `step ${start}`),
+      cell: ({ start, isCurrent }) => (start === null ? '' : isCurrent ? `step ${start}` : '?'),
     },
   ]
   return columns.filter(({ left }) => left !== true)
@@ -110,6 +110,8 @@ interface BrokerRow {
   readonly leads: string
   /** The number of the step that starts it. Null: none does. */
   readonly start: number | null
+  /** False: `start` is outdated, and only keeps the rows in their order. */
+  readonly isCurrent: boolean
 }
 
 /** Brokers that are not up first, in the order in which to start them; then the others. */
@@ -120,7 +122,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
   const starts = steps.guide?.steps.filter(({ kind }) => kind === 'start') ?? []
   const startOf = (id: number): number | null => {
     const step = starts.find(({ broker }) => broker === id)
-    return step === undefined || !steps.isCurrent ? null : stepNumber(steps, step)
+    return step === undefined ? null : stepNumber(steps, step)
   }
   const unread = diagnosis === null || diagnosis.progress.notRead > 0
   const number = (count: number | undefined) => `${wholeNumber(count ?? 0)}${unread ? ' + ?' : ''}`
@@ -135,6 +137,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
         on: diagnosis === null ? '?' : wholeNumber(on.get(broker.id) ?? 0),
         leads: broker.state === 'up' ? number(leads.get(broker.id)) : '-',
         start: startOf(broker.id),
+        isCurrent: steps.isCurrent,
       }),
     )
     .sort((a, b) => place(a) - place(b) || a.broker.id - b.broker.id)

@@ -1,0 +1,29 @@
+import type { StepTools } from '../../console/model/services.js'
+import { planOfProduce } from '../../guide/perform-produce.js'
+import { systemClock } from '../../lib/clock.js'
+import { plannedText } from '../text/produce-text.js'
+import { previewLines } from '../text/step-preview.js'
+import { hostAdvice, labelled } from '../text/steps-text.js'
+import type { Connected } from './connected.js'
+import { hostCommandOf } from './host-command.js'
+
+/** A question can be scrolled, so its preview lists up to this many partitions. */
+const LISTED = 2_000
+
+/** The previews and host commands of `recover`, for the console's Recovery screen. */
+export function stepToolsFor(connected: Connected, folders: StepTools['folders']): StepTools {
+  return {
+    folders,
+    hostAdvice,
+    hostCommand: (step, guide) => hostCommandOf(step, guide, { ...connected, connect: async () => connected }),
+    async preview(step, guide, width) {
+      const { action } = step
+      const all = step.partitions.length <= LISTED
+      const lines = previewLines(step, guide, { width, all })
+      if (action.kind !== 'produce' || !('situation' in guide)) return lines
+      const { cluster } = connected
+      const plan = await planOfProduce({ guide, step, action }, { cluster, clock: systemClock, folders })
+      return [...plannedText(plan, { all }).flatMap((line) => labelled('', line, 2, width)), ...lines]
+    },
+  }
+}

@@ -1,0 +1,51 @@
+import type { Step } from '../../../recovery/advice/step.js'
+import { errorText } from '../../../text/error-text.js'
+import type { ConsoleControl } from '../../app/screen.js'
+import type { ConsoleData } from '../../model/console-data.js'
+import type { ConsoleServices } from '../../model/services.js'
+import type { StepRun } from '../../model/steps-state.js'
+
+export interface StepResult {
+  readonly isDone: boolean
+  readonly text: string
+  /** Absent: the lines that were shown while it ran stay. */
+  readonly notes?: readonly string[]
+}
+
+export interface RunningStep {
+  readonly stop: AbortSignal
+  show(change: (run: StepRun) => Partial<StepRun>): void
+}
+
+/** Does the work of a step while nothing else may write, with its progress and result on the Recovery screen. */
+export async function runStep(
+  control: ConsoleControl<ConsoleData>,
+  { runs, steps }: ConsoleServices,
+  { title }: Step,
+  work: (running: RunningStep) => Promise<StepResult>,
+): Promise<void> {
+  const abort = new AbortController()
+  const show: RunningStep['show'] = (change) =>
+    control.update(({ stepRun, ...data }) => ({ ...data, stepRun: stepRun && { ...stepRun, ...change(stepRun) } }))
+  await runs.hold(
+    control,
+    async (over) => {
+      control.update((data) => ({ ...data, stepRun: { title, state: 'running', text: '', lines: [] } }), 'now')
+      const { isDone, text, notes } = await work({ stop: abort.signal, show }).catch(
+        (error: unknown): StepResult => ({ isDone: false, text: errorText(error) }),
+      )
+      steps.outdate()
+      over()
+      control.update(
+        (data) => ({
+          ...data,
+          steps: steps.current(),
+          stepRun: { title, state: isDone ? 'done' : 'failed', text, lines: notes ?? data.stepRun?.lines ?? [] },
+          ran: [...data.ran, ...[`${title} ${text}`, ...(notes ?? [])].map((line) => ({ at: new Date(), text: line }))],
+        }),
+        'now',
+      )
+    },
+    abort,
+  )
+}

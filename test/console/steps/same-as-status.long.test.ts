@@ -1,0 +1,28 @@
+import { writeFile } from 'node:fs/promises'
+import { expect, test } from 'vitest'
+import type { Step } from '../../../src/recovery/advice/step.js'
+import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { documentOf, ownFolder, recovery, simulators } from '../../cli/harness.js'
+import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
+
+const folder = ownFolder()
+const simulated = simulators()
+
+const told = (steps: readonly Step[]) =>
+  steps.map(({ id, state, title, reason, accept }) => ({ id, state, title, reason, accept }))
+
+test.each(listNamedScenarios().map(({ name }) => name))('on %s the console has the steps of status', async (name) => {
+  const { events: _, ...scenario } = loadNamedScenario(name)
+  const { server } = await simulated(scenario)
+  const config = folder.path('client.properties')
+  await writeFile(config, 'unstable.getReplicaLogInfoApiKey=93\n')
+  const [status, data] = await Promise.all([
+    recovery('status', '--json', '--command-config', config, '--request-timeout-ms', '5000', ...server),
+    dataOf(scenario),
+  ])
+  const steps: Step[] = documentOf(status).steps
+  expect(told(data.steps.guide!.steps)).toEqual(told(steps))
+  const shown = new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body.join(' ').replace(/ +/g, ' ')
+  if (steps[0] === undefined) expect(shown).not.toContain('DO NOW')
+  else expect(shown).toContain(`DO NOW ${steps[0].title}`)
+})
