@@ -47,7 +47,7 @@ describe.each([
       /^ALARM: Broker 1 \(.*\) leads 3 partitions with an EMPTY log \(directory \/a\): p-0 p-2 q-0\. .*brokers 2 and 3 .*may still hold/m,
     )
     expect(standing.stdout).toMatch(/^DO NOW +Stop broker 1\./m)
-    expect((await recovery('plan', '--all-offline-partitions', ...server)).stdout).toMatch(/^ALARM: Broker 1 /m)
+    expect((await recovery('plan', '--all-offline-partitions', ...server)).stdout).toMatch(/^DANGER +Broker 1 /m)
 
     await simulator.apply({ brokerDown: 1 })
     const none = await recovery('status', ...server)

@@ -41,15 +41,16 @@ test('no command advises the start of a broker that was seen empty, until that i
   ])
   const [plan, runbook] = [folder.path('plan.json'), folder.path('runbook')]
   for (const args of [
-    ['status'],
     ['plan', '--all-offline-partitions', '--all', '--output', plan, '--output-runbook', runbook],
     ['elect', '--plan', plan, '--dry-run'],
   ]) {
     const { stdout, stderr } = await run(...args)
-    expect(stdout, args.join(' ')).toContain('Do NOT start broker 6')
-    expect(advisedStarts(stdout + stderr), args.join(' ')).toContain(1)
+    expect(stdout, args.join(' ')).toMatch(/^DO NOW /m)
     expect(advisedStarts(stdout + stderr), args.join(' ')).not.toContain(6)
   }
+  const { stdout: path } = await run('status', '--all')
+  expect(path).toMatch(/Start broker 1 .*Start broker 6 /s)
+  expect(path).toMatch(/Elect broker 4 for ledger-0\..*Start broker 6 /s)
   const { skipped } = documentOf(await run('plan', 'clickstream-5', '--json'))
   expect(skipped).toMatchObject([{ reason: expect.stringMatching(/: follow the steps of kafka-recovery status$/) }])
   const files = (await readdir(runbook, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())

@@ -37,13 +37,16 @@ describe('1,200 of 1,800 partitions offline', () => {
     const decision = lines.indexOf(
       '1,150 partitions are skipped unless you accept these risks. You will be asked; in a script, use --accept committedLoss,betterMissing',
     )
-    const wanted = lines.slice(decision + 1, -2)
+    const wanted = lines.slice(
+      decision + 1,
+      lines.findIndex((line) => line.startsWith('DO NOW')),
+    )
     const partitionsOf = (code: string) =>
       wanted.flatMap((line) => new RegExp(`^  ${code}: (\\d+) partitions`).exec(line)?.slice(1) ?? []).map(Number)
     expect(partitionsOf('betterMissing').reduce((sum, count) => sum + count, 0)).toBe(1_150)
     expect(partitionsOf('committedLoss')).toHaveLength(1)
     expect(wanted).toHaveLength(partitionsOf('betterMissing').length + 1)
-    expect(lines.at(-2)).toMatch(/^next: /)
+    expect(stdout).toMatch(/ recover[\s\\]+--bootstrap-server[\s\\\d.:,]+$/)
     const totals = lines.slice(decision - 4, decision)
     expect(totals[0]).toMatch(/: 1,150 partitions planned, 50 awaiting your decision, 0 with a leader already$/)
     expect(totals[1]).toMatch(
@@ -83,15 +86,14 @@ describe('1,200 of 1,800 partitions offline', () => {
       ...server,
     )
     expect(linesOf(stdout).length).toBeLessThanOrEqual(30)
-    // Below it what to do next: check, and save from the disks that no one has read.
-    const last = linesOf(stdout).slice(-7)
-    expect(last[5]).toMatch(/^next: before brokers /)
+    const last = linesOf(stdout.slice(stdout.indexOf('Lost by ')))
     expect(last[0]).toMatch(
       /^Lost by 1,150 elections: [\d,]+ \+ \? offsets, as predicted\. At least [1-9][\d,]* had been committed\.$/,
     )
     expect(last[1]).toMatch(/^Loss unknown: brokers 1, 2 and 3 could not be read/)
     expect(last[2]).toMatch(/^1,150 elected, 50 skipped in /)
-    expect(last[3]).toBe('next: check with:')
+    // No broker starts before it is known what became of the disks that no one has read.
+    expect(last[3]).toMatch(/^DO NOW +Declare the state of the disks of broker 1\./)
     expect(stderr.match(/^audit-\d+: skipped: no replica can be elected/gm)).toHaveLength(50)
   })
 

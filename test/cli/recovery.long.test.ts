@@ -95,7 +95,7 @@ describe('kafka-unclean-recovery', () => {
     expect(before).toHaveLength(2)
     const ran = await unclean(ALL, '--automated-recovery', '--json', ...server)
     expect(ran.exit).toBe(1)
-    expect(ran.stderr).toMatch(/^ALARM: Broker 1 .*EMPTY/m)
+    expect(ran.stderr).toMatch(/^DANGER +Broker 1 has an emptied log/m)
     const blocked = documentOf(ran).outcome.filter((one: { code: string }) => one.code === 'blocked')
     expect(blocked.map((one: { partition: number }) => one.partition)).toEqual([0, 1])
     // Neither who leads nor what any replica holds has changed: nothing touched them.

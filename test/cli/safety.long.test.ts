@@ -32,7 +32,9 @@ describe('while an alarm is active, it is shown whatever was chosen, and no star
     const { server } = await simulated(emptiedLeader())
     for (const json of [[], ['--json']]) {
       const { stdout, stderr } = await recovery(...args, ...json, ...server)
-      expect(stdout + stderr).toMatch(/ALARM: Broker 1 .*EMPTY log of 3 partitions|"emptyLogMayLead"/)
+      expect(stdout + stderr).toMatch(
+        /(ALARM:|DANGER) +Broker 1 .*(EMPTY|emptied) log of 3 partitions|"emptyLogMayLead"/,
+      )
       expect(stdout + stderr).not.toMatch(START)
     }
   })
@@ -45,7 +47,7 @@ describe('while an alarm is active, it is shown whatever was chosen, and no star
     const { server } = await simulated(emptiedLeader())
     const file = await fileWith(`${name}.json`, { partitions: [{ topic: 'other', partitions: [0] }] })
     const { stdout, stderr } = await unclean('--path-to-json-file', file, ...args, ...server)
-    expect(stdout + stderr).toMatch(/^ALARM: Broker 1 .*EMPTY log of 3 partitions/m)
+    expect(stdout + stderr).toMatch(/^DANGER +Broker 1 has an emptied log of 3 partitions/m)
     expect(stdout + stderr).not.toMatch(START)
   })
 
@@ -69,14 +71,13 @@ test('once the alarmed broker was stopped, its empty log is remembered: it is no
   expect((await starts()).at(-1)).toBe('start-1')
   for (const args of [['plan', 'other-0']]) {
     const { stdout } = await recovery(...args, ...server)
-    expect(stdout).not.toContain('ALARM')
-    expect(stdout).toMatch(
-      /^Do NOT start broker 1: .* EMPTY log of 3 partitions .*First start broker 2 with its original disk if possible .* then elect these 3 partitions/m,
-    )
+    expect(stdout).not.toMatch(/ALARM|DANGER/)
+    expect(stdout).toMatch(/^DO NOW +(?!Start broker 1 )/m)
     expect(stdout).not.toContain('--all-offline-partitions --output')
-    expect(stdout).not.toMatch(/^ {2}broker 1 /m)
-    expect(stdout).toMatch(/^ {2}broker 2 \(down\): may bring back 3 partitions/m)
   }
+  const { steps } = documentOf(await recovery('status', '--json', ...server))
+  const order = steps.map(({ id }: { id: string }) => id).filter((id: string) => /^(start-\d|elect)$/.test(id))
+  expect(order).toEqual(['start-2', 'elect', 'start-1'])
   const { partitions } = documentOf(await recovery('plan', 'orders-0', '--json', ...server))
   expect(JSON.stringify(partitions)).not.toContain('probably hold')
 
@@ -217,7 +218,7 @@ describe('nothing is elected unseen', () => {
     const { stdout } = await recovery('elect', '--plan', file, '--dry-run', ...server)
     expect(stdout).toMatch(/^This plan was made \d+ s ago .* Since then: broker 1 went down\.$/m)
     expect(stdout).toMatch(/^CHANGED SINCE THE PLAN, and skipped by elect: 1 of 1 partition$/m)
-    expect(stdout).toMatch(/^next: the cluster has changed since: make a new plan:$/m)
+    expect(stdout).toMatch(/^next: the cluster has changed since, so elect needs a new plan:$/m)
   })
 })
 

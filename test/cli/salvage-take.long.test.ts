@@ -113,7 +113,7 @@ describe('an election with --salvage', () => {
     expect(ran.stdout).toContain('salvage show')
     expect(ran.stdout.replaceAll(/\s*\\?\n\s*/g, ' ')).toMatch(/salvage produce \S+ --bootstrap-server/)
     // Broker 1 is down: what its disk alone holds can be compared with this election later.
-    const [, report = ''] = /salvage take --log-dir MOUNTED_DIR --report (\S+)/.exec(ran.stdout) ?? []
+    const report = reportPathOf(ran)
     expect(parseReportFile(readFileSync(report), report).elected).toMatchObject([{ leader: 2 }, { leader: 2 }])
     const unread = async () => documentOf(await recovery('status', '--json', ...server)).unreadDisks
     expect(await unread()).toMatchObject([{ broker: 1, report }])

@@ -174,7 +174,7 @@ describe('elect on a terminal', () => {
     expect(above.replace(/ +/g, ' ')).toMatch(/offsets on .* will be cut and NOT saved first: --salvage DIR saves them/)
     // Groups where a script gets each by name, and the sum last.
     expect(lines.join('\n')).not.toMatch(/^audit-\d+: skipped/m)
-    expect(lines.join('\n')).toMatch(/\n1,150 elected, 50 skipped in .* s\nnext: check with:\n/)
+    expect(lines.join('\n')).toMatch(/\n1,150 elected, 50 skipped in .* s\nDO NOW /)
   })
 
   test('each thing that a choice by hand overrides is acknowledged by itself; another answer ends it', async () => {

@@ -7,31 +7,26 @@ const simulated = simulators()
 const START = /start first|may bring back/i
 
 describe('a topic with unclean elections on, whose last leader is down', () => {
-  test.each([
-    ['status', '--all'],
-    ['plan', '--all-offline-partitions'],
-    ['replicas', 'kept-0'],
-  ])('%s: switch it off first, with the exact lines, and no start', async (...args) => {
-    const { server, simulator } = await simulated(uncleanNight())
-    const { stdout, stderr } = await recovery(...args, ...server)
-    const text = stdout + stderr
-    expect(text).toMatch(/^ALARM: unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/m)
-    expect(text).toMatch(/^ {2}NOW switch it off for topics audit, orders\./m)
-    const port = simulator.ports.get(2)
-    for (const topic of ['audit', 'orders']) {
-      expect(text).toContain(
-        `\n    kafka-configs.sh --bootstrap-server 127.0.0.1:${port} --alter --entity-type topics --entity-name ${topic} --add-config unclean.leader.election.enable=false\n`,
-      )
-    }
-    expect(text).not.toMatch(START)
-  })
-
-  test('status: the first step switches it off', async () => {
-    const { server } = await simulated(uncleanNight())
-    const { stdout } = await recovery('status', ...server)
-    expect(stdout).toMatch(/^DANGER +Kafka can elect any replica/m)
-    expect(stdout).toMatch(/^DO NOW +Switch unclean leader election off for 2 topics/m)
-  })
+  test.each([['status'], ['plan', '--all-offline-partitions'], ['replicas', 'kept-0']])(
+    '%s: switch it off first, with the exact lines, and no start',
+    async (...args) => {
+      const { server, simulator } = await simulated(uncleanNight())
+      const { stdout, stderr } = await recovery(...args, ...server)
+      const text = stdout + stderr
+      expect(text).toMatch(/^DANGER +Kafka can elect any replica there at any moment/m)
+      expect(text).toMatch(/^DO NOW +Switch unclean leader election off for 2 topics\./m)
+      const { stdout: explained } = await recovery('status', '--all', ...server)
+      expect(explained).toMatch(/^ALARM: unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/m)
+      expect(explained).toMatch(/^ {2}NOW switch it off for topics audit, orders\./m)
+      const port = simulator.ports.get(2)
+      for (const topic of ['audit', 'orders']) {
+        expect(explained).toContain(
+          `\n    kafka-configs.sh --bootstrap-server 127.0.0.1:${port} --alter --entity-type topics --entity-name ${topic} --add-config unclean.leader.election.enable=false\n`,
+        )
+      }
+      expect(text).not.toMatch(START)
+    },
+  )
 
   test('as JSON: an alarm for each partition with its commands, and no start', async () => {
     const { server } = await simulated(uncleanNight({ topics: ['orders'] }))

@@ -15,8 +15,11 @@ async function throughEmptiedLeader() {
   return { simulator, first }
 }
 
+/** The text as a shell reads its commands. */
+const joined = (text: string): string => text.replaceAll('\\\n', '').replace(/ +/g, ' ')
+
 const printedServers = (text: string): string[] => [
-  ...new Set([...text.matchAll(/--bootstrap-server (\S+)/g)].map(([, servers = '']) => servers)),
+  ...new Set([...joined(text).matchAll(/--bootstrap-server (\S+)/g)].map(([, servers = '']) => servers)),
 ]
 
 test('printed commands still connect after the stop of the only broker that was given', async () => {
@@ -34,6 +37,6 @@ test('printed commands leave the servers of a profile in the profile', async () 
   const { first } = await throughEmptiedLeader()
   await runInProcess(['kafka-recovery', 'profiles', 'add', 'night', '--bootstrap-server', first])
   const { stdout } = await runInProcess([...PLAN, '--profile', 'night'])
-  expect(stdout).toContain('--profile night')
-  expect(stdout).not.toMatch(/--profile night.*--bootstrap-server/)
+  expect(joined(stdout)).toContain('--profile night')
+  expect(joined(stdout)).not.toMatch(/--profile night.*--bootstrap-server/)
 })
