@@ -17,4 +17,5 @@ export const STARTS_PROGRAMS: readonly string[] = [
   'test/recovery/journal/process-table.test.ts',
   'test/recovery/runbook/guard-script.test.ts',
   'test/repair/use-cases/read-repair.test.ts',
+  'test/repair/use-cases/run-repair-command.test.ts',
 ]

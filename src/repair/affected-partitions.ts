@@ -48,7 +48,7 @@ export function rolesUnknown({ isr, elr, lastKnownElr }: PartitionState): boolea
 /** All that were in the directory, by topic and partition. Pure. */
 export function affectedPartitions(
   broker: number,
-  held: HeldPartitions,
+  held: Pick<HeldPartitions, 'partitions' | 'before'>,
   evidences: readonly PartitionEvidence[],
   brokers: ReadonlyMap<number, BrokerState>,
 ): AffectedPartition[] {

@@ -1,14 +1,22 @@
 import { partitionName } from '../cluster/snapshot.js'
+import { blockersText } from '../recovery/advice/text.js'
+import { withoutPartitions } from '../recovery/missing-brokers/unread-disks.js'
 import {
   type SaveDisksStep,
   saveDisksSteps,
   saveOldDiskSteps,
 } from '../recovery/missing-brokers/unread-disks-advice.js'
 import { count, counted } from '../text/wording.js'
+import { gateLines } from './gate.js'
 import type { RestartImpact } from './impact.js'
-import { otherFailedLines } from './other-failed.js'
-import { repairWords, type StepAction, type StepDraft, type StepsInput } from './repair-step.js'
-import { unreadInBroker } from './unread-in-broker.js'
+import {
+  gateFor,
+  repairWords,
+  type StepAction,
+  type StepDraft,
+  type StepsInput,
+  unreadOnOldDisk,
+} from './repair-step.js'
 
 /** Steps that every method has. */
 
@@ -111,32 +119,52 @@ export function stopStep(input: StepsInput): StepDraft {
   }
 }
 
-/** What only this broker's disks hold is saved before its start deletes it. */
-export function saveFirst({ unreadDisks = [], method, held }: StepsInput): StepAction[] {
-  return saveDisksSteps(unreadInBroker(unreadDisks, method, held).staying).flatMap(savingActions)
-}
-
 /** What only the replaced disk holds. */
-export function saveOldDisk({ unreadDisks = [], method, held }: StepsInput): StepAction[] {
-  return saveOldDiskSteps(unreadInBroker(unreadDisks, method, held).old).flatMap(savingActions)
+export function saveOldDisk(input: StepsInput): StepAction[] {
+  return saveOldDiskSteps(input.method === 'keep' ? [] : unreadOnOldDisk(input)).flatMap(savingActions)
 }
 
 function savingActions({ text, words }: Pick<SaveDisksStep, 'text' | 'words'>): StepAction[] {
   return [{ kind: 'words', text }, ...(words.length === 0 ? [] : [{ kind: 'program', words } as const])]
 }
 
-export function startStep(input: StepsInput, passGate: boolean): StepDraft {
+/** The step that saves what the start would cut; none if no blocker asks for it. */
+export function saveSteps(input: StepsInput): StepDraft[] {
+  const { broker, method, unreadDisks = [] } = input
+  const blockers = gateFor(input, method).blockers.filter(({ code }) => code === 'unsaved' || code === 'unreadDisk')
+  if (blockers.length === 0 || isBack(input) || isRegistering(input)) return []
+  const names = new Set(blockers.flatMap(({ partition }) => (partition === null ? [] : partitionName(partition))))
+  const disks = withoutPartitions(unreadDisks, (_, one) => !names.has(partitionName(one)))
+  return [
+    {
+      id: 'save',
+      title: `Save what the start of broker ${broker} would cut`,
+      why: 'A replica deletes what its leader lacks.',
+      how:
+        disks.length === 0 ? [{ kind: 'program', words: ['recover'] }] : saveDisksSteps(disks).flatMap(savingActions),
+      check: 'this step is no longer listed',
+      seen: blockersText(blockers).join('; '),
+      command: null,
+      isDone: false,
+      isReady: true,
+    },
+  ]
+}
+
+export function startStep(input: StepsInput): StepDraft {
   const { broker, brokerState } = input
+  const gate = gateFor(input, input.method)
+  const isReady = gate.open || isBack(input)
   return {
     id: 'start',
     title: `Start broker ${broker}`,
     why: 'It returns as a follower, and rebuilds the lost replicas from their leaders.',
-    how: [...saveFirst(input), { kind: 'onHost', words: ['kafka-server-start.sh', '-daemon', 'SERVER.PROPERTIES'] }],
+    how: [{ kind: 'onHost', words: ['kafka-server-start.sh', '-daemon', 'SERVER.PROPERTIES'] }],
     check: `broker ${broker} is up and unfenced`,
-    seen: [`broker ${broker} is ${brokerState}`, ...otherFailedLines(input.otherFailed ?? [], broker)].join('; '),
+    seen: [`broker ${broker} is ${brokerState}`, ...(isReady ? [] : gateLines(gate, broker))].join('; '),
     command: 'start',
     isDone: isBack(input) || isRegistering(input),
-    isReady: passGate,
+    isReady,
   }
 }
 

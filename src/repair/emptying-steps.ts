@@ -1,9 +1,17 @@
 import { partitionName } from '../cluster/snapshot.js'
 import { freeName } from '../folders/free-name.js'
 import { count } from '../text/wording.js'
-import { isBack, isStopped, lookingSteps, saveOldDisk, startStep, stopStep, watchStep } from './common-steps.js'
+import {
+  isBack,
+  isStopped,
+  lookingSteps,
+  saveOldDisk,
+  saveSteps,
+  startStep,
+  stopStep,
+  watchStep,
+} from './common-steps.js'
 import { gateLines } from './gate.js'
-import { otherFailedLines } from './other-failed.js'
 import { firstNames, repairWords, type StepDraft, type StepsInput, toElect } from './repair-step.js'
 
 /** With an empty disk in the directory's place, or without the directory: what was in it is made again from others. */
@@ -13,8 +21,6 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
   const emptied = phase === 'emptyBack' || input.seenEmptiedAt !== null
   const returned = isBack(input)
   const passGate = gate.open || returned
-  // One start brings all directories back, with whatever is in them.
-  const passAllGates = returned || (passGate && (input.otherFailed ?? []).every(({ holds }) => holds === 0))
   const steps: StepDraft[] = [...lookingSteps(input), stopStep(input)]
   steps.push({
     id: 'elect',
@@ -50,10 +56,10 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
     isDone: returned || (elect.length === 0 && phase !== 'emptyBack'),
     isReady: isStopped(input) || returned,
   })
-  steps.push({
+  steps.push(...saveSteps(input), {
     id: 'gate',
-    title: `Gate: broker ${broker}'s empty log can no longer become leader`,
-    why: `Only when no partition without a leader names broker ${broker} in ISR, ELR or last known ELR any more does it return as a follower.`,
+    title: `Gate: ${passGate ? 'safe' : 'not safe'} to start broker ${broker} with an empty ${path}`,
+    why: `Do not start broker ${broker} with an empty directory until what it led last has another leader, and what a start cuts is saved.`,
     how: gate.holds.some(({ otherCopies }) => otherCopies === 'no')
       ? [
           {
@@ -61,15 +67,14 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
             text: `some have no other copy: ${emptied ? 'only the previous disk may have it: KEEP it as it is, unformatted' : 'KEEP the old directory as it is, and bring it back (--method keep), or copy it to the new disk'}. Giving them up is done by name: --write-off TOPIC-PARTITION`,
           },
         ]
-      : [{ kind: 'words', text: 'this program looks each time' }],
+      : [{ kind: 'words', text: 'follow the next step of the recovery; this program checks again each time' }],
     check: 'the gate is open',
-    seen: [...gateLines(gate, broker), ...otherFailedLines(input.otherFailed ?? [], broker)].join('; '),
+    seen: gateLines(gate, broker).join('; '),
     command: null,
     isDone: passGate,
     isReady: true,
   })
-  if (emptied && method !== 'remove')
-    return [...steps, ...emptiedSteps(input, passGate), ...startEmptied(input, passAllGates)]
+  if (emptied && method !== 'remove') return [...steps, ...emptiedSteps(input, passGate), ...startEmptied(input)]
   const saving = saveOldDisk(input)
   if (method === 'replace') {
     steps.push({
@@ -146,7 +151,7 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
       isReady: passGate && (left === null || left.length > 0),
     })
   }
-  return [...steps, startStep(input, passAllGates), watchStep(input)]
+  return [...steps, startStep(input), watchStep(input)]
 }
 
 /** What stands between the gate and the start where the directory was seen emptied: no one saw how, and its log is the evidence that it was. */
@@ -206,10 +211,18 @@ function emptiedSteps(
 const AN_EMPTIED_LOG = 'An emptied log is not the old disk'
 
 /** With the old disk only by the operator's word; and never past the gate. */
-function startEmptied(input: StepsInput, passAllGates: boolean): StepDraft[] {
+function startEmptied(input: StepsInput): StepDraft[] {
   const refused = input.method === 'keep' && input.oldDiskBack !== true
-  const start = startStep(input, passAllGates && !refused)
+  const start = startStep(input)
   const why = refused ? `; it was seen with an EMPTY log: ${AN_EMPTIED_LOG.toLowerCase()}` : ''
   // The step that replaces the disk is behind us.
-  return [{ ...start, how: [...saveOldDisk(input), ...start.how], seen: `${start.seen ?? ''}${why}` }, watchStep(input)]
+  return [
+    {
+      ...start,
+      how: [...saveOldDisk(input), ...start.how],
+      seen: `${start.seen ?? ''}${why}`,
+      isReady: start.isReady && !refused,
+    },
+    watchStep(input),
+  ]
 }

@@ -9,12 +9,12 @@ import {
   type TopicPartition,
 } from '../cluster/snapshot.js'
 import { outcomeOfStart, type StartOutcome } from '../recovery/missing-brokers/if-started.js'
+import { effectOfReturn, isHarmful } from '../recovery/missing-brokers/return-effect.js'
 import { neededInSync } from '../recovery/missing-brokers/stopping-cost.js'
 import { maybeElectedUncleanly, topicsOf, uncleanTopicsLines } from '../recovery/missing-brokers/unclean-elections.js'
 import { acceptableAsLeader, predictedWinner } from '../recovery/planning/predicted-winner.js'
 import { counted } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
-import { wouldLeadEmptied } from './gate.js'
 import type { SeenBroker } from './seen-placements.js'
 
 /** What stopping a broker, and starting it with the directory emptied, does. By topic, then partition. */
@@ -96,9 +96,14 @@ export function restartImpact({ broker, path, snapshot, affected, topicConfigs, 
   const metadataLog = config === null ? null : config.metadataLogDir === path
   const context = { brokers: new Map([...brokers, [broker, 'down' as const]]), topicConfigs }
   const emptiedLeads = affected.flatMap((one) => {
-    if (one.evidence === null || one.state.leader !== null || !wouldLeadEmptied(broker, one, context)) return []
-    const { topic, partition } = one.state
-    return [{ topic, partition, outcome: outcomeOfStart(one.evidence, broker, 'new', context) }]
+    const { evidence, state } = one
+    if (evidence === null || state.leader !== null) return []
+    const wipes = (['clean', 'unclean'] as const).some((stop) => {
+      const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, context)
+      return effect.kind === 'leads' && effect.broker === broker && isHarmful(effect, evidence)
+    })
+    const { topic, partition } = state
+    return wipes ? [{ topic, partition, outcome: outcomeOfStart(evidence, broker, 'new', context) }] : []
   })
   return {
     broker,

@@ -1,7 +1,6 @@
 import { type AffectedPartition, rolesUnknown } from './affected-partitions.js'
-import { onlyCopies, type RepairMethod, type StepsInput } from './repair-step.js'
+import { onlyCopies, type RepairMethod, type StepsInput, unreadOnOldDisk } from './repair-step.js'
 import type { Room } from './seen-placements.js'
-import { unreadInBroker } from './unread-in-broker.js'
 
 /**
  * Why a way is taken. operator: it was named. gone: the directory is out of log.dirs already. emptied: its log was seen empty, so there is no old
@@ -49,7 +48,7 @@ const FULL = 0.02
  * broker's capacity. After it has happened: the one that was used. Pure.
  */
 export function adviseMethod(facts: MethodFacts): AdvisedMethod {
-  const { affected, phase, held, seenEmptiedAt, unreadDisks = [], gone, roomSeen } = facts
+  const { affected, phase, held, seenEmptiedAt, gone, roomSeen } = facts
   if (gone) return { method: 'remove', reason: 'gone' }
   if (seenEmptiedAt !== null || phase === 'emptyBack') return { method: 'replace', reason: 'emptied' }
   if (phase !== 'failed' && phase !== 'away') return { method: 'replace', reason: 'returned' }
@@ -59,7 +58,7 @@ export function adviseMethod(facts: MethodFacts): AdvisedMethod {
   if (!failed) return { method: 'keep', reason: 'notSeenToFail' }
   if (affected.some(ledLast)) return { method: 'keep', reason: 'ledLast' }
   // A start with the old directory would delete it.
-  if (unreadInBroker(unreadDisks, 'replace', held).old.length > 0) return { method: 'replace', reason: 'unread' }
+  if (unreadOnOldDisk(facts).length > 0) return { method: 'replace', reason: 'unread' }
   if (roomSeen !== null && roomSeen.usableBytes < roomSeen.totalBytes * FULL) return { method: 'keep', reason: 'full' }
   return { method: 'replace', reason: 'failed' }
 }
@@ -102,7 +101,7 @@ export function methodReasonText({ reason }: TakenMethod, at: string | null): st
     gone: 'it is out of log.dirs already',
     emptied: `its log was seen empty${at === null ? '' : ` at ${at}`}: that is not the old disk`,
     onlyCopies: 'no other replica has a copy of some of it',
-    ledLast: 'its broker led some of it last, or is in its ISR or ELR: other replicas may lack records',
+    ledLast: 'try to fix this disk before replacing it: it may hold the newest records',
     unread:
       'its log was not read when other replicas were elected: only the old disk may hold some of it, so keep that as it is',
     full: 'it was nearly full when it was seen last, so the disk may be good',

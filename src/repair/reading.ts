@@ -1,15 +1,14 @@
 import type { BrokerState, ClusterSnapshot } from '../cluster/snapshot.js'
-import type { Situation } from '../recovery/missing-brokers/situation.js'
+import type { LiveGuide } from '../guide/read-guide.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import type { DiagnosedDirectory } from './diagnosis.js'
 import type { Gate } from './gate.js'
 import type { HeldPartitions } from './held-partitions.js'
 import type { RestartImpact } from './impact.js'
 import type { TakenMethod } from './method.js'
-import type { OtherFailed } from './other-failed.js'
 import type { RepairPhase } from './phase.js'
 import type { ReturnProgress } from './progress.js'
-import type { RepairMethod, RepairStep } from './repair-step.js'
+import type { OtherFailed, RepairMethod, RepairStep, StartGates } from './repair-step.js'
 import type { RunRecord } from './run-records.js'
 import type { Room, SeenBroker } from './seen-placements.js'
 import type { MaybeWiped } from './wiped.js'
@@ -20,7 +19,6 @@ export interface RepairTarget {
   readonly path: string
 }
 
-/** Everything that is known of one directory's repair, at one moment. */
 /** What is known of a failed directory, its broker and the partitions on it, as read now and as seen before. */
 export interface RepairReading {
   readonly broker: number
@@ -35,10 +33,13 @@ export interface RepairReading {
   readonly held: HeldPartitions
   readonly affected: readonly AffectedPartition[]
   readonly impact: RestartImpact
+  /** What forbids a start with this directory emptied, without the partitions of the other failed ones. */
   readonly gate: Gate
+  readonly starts: StartGates
   readonly wiped: readonly MaybeWiped[]
   readonly progress: ReturnProgress
-  readonly situation: Situation
+  /** The one list of steps, which gives the next action. */
+  readonly guide: LiveGuide
   /** The broker's other directories that failed too. */
   readonly otherFailed: readonly OtherFailed[]
   /** When it was first seen up with emptied replicas of the directory: its disk is not the old one any more. Null: it was not. */
@@ -52,7 +53,6 @@ export interface RepairReading {
   readonly problems: readonly string[]
 }
 
-/** A repair as read, with the steps of the method that was chosen or is advised. */
 /** A repair as it stands: what was read, and the steps that follow from it. */
 export interface Repair {
   readonly reading: RepairReading

@@ -1,6 +1,5 @@
 import { partitionName } from '../cluster/snapshot.js'
 import { addTo } from '../lib/groups.js'
-import { forbidsStarts } from '../recovery/missing-brokers/alarm.js'
 import { capitalized, count, counted } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import { standingText } from './diagnosis.js'
@@ -21,11 +20,6 @@ export function diagnosisLines(reading: RepairReading, timeText: (at: Date) => s
       other !== path && other !== null && standing.kind !== 'online' && standing.kind !== directory.standing.kind,
   )
   const going = phase === 'failed' || phase === 'away'
-  const { alarms, seenEmpty } = reading.situation
-  const start =
-    forbidsStarts(alarms) || seenEmpty.some((emptied) => emptied.broker === broker)
-      ? `Do NOT start broker ${broker} yet: kafka-recovery status says what comes first.`
-      : 'If only the broker is down, start it with its original disks (kafka-recovery status says which first).'
   const failedToo = directories.filter(({ path: other, standing }) => other !== path && standing.kind === 'failed')
   return [
     ...wipedLines(wiped, path).map((text, index) =>
@@ -38,7 +32,7 @@ export function diagnosisLines(reading: RepairReading, timeText: (at: Date) => s
       ? []
       : [
           line(
-            `Failed too: ${failedToo.map((dir) => dir.path).join(', ')}: repair both in one stop; each has its own gate.`,
+            `Failed too: ${failedToo.map((dir) => dir.path).join(', ')}: repair them in one stop, since one start brings all of them back.`,
           ),
         ]),
     ...(seenEmptiedAt === null
@@ -50,7 +44,7 @@ export function diagnosisLines(reading: RepairReading, timeText: (at: Date) => s
           ),
         ]),
     ...(phase === 'away' && seenEmptiedAt === null && (held.source === 'seen' || held.source === 'unknown')
-      ? [line(`It was NOT seen to fail: broker ${broker} is down. ${start}`, { tone: 'warning' })]
+      ? [line(`It was NOT seen to fail: broker ${broker} is down.`, { tone: 'warning' })]
       : []),
     ...others.map((other) => line(`Another directory of broker ${broker}: ${standingText(other)}.`)),
     ...rebuiltLines(reading),

@@ -1,11 +1,10 @@
 import { type BrokerState, partitionName, type TopicPartition } from '../cluster/snapshot.js'
-import type { UnreadDisk } from '../recovery/missing-brokers/unread-disks.js'
+import { type UnreadDisk, withoutPartitions } from '../recovery/missing-brokers/unread-disks.js'
 import { count } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import type { Gate } from './gate.js'
 import type { HeldPartitions } from './held-partitions.js'
 import type { RestartImpact } from './impact.js'
-import type { OtherFailed } from './other-failed.js'
 import type { RepairPhase } from './phase.js'
 import type { ReturnProgress } from './progress.js'
 import type { RepairCommandName } from './repair-commands.js'
@@ -24,6 +23,7 @@ export type StepId =
   | 'swapDisk'
   | 'format'
   | 'editConfig'
+  | 'save'
   | 'start'
   | 'watch'
 
@@ -59,6 +59,34 @@ export interface RepairStep {
   readonly partitions: readonly TopicPartition[]
 }
 
+/** Another directory of the broker that failed, or was seen `emptied`. `holds`: the size of its own gate. */
+export interface OtherFailed {
+  readonly path: string
+  readonly holds: number
+  readonly emptied?: true
+}
+
+/** The start of the broker with its failed directories intact, and with those emptied that are not declared intact. */
+export type StartGates = Readonly<Record<'intact' | 'emptied', Gate>>
+
+/** The gate of a start by this method. Where it is unknown which disk is in place, both have to be open. */
+export function gateFor(
+  { starts, seenEmptiedAt }: Pick<StepsInput, 'starts' | 'seenEmptiedAt'>,
+  method: RepairMethod | null,
+): Gate {
+  if (method === 'keep' && seenEmptiedAt === null) return starts.intact
+  return (method === null || method === 'keep') && starts.emptied.open ? starts.intact : starts.emptied
+}
+
+/** What elections left unread in the directory: only its old disk may hold it. */
+export function unreadOnOldDisk({
+  unreadDisks = [],
+  held,
+}: Pick<StepsInput, 'unreadDisks' | 'held'>): readonly UnreadDisk[] {
+  const names = new Set(held.partitions.map(partitionName))
+  return withoutPartitions(unreadDisks, (_, one) => held.source !== 'unknown' && !names.has(partitionName(one)))
+}
+
 export interface StepsInput {
   readonly broker: number
   readonly path: string
@@ -78,9 +106,8 @@ export interface StepsInput {
   readonly affected: readonly AffectedPartition[]
   readonly impact: RestartImpact
   readonly gate: Gate
-  /** The broker's other directories that failed too; left out: none. */
-  readonly otherFailed?: readonly OtherFailed[]
-  /** What elections left unread on this broker: its start cuts it. Left out: nothing. */
+  readonly starts: StartGates
+  /** What elections left unread on this broker. Left out: nothing. */
   readonly unreadDisks?: readonly UnreadDisk[]
   readonly progress: ReturnProgress
   readonly clusterId: string

@@ -1,8 +1,7 @@
 import { brokerList, count } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
-import { costText, isRegistering, lookingSteps, saveFirst, watchStep } from './common-steps.js'
+import { costText, isRegistering, lookingSteps, saveSteps, startStep, watchStep } from './common-steps.js'
 import { emptyingSteps } from './emptying-steps.js'
-import { emptiedAndShut, otherFailedLines } from './other-failed.js'
 import {
   firstNames,
   onlyCopies,
@@ -65,7 +64,7 @@ function statusOf(
 
 function keepSteps(input: StepsInput): StepDraft[] {
   const { broker, path, phase, brokerState, directoryOnline } = input
-  const emptied = emptiedAndShut(input.otherFailed ?? [])
+  const start = startStep(input)
   const done = (brokerState === 'up' && directoryOnline && phase !== 'failed') || isRegistering(input)
   return [
     ...lookingSteps(input),
@@ -85,22 +84,16 @@ function keepSteps(input: StepsInput): StepDraft[] {
       isDone: null,
       isReady: true,
     },
+    ...saveSteps(input),
     {
-      id: 'start',
+      ...start,
       title: `Restart broker ${broker}`,
       why: 'A broker uses a failed directory again only after a restart.',
-      how: [
-        { kind: 'onHost', words: ['kafka-server-stop.sh'] },
-        ...saveFirst(input),
-        { kind: 'onHost', words: ['kafka-server-start.sh', '-daemon', 'SERVER.PROPERTIES'] },
-      ],
+      how: [{ kind: 'onHost', words: ['kafka-server-stop.sh'] }, ...start.how],
       check: `broker ${broker} is up, ${path} is online`,
-      seen: [`broker ${broker} is ${brokerState}`, ...otherFailedLines(emptied, broker), costText(input.impact)].join(
-        '. ',
-      ),
+      seen: `${start.seen}. ${costText(input.impact)}`,
       command: brokerState === 'up' ? 'restart' : 'start',
       isDone: done,
-      isReady: input.impact.noGoAhead === null && input.gate.alarms.length === 0 && emptied.length === 0,
     },
     watchStep(input),
   ]

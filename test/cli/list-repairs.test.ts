@@ -21,7 +21,7 @@ async function listed(scenario: object): Promise<string> {
 
 test('one failed directory whose gate is shut is named as one', async () => {
   expect(await listed(loadNamedScenario('failed-directory'))).toContain(
-    'do NOT start broker 1 with /data/b emptied or missing: one start',
+    'Not safe to start broker 1 with an empty /data/b: clicks-0 would get a leader with less than broker 2; the only copy of notes-0',
   )
 })
 
@@ -33,9 +33,13 @@ const log = (logEndOffset: number, logDir = '/data/a') => ({
 })
 
 test.each([
-  ['whose directory failed', { state: 'up', failedLogDirs: ['/data/b'] }, /^after that, broker 1 may be started: all/m],
+  [
+    'whose directory failed',
+    { state: 'up', failedLogDirs: ['/data/b'] },
+    /^Not safe to start broker 1 with its old disks: the disk of broker 1 may hold records of orders-0/m,
+  ],
   ['that is only down', { state: 'down' }, /^Nothing to repair: /m],
-])('a broker %s, and whose disk an election left unread: it is saved before any start', async (_, broker, last) => {
+])('a broker %s, and whose disk an election left unread: no start is advised', async (_, broker, last) => {
   const clusterId = `SIMULATED-unread-${broker.state}`
   await seenEmptyIn([]).update(clusterId, () => ({
     servers: [],
@@ -70,9 +74,7 @@ test.each([
   // Its directories are recorded while it is up.
   await listed(cluster({}))
   const text = await listed(cluster(broker))
-  expect(text).toMatch(
-    /Before broker 1 starts again, mount its disk and save what only it holds: starting deletes it\./,
-  )
-  expect(text).toContain('salvage take --log-dir MOUNTED_DIR --report /r.json')
+  expect(text).toMatch(/^DO NOW +Declare the state of/m)
+  expect(text).not.toMatch(/may be started|Start broker 1/)
   expect(text).toMatch(last)
 })

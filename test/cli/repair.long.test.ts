@@ -139,7 +139,7 @@ describe('the safe order', () => {
     const back = await document()
     expect(back).toMatchObject({ phase: 'emptyBack', alarms: [{ code: 'emptyLogMayLead', broker: 1 }] })
     expect(statusesOf(back.steps)).toMatchObject({ stop: 'now', elect: 'blocked', start: 'blocked' })
-    expect((await repair()).stdout).toMatch(/ALARM: Broker 1[\s\S]*NOW stop 1/)
+    expect((await repair()).stdout).toMatch(/DANGER +Broker 1[\s\S]*DO NOW +Stop broker 1/)
 
     await simulator.apply({ brokerDown: 1 })
     const away = await document()
@@ -241,7 +241,8 @@ describe('several failed directories of one broker', () => {
     expect(stdout).toMatch(/^\/data\/b +OFFLINE +2 +1 +SHUT by 1 partition$/m)
     expect(stdout).toMatch(/^\/data\/c +OFFLINE +1 +1 +SHUT by 1 partition$/m)
     expect(stdout).not.toMatch(/^\/data\/a/m)
-    expect(stdout).toMatch(/do NOT start broker 1 .*2 gates are shut/)
+    expect(stdout).toMatch(/Not safe to start broker 1 with an empty \/data\/b: orders-0 /)
+    expect(stdout).toMatch(/Not safe to start broker 1 with an empty \/data\/c: orders-4 /)
     expect(stdout).toMatch(/repair --broker 1 --log-dir \/data\/c/)
 
     await simulator.apply({ brokerDown: 1 })
@@ -256,10 +257,10 @@ describe('several failed directories of one broker', () => {
     ])
     // Its own gate is open, the other one's is not: one start brings both back.
     expect(await startOf('/data/b')).toBe('blocked')
-    expect((await one('/data/b')).stdout).toMatch(/\/data\/c of broker 1 failed too, and its own gate is SHUT/)
+    expect((await one('/data/b')).stdout).toMatch(/broker 1 is down; orders-4 would get a leader with less/)
     expect((await one('/data/c', '--run', 'elect', '--yes')).exit).toBe(0)
     expect(await startOf('/data/b')).toBe('now')
-    expect((await recovery('repair', '--broker', '1', ...server)).stdout).toMatch(/all its gates are open/)
+    expect((await recovery('repair', '--broker', '1', ...server)).stdout).not.toMatch(/SHUT|with an empty/)
   })
 })
 

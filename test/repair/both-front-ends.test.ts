@@ -34,7 +34,7 @@ function cluster(state: 'up' | 'down', more: object = {}, topics: readonly objec
             isr: [],
             elr: [1],
             lastKnownElr: [1],
-            logs: { 1: log(100, [[4, 0]], '/data/b'), 2: log(90, [[4, 0]]), 3: log(80, [[4, 0]]) },
+            logs: { 1: log(100, [[0, 0]], '/data/b'), 2: log(90, [[0, 0]]), 3: log(80, [[0, 0]]) },
           },
         ],
       },
@@ -46,7 +46,7 @@ function cluster(state: 'up' | 'down', more: object = {}, topics: readonly objec
 
 /** The same broker with nothing wrong: orders-0 is led by it. */
 function healthy(): object {
-  const logs = Object.fromEntries([1, 2, 3].map((id) => [id, log(100, [[4, 0]], id === 1 ? '/data/b' : '/data/a')]))
+  const logs = Object.fromEntries([1, 2, 3].map((id) => [id, log(100, [[0, 0]], id === 1 ? '/data/b' : '/data/a')]))
   return {
     clusterId: 'SIMULATED-nothing-to-repair',
     brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/data/a', '/data/b'] })),
@@ -71,7 +71,7 @@ const ALARMED = {
       isr: [],
       elr: [],
       lastKnownElr: [3],
-      logs: { 3: log(0, []), 2: log(90, [[4, 0]]) },
+      logs: { 3: log(0, []), 2: log(90, [[0, 0]]) },
     },
   ],
 }
@@ -114,7 +114,7 @@ const RULES: readonly (readonly [rule: string, asked: AskedStep, refused: RegExp
   [
     'no start while an alarm stands about another broker',
     { scenario: cluster('down', {}, [ALARMED]), step: 'start', method: 'keep' },
-    /alarm is active for broker 3/,
+    /any start can make broker 3 leader of alarmed-0/,
   ],
   [
     'nothing is started without a quorum of controllers',
@@ -124,7 +124,7 @@ const RULES: readonly (readonly [rule: string, asked: AskedStep, refused: RegExp
       method: 'replace',
       ...OPEN,
     },
-    /no controller quorum/,
+    /the controllers have no quorum/,
   ],
   [
     'a restart is for a directory that is left as it is',
@@ -140,7 +140,7 @@ const RULES: readonly (readonly [rule: string, asked: AskedStep, refused: RegExp
     [
       `no ${step} deletes a log that an election left unread`,
       { scenario: cluster('up'), step, method: 'keep', afterElection: 'unsaved' },
-      /starting broker 1 may delete records of orders-0 .*status/,
+      /the disk of broker 1 may hold records of orders-0 that are not saved.*status/,
     ],
     [
       `a ${step} is run once the unread logs were given up`,

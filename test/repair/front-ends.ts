@@ -7,7 +7,7 @@ import { repair } from '../../src/cli/commands/repair.js'
 import { status } from '../../src/cli/commands/status.js'
 import type { RepairCommandOptions, RUNNABLE } from '../../src/cli/options/repair.js'
 import { CliError } from '../../src/cli/process/exit.js'
-import { seenEmptyIn } from '../../src/cli/tasks/journals.js'
+import { journalsIn, seenEmptyIn } from '../../src/cli/tasks/journals.js'
 import { connectCluster } from '../../src/cluster/connect.js'
 import type { RepairCommands } from '../../src/config/profile-schema.js'
 import { Profiles } from '../../src/config/profiles.js'
@@ -19,6 +19,7 @@ import { planForGate } from '../../src/console/repairing/repair-elect.js'
 import { createRepairKeeper } from '../../src/console/repairing/repair-keeper.js'
 import { repairKey } from '../../src/console/repairing/repair-state.js'
 import { confirmAndRun } from '../../src/console/repairing/run-step.js'
+import { nodeGuidePorts } from '../../src/guide/node-ports.js'
 import { nodeSeenPlacementsStorage } from '../../src/repair/node-seen-placements-storage.js'
 import type { RepairMethod } from '../../src/repair/repair-step.js'
 import { nodeRunRecords } from '../../src/repair/run-records.js'
@@ -113,11 +114,18 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     replicaLogInfoApiKey: 93,
   })
   const records = nodeRunRecords(join(folder, 'seen'))
+  const memory = seenEmptyIn(servers.split(','))
+  const guidePorts = nodeGuidePorts({
+    folder: join(folder, 'seen'),
+    memory,
+    journals: journalsIn(undefined),
+    servers: [],
+  })
   const keeper = createRepairKeeper({
     cluster,
     placements: nodeSeenPlacementsStorage(join(folder, 'seen')),
     records,
-    memory: seenEmptyIn(servers.split(',')),
+    ports: guidePorts,
     requestTimeoutMs: 5_000,
     refreshMs: 60_000,
   })
@@ -156,6 +164,7 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
   } as unknown as ConsoleControl<ConsoleData>
   const services = {
     cluster,
+    guidePorts,
     live: { change: () => {}, readNow: async () => {} },
     runs: { isBusy: () => false, hold: (_: unknown, work: (over: () => void) => Promise<void>) => work(() => {}) },
     repairs: { keeper, records },

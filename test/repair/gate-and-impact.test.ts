@@ -1,33 +1,25 @@
-import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { progressToJson } from '../../src/cli/json/repair-json.js'
 import { progressText } from '../../src/cli/text/repair-text.js'
-import {
-  type ClusterSnapshot,
-  type PartitionState,
-  partitionName,
-  type TopicConfig,
-} from '../../src/cluster/snapshot.js'
-import { effectOfReturn, isHarmful } from '../../src/recovery/missing-brokers/return-effect.js'
-import { affectedPartitions, rolesOf } from '../../src/repair/affected-partitions.js'
+import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../src/cluster/snapshot.js'
+import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import { affectedPartitions } from '../../src/repair/affected-partitions.js'
 import { costText } from '../../src/repair/common-steps.js'
 import { gateOf } from '../../src/repair/gate.js'
 import { type HeldPartitions, heldPartitions } from '../../src/repair/held-partitions.js'
 import { restartImpact } from '../../src/repair/impact.js'
 import { impactLines } from '../../src/repair/impact-lines.js'
 import { adviseMethod } from '../../src/repair/method.js'
-import { nextCommand } from '../../src/repair/next-command.js'
 import { noteSeen } from '../../src/repair/note-seen.js'
 import { returnProgress, shareCaughtUp, writtenOffIn } from '../../src/repair/progress.js'
 import { fillCommand } from '../../src/repair/repair-commands.js'
 import { nothingText, returnedText } from '../../src/repair/repair-lines.js'
 import { onlyCopies, type StepId, type StepsInput, toElect } from '../../src/repair/repair-step.js'
-import type { RunRecord } from '../../src/repair/run-records.js'
 import { NOTHING_SEEN } from '../../src/repair/seen-placements.js'
 import { nextStep, repairSteps } from '../../src/repair/steps.js'
 import { maybeWiped } from '../../src/repair/wiped.js'
-import { offlinePartitions } from '../recovery/evidences.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
+import { guideOfNight } from './night-guide.js'
 
 const ALL_KNOWN: Pick<HeldPartitions, 'source' | 'at' | 'exact' | 'before' | 'gone'> = {
   source: 'noted',
@@ -36,113 +28,6 @@ const ALL_KNOWN: Pick<HeldPartitions, 'source' | 'at' | 'exact' | 'before' | 'go
   before: new Map(),
   gone: [],
 }
-
-describe('the gate', () => {
-  test('where it is open, the broker started with nothing leads no partition of the directory over others that hold records', () => {
-    fc.assert(
-      fc.property(offlinePartitions(), fc.nat(3), ({ evidence, context }, choice) => {
-        const broker = evidence.state.replicas[choice % evidence.state.replicas.length]!
-        const away = { ...context, brokers: new Map([...context.brokers, [broker, 'down' as const]]) }
-        const held = { ...ALL_KNOWN, partitions: [evidence.state] }
-        const affected = affectedPartitions(broker, held, [evidence], away.brokers)
-        const gate = gateOf({
-          broker,
-          held,
-          affected,
-          partitions: [evidence.state],
-          context: away,
-          alarms: [],
-          writtenOff: new Set(),
-          noGoAhead: null,
-        })
-        const wipes = (['clean', 'unclean'] as const).some((stop) => {
-          const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, away)
-          return effect.kind === 'leads' && effect.broker === broker && isHarmful(effect, evidence)
-        })
-        if (gate.open) expect(wipes).toBe(false)
-        // What names it keeps it shut, however harmless that may look today.
-        if (rolesOf(evidence.state, broker).length > 0) expect(gate.open).toBe(false)
-      }),
-    )
-  })
-
-  const gateWith = (part: Partial<Parameters<typeof gateOf>[0]>, state = partition()) => {
-    const held = { ...ALL_KNOWN, partitions: [state] }
-    const context = {
-      brokers: new Map([
-        [1, 'down' as const],
-        [2, 'up' as const],
-      ]),
-      topicConfigs: new Map(),
-    }
-    const affected = affectedPartitions(1, held, [evidenceOf(state, { 2: 90 })], context.brokers)
-    return gateOf({
-      broker: 1,
-      held,
-      affected,
-      partitions: [state],
-      context,
-      alarms: [],
-      writtenOff: new Set(),
-      noGoAhead: null,
-      ...part,
-    })
-  }
-
-  test('shut by whatever names the broker, open once another leads, or by name', () => {
-    expect(gateWith({}).holds).toMatchObject([
-      { reason: 'named', namedIn: ['ELR', 'last known ELR'], otherCopies: 'yes' },
-    ])
-    expect(gateWith({ writtenOff: new Set(['orders-0']) })).toMatchObject({
-      open: true,
-      writtenOff: [{ topic: 'orders' }],
-    })
-    expect(gateWith({}, partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })).open).toBe(true)
-    expect(gateWith({}, partition({ elr: null, lastKnownElr: null })).holds).toMatchObject([{ reason: 'rolesUnknown' }])
-  })
-
-  test('shut by a partition whose log was empty when it was last seen: records may have come since', () => {
-    const state = partition()
-    const seen = (sizeBytes: number, logEndOffset: number | null) => {
-      const before = new Map([['orders-0', { topic: 'orders', topicId: null, partition: 0, sizeBytes, logEndOffset }]])
-      const brokers = new Map([[2, 'up' as const]])
-      return affectedPartitions(
-        1,
-        { ...ALL_KNOWN, partitions: [state], before },
-        [evidenceOf(state, { 2: 0 })],
-        brokers,
-      )
-    }
-    for (const affected of [seen(0, null), seen(0, 0), seen(5, 5)]) {
-      expect(affected).toMatchObject([{ otherCopies: 'no' }])
-      expect(gateWith({ affected }).open).toBe(false)
-    }
-  })
-
-  test('not noted what was in the directory: every leaderless partition of the broker counts', () => {
-    const elsewhere = partition({ partition: 7, replicas: [2, 3] })
-    const gate = gateWith({
-      held: { ...ALL_KNOWN, source: 'unknown', partitions: [] },
-      affected: [],
-      partitions: [partition(), elsewhere],
-    })
-    expect(gate).toMatchObject({ open: false, heldUnknown: true, holds: [{ partition: 0 }] })
-    expect(gate.holds).toHaveLength(1)
-  })
-
-  test('shut while an alarm is active for another broker, and without a go-ahead', () => {
-    const alarm = {
-      code: 'emptyLogMayLead' as const,
-      text: 'x',
-      broker: 2,
-      partitions: [{ topic: 'orders', partition: 3 }],
-    }
-    const leads = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    expect(gateWith({ alarms: [alarm] }, leads).open).toBe(false)
-    expect(gateWith({ alarms: [{ ...alarm, broker: 1 }] }, leads).open).toBe(true)
-    expect(gateWith({ noGoAhead: 'no' }, leads).open).toBe(false)
-  })
-})
 
 const config = (minInsyncReplicas: number): TopicConfig => ({
   minInsyncReplicas,
@@ -337,23 +222,20 @@ describe('the steps', () => {
     })
     const held = down ? { ...ALL_KNOWN, partitions } : heldPartitions(1, '/data/b', snapshot, NOTHING_SEEN)
     const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-    const context = { brokers, topicConfigs: new Map<string, TopicConfig>() }
     const affected = affectedPartitions(
       1,
       held,
       partitions.map((state) => evidenceOf(state, ends)),
       brokers,
     )
-    const gate = gateOf({
-      broker: 1,
-      held,
-      affected,
-      partitions,
-      context,
-      alarms: [],
-      writtenOff: new Set(),
-      noGoAhead: null,
-    })
+    const guide = guideOfNight(
+      snapshot,
+      partitions.map((state) => evidenceOf(state, ends)),
+      { ...NOTHING_REMEMBERED, unreadDisks: part.unreadDisks ?? [] },
+    )
+    const gateWith = (disks: 'intact' | 'emptied') =>
+      gateOf({ guide, broker: 1, writtenOff: new Set(), noGoAhead: null }, [{ path: '/data/b', held, disks }])
+    const gate = gateWith('emptied')
     const input: StepsInput = {
       broker: 1,
       path: '/data/b',
@@ -366,6 +248,7 @@ describe('the steps', () => {
       affected,
       impact: restartImpact({ broker: 1, path: '/data/b', snapshot, affected, topicConfigs: new Map(), config: null }),
       gate,
+      starts: { intact: gateWith('intact'), emptied: gate },
       progress: returnProgress(1, '/data/b', snapshot, held, [], null, new Set()),
       clusterId: 'id',
       mode: 'kraft',
@@ -390,20 +273,15 @@ describe('the steps', () => {
       const text = (of: string) => JSON.stringify(steps.find((step) => step.id === of)?.how)
       expect(text(id)).toMatch(/Only the old disk may hold records of 1 partition.*"salvage","take"/)
       expect(text(id)).not.toContain(other.topic)
-      // What is on another disk of the broker is deleted by the start, as ever.
-      expect(text('start')).toContain(`Before broker 1 starts again, mount its disk`)
-      expect(text('start')).toContain(partitionName(other))
-      expect(text('start')).not.toContain(partitionName(offline))
     },
   )
 
-  test('keep: what only its disks hold is saved before the start', () => {
-    const { topic, topicId, partition: number, leaderEpoch } = offline
-    const unreadDisks = [{ broker: 1, report: '/r', partitions: [{ topic, topicId, partition: number, leaderEpoch }] }]
-    const start = stepsFor([offline], { 2: 90 }, { method: 'keep', unreadDisks }).steps.find(({ id }) => id === 'start')
-    const kinds = start?.how.map(({ kind }) => kind) ?? []
-    expect(kinds.indexOf('program')).toBeGreaterThan(-1)
-    expect(kinds.lastIndexOf('onHost')).toBeGreaterThan(kinds.indexOf('program'))
+  test('keep: what only its disks hold is saved before the start, which waits for that', () => {
+    const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [], leaderEpoch: 6 })
+    const unreadDisks = [{ broker: 1, report: '/r', partitions: [offline] }]
+    const { steps } = stepsFor([elected], { 2: 90 }, { phase: 'away', method: 'keep', unreadDisks })
+    expect(statuses(steps)).toMatchObject({ save: 'now', start: 'blocked' })
+    expect(JSON.stringify(steps.find(({ id }) => id === 'save')?.how)).toMatch(/"salvage","take".*"--report","\/r"/)
   })
 
   describe('steps done by hand', () => {
@@ -433,56 +311,6 @@ describe('the steps', () => {
           }
         }
       }
-    })
-  })
-
-  describe('the next command of the profile', () => {
-    const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    const served = partition({ ...elected, offlineReplicas: [1] })
-    const commands = { checkDisk: ['x'], stop: ['x'], start: ['x'], restart: ['x'] }
-    const checkedAt = (ms: number, code = 0): RunRecord => ({
-      broker: 1,
-      path: '/data/b',
-      step: 'checkDisk',
-      startedAt: new Date(ms),
-      durationMs: 1,
-      end: { kind: 'exited', code },
-      argv: ['x'],
-    })
-
-    function next(state: PartitionState, part: Partial<StepsInput>, runs: readonly RunRecord[] = [], given = commands) {
-      const { steps, input } = stepsFor([state], { 2: 90 }, part)
-      const { broker, held, method, unreadDisks = [] } = input
-      const reading = { broker, held, situation: { unreadDisks }, directory: { seenGoodAt: new Date(100) } }
-      const found = nextCommand({ reading, method, steps, runs }, given)
-      return found === null ? null : [found.name, ...found.once]
-    }
-
-    test('looks at the disk once after each failure, then stops the broker', () => {
-      expect(next(served, {})).toEqual(['checkDisk'])
-      expect(next(served, {}, [checkedAt(50)])).toEqual(['checkDisk'])
-      expect(next(served, {}, [checkedAt(150, 1)])).toEqual(['checkDisk'])
-      expect(next(served, {}, [checkedAt(150)])).toEqual(['stop'])
-      expect(next(served, { method: 'keep' }, [checkedAt(150)])).toEqual(['restart', 'step 4 is done by hand'])
-    })
-
-    test('is a start only together with what has to be done by hand before it', () => {
-      const byHand = 'steps 7 and 8 are done by hand'
-      expect(next(elected, { phase: 'away' })).toEqual(['start', byHand])
-      expect(next(elected, { phase: 'away', ticked: new Set(['swapDisk', 'format']) })).toEqual(['start'])
-      const other = partition({ topic: 'on-a-healthy-disk' })
-      const unreadDisks = [{ broker: 1, report: '/r', partitions: [other] }]
-      expect(next(elected, { phase: 'away', unreadDisks })).toEqual([
-        'start',
-        byHand,
-        'what only its disks hold is saved',
-      ])
-    })
-
-    test('is none while an election comes first, nor where the profile has none for the step that is next', () => {
-      expect(next(offline, { phase: 'away' })).toBeNull()
-      const { stop: _, ...others } = commands
-      expect(next(served, {}, [checkedAt(150)], others as typeof commands)).toBeNull()
     })
   })
 
@@ -528,16 +356,6 @@ describe('the steps', () => {
       expect(holding).toMatchObject({ elect: 'blocked' })
       expect(holding.gate).not.toBe('done')
     })
-  })
-
-  test('the steps of one directory warn of another one of that broker that failed too', () => {
-    const otherFailed = [{ path: '/data/c', holds: 3 }]
-    const { steps } = stepsFor([offline], { 2: 90 }, { phase: 'away', otherFailed })
-    for (const id of ['gate', 'start']) {
-      expect(steps.find((step) => step.id === id)?.seen).toMatch(
-        /\/data\/c of broker 1 failed too.* SHUT \(3 partitions\)/,
-      )
-    }
   })
 
   test('nothing that empties the directory, and no start, before the gate is open', () => {

@@ -120,12 +120,8 @@ describe('a directory that failed', () => {
     affectedPartitions(
       1,
       {
-        source: 'derived',
-        at: null,
-        exact: true,
         partitions: states,
         before: new Map(),
-        gone: [],
       },
       states.map((state) => evidenceOf(state, { 2: 90 })),
       new Map([

@@ -1,5 +1,4 @@
 import type { LogDir } from '../../cluster/snapshot.js'
-import { readSituation } from '../../recovery/use-cases/read-situation.js'
 import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
 import { type LogDirsReading, readLogDirs } from '../../repair/use-cases/read-log-dirs.js'
 import { logDirToJson } from '../json/status-json.js'
@@ -7,33 +6,31 @@ import type { AllOption, ConnectionOptions, JsonOption } from '../options/connec
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
+import { guideFor } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
-import { alarmText } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
-import { nextLines } from '../text/command-line.js'
+import { runLines } from '../text/command-line.js'
 import { logDirsText } from '../text/log-dirs-text.js'
 import { noteProblems } from '../text/noted.js'
+import { dangerLines, nextStepLines, screenWidth } from '../text/steps-text.js'
 
 export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption> = (context, options) =>
-  withCluster(context, options, async ({ cluster, name, readOnly, memory, requestTimeoutMs }) => {
+  withCluster(context, options, async (connected) => {
+    const { cluster, name, readOnly, connection } = connected
     const { output } = context
     const { snapshot, directories, problems } = await context.interruption.whileReading(
       readLogDirs(cluster, nodeSeenPlacementsStorage(seenFolder())),
     )
     noteProblems(output, snapshot.problems)
     for (const problem of problems) output.note(`warning: ${problem}`)
-    // Anyone who looks at directories is about to repair one: what must not be started comes first.
-    const { alarms } = await context.interruption.whileReading(
-      readSituation(cluster, snapshot, { durationMs: requestTimeoutMs, memory }),
-    )
+    const guide = await context.interruption.whileReading(guideFor(connected))
     if (output.json) {
-      for (const line of alarmText(alarms)) output.note(line)
+      for (const line of dangerLines(guide, screenWidth(output.columns))) output.note(line)
       output.document({ logDirs: directories.flatMap(directoryToJson), problems: snapshot.problems })
       return exitOf(directories)
     }
     output.text([
       clusterHeading(snapshot, name, readOnly),
-      ...alarmText(alarms),
       ...logDirsText(directories, { width: output.columns, all: options.all === true }),
     ])
     const failed = directories.find(({ standing }) => standing.kind === 'failed')
@@ -42,14 +39,9 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
         ({ broker, standing }) => broker === failed.broker && standing.kind === 'failed',
       ).length
       const words = ['repair', '--broker', String(failed.broker), ...(several > 1 ? [] : ['--log-dir', failed.path])]
-      output.text(
-        nextLines(
-          options,
-          { why: 'before anything is stopped or replaced, see what that costs', words },
-          output.columns,
-        ),
-      )
+      output.text(['What its repair costs, and how it is done:', ...runLines(connection, words, output.columns)])
     }
+    output.text(nextStepLines(guide, connection, output.columns))
     return exitOf(directories)
   })
 

@@ -10,14 +10,15 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { watch } from '../process/watch.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
+import { guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
 import { listRepairs } from '../tasks/list-repairs.js'
 import { electForRepair, runForRepair } from '../tasks/run-repair-step.js'
 import { partitionsNamed } from '../tasks/selection.js'
-import { alarmText } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { noteProblems } from '../text/noted.js'
-import { diagnosisText, nextCommandText, progressText, stepsText } from '../text/repair-text.js'
+import { diagnosisText, progressText, stepsText } from '../text/repair-text.js'
+import { dangerLines, nextStepLines, screenWidth } from '../text/steps-text.js'
 
 export const repair: CommandHandler<RepairGiven> = (context, { logDir, ...given }) => {
   if (given.watch === true && given.run !== undefined) {
@@ -54,7 +55,7 @@ function asReported(path: string): string {
 
 async function read(
   { output, interruption }: CommandContext,
-  { cluster, memory, requestTimeoutMs }: Connected,
+  connected: Connected,
   options: RepairCommandOptions,
   writtenOff: ReadonlySet<string>,
   previous: ReturnProgress | null,
@@ -62,15 +63,15 @@ async function read(
   const { broker, logDir: path } = options
   const found = await interruption.whileReading(
     readRepairSteps(
-      cluster,
+      connected.cluster,
       { broker, path },
       {
-        durationMs: requestTimeoutMs,
+        durationMs: connected.requestTimeoutMs,
         writtenOff,
         placements: nodeSeenPlacementsStorage(seenFolder()),
         records: nodeRunRecords(seenFolder()),
         method: options.method ?? null,
-        memory,
+        ports: guidePortsOf(connected),
         ...(previous === null ? {} : { previous }),
       },
     ),
@@ -89,7 +90,7 @@ async function read(
 
 function show(
   { output }: CommandContext,
-  { name, readOnly, repairCommands }: Connected,
+  { name, readOnly, repairCommands, connection }: Connected,
   found: Repair,
   options: RepairCommandOptions,
 ): void {
@@ -102,18 +103,17 @@ function show(
     return
   }
   const shown = { width: output.columns, all: options.all === true }
-  const lines = [clusterHeading(reading.snapshot, name, readOnly), ...diagnosisText(reading, shown)]
-  if (nothing !== null) {
-    output.text([...lines, nothing])
-    return
-  }
-  output.text([...lines, ...stepsText(steps, { taken, reading }, runs, options, shown)])
-  output.text(nextCommandText(found, repairCommands, options, output.columns))
+  output.text([
+    clusterHeading(reading.snapshot, name, readOnly),
+    ...diagnosisText(reading, shown),
+    ...(nothing === null ? stepsText(steps, { taken, reading }, runs, options, repairCommands, shown) : [nothing]),
+    ...nextStepLines(reading.guide, connection, output.columns),
+  ])
 }
 
-/** Anyone who runs a step gets to see alarms first. */
-function noteBeforeRun({ output }: CommandContext, { situation }: RepairReading): void {
-  for (const line of alarmText(situation.alarms)) output.note(line)
+/** Anyone who runs a step sees the danger first. */
+function noteBeforeRun({ output }: CommandContext, { guide }: RepairReading): void {
+  for (const line of dangerLines(guide, screenWidth(output.columns))) output.note(line)
 }
 
 /** The way back as plain lines, when they say something new; one document a line as JSON. Ends when all is in sync. */
@@ -137,10 +137,10 @@ function watchReturn(
     } else {
       const all = options.all === true
       const lines = [
-        ...(reading.phase === 'emptyBack' ? alarmText(reading.situation.alarms) : []),
+        ...(reading.phase === 'emptyBack' ? nextStepLines(reading.guide, connected.connection, output.columns) : []),
         ...progressText(reading.progress, { all }),
       ]
-      const block = lines.join('\n')
+      const block = JSON.stringify(lines)
       if (previous === null) output.text([clusterHeading(reading.snapshot, connected.name, connected.readOnly)])
       if (block !== shown) output.text(lines)
       shown = block

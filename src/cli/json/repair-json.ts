@@ -1,9 +1,9 @@
 import { knownLeader, type TopicPartition } from '../../cluster/snapshot.js'
-import type { GateHold } from '../../repair/gate.js'
+import type { Gate, GateHold } from '../../repair/gate.js'
 import type { TakenMethod } from '../../repair/method.js'
 import { type ReturnProgress, writtenOffIn } from '../../repair/progress.js'
 import type { RepairReading } from '../../repair/reading.js'
-import type { RepairStep } from '../../repair/repair-step.js'
+import { gateFor, type RepairStep } from '../../repair/repair-step.js'
 import type { CommandResult } from '../../repair/run-command.js'
 import type { RunRecord } from '../../repair/run-records.js'
 
@@ -16,6 +16,7 @@ export function repairToJson(
 ) {
   const { broker, path, snapshot, brokerState, directory, phase, held, affected, impact, gate, wiped, progress } =
     reading
+  const start = gateFor(reading, method)
   return {
     broker,
     logDir: path,
@@ -57,8 +58,10 @@ export function repairToJson(
       holds: gate.holds.map(hold),
       writtenOff: gate.writtenOff.map(hold),
       noGoAhead: gate.noGoAhead,
+      blockers: blockersToJson(gate),
     },
-    alarms: reading.situation.alarms.map(({ code, text, broker: about, partitions }) => ({
+    start: { open: start.open, blockers: blockersToJson(start) },
+    alarms: reading.guide.situation.alarms.map(({ code, text, broker: about, partitions }) => ({
       code,
       text,
       broker: about,
@@ -89,6 +92,10 @@ export function repairToJson(
     problems: reading.problems,
     readAt: snapshot.readAt.toISOString(),
   }
+}
+
+function blockersToJson({ blockers }: Gate): object[] {
+  return blockers.map(({ code, holder, partition }) => ({ code, holder, partition: partition && place(partition) }))
 }
 
 function hold({ topic, partition, reason, namedIn, otherCopies }: GateHold) {

@@ -1,3 +1,4 @@
+import { type Gate, gateLines } from '../../repair/gate.js'
 import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
 import type { RepairReading } from '../../repair/reading.js'
 import { repairWords } from '../../repair/repair-step.js'
@@ -6,27 +7,29 @@ import type { RepairGiven } from '../options/repair.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import type { TextLine } from '../process/lines.js'
-import { alarmText, unreadDisksText } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { columns } from '../text/columns.js'
-import { nextLines } from '../text/command-line.js'
+import { runLines } from '../text/command-line.js'
 import { noteProblems } from '../text/noted.js'
+import { dangerLines, nextStepLines, screenWidth } from '../text/steps-text.js'
 import { counted, numberText } from '../text/words.js'
 import { withCluster } from './connected.js'
+import { guidePortsOf } from './guide-session.js'
 import { seenFolder } from './journals.js'
 import { partitionsNamed } from './selection.js'
 
 /** `repair --broker N` without a directory: all of that broker that failed, each with its gate, for one start brings all of them back. */
 export function listRepairs(context: CommandContext, options: RepairGiven): Promise<number> {
   const writtenOff = new Set(partitionsNamed(options.writeOff ?? [], '--write-off'))
-  return withCluster(context, options, async ({ cluster, memory, name, readOnly, requestTimeoutMs }) => {
+  return withCluster(context, options, async (connected) => {
+    const { cluster, name, readOnly, requestTimeoutMs, connection } = connected
     const { output, interruption } = context
     const found = await interruption.whileReading(
       readBrokerRepairs(cluster, options.broker, {
         durationMs: requestTimeoutMs,
         writtenOff,
         placements: nodeSeenPlacementsStorage(seenFolder()),
-        memory,
+        ports: guidePortsOf(connected),
       }),
     )
     noteProblems(
@@ -34,26 +37,23 @@ export function listRepairs(context: CommandContext, options: RepairGiven): Prom
       found.snapshot.problems.filter(({ code }) => code !== 'brokerDown'),
     )
     for (const problem of found.problems) output.note(`warning: ${problem}`)
-    const alarms = alarmText(found.alarms)
+    const { guide } = found
     if (output.json) {
-      for (const line of alarms) output.note(line)
+      for (const line of dangerLines(guide, screenWidth(output.columns))) output.note(line)
       output.document({
         broker: found.broker,
         repairs: found.repairs.map(repairInShort),
-        unreadDisks: found.unreadDisks,
+        unreadDisks: guide.situation.unreadDisks.filter(({ broker }) => broker === found.broker),
       })
     } else {
       output.text([
         clusterHeading(found.snapshot, name, readOnly),
-        ...alarms,
         ...listText(found, output.columns),
-        ...found.repairs.flatMap(({ broker, path }) =>
-          nextLines(
-            options,
-            { why: `the steps of ${path}`, words: repairWords(broker, path, { writtenOff: [...writtenOff] }) },
-            output.columns,
-          ),
-        ),
+        ...found.repairs.flatMap(({ broker, path }) => [
+          `How ${path} is repaired:`,
+          ...runLines(connection, repairWords(broker, path, { writtenOff: [...writtenOff] }), output.columns),
+        ]),
+        ...nextStepLines(guide, connection, output.columns),
       ])
     }
     return EXIT.done
@@ -76,16 +76,12 @@ function repairInShort({ broker, path, phase, directory, brokerState, held, gate
   }
 }
 
-function listText({ broker, repairs, paths, unreadDisks }: BrokerRepairs, width: number | null): TextLine[] {
-  // Said before any start, in the words of `status`.
-  const saveFirst = unreadDisksText(unreadDisks)
+function listText({ broker, repairs, paths }: BrokerRepairs, width: number | null): TextLine[] {
   if (repairs.length === 0) {
-    return [
-      `Nothing to repair: no log directory of broker ${broker} is known to have failed (${paths.join(', ')}).`,
-      ...saveFirst,
-    ]
+    return [`Nothing to repair: no log directory of broker ${broker} is known to have failed (${paths.join(', ')}).`]
   }
-  const shut = repairs.filter(({ gate }) => !gate.open)
+  const unsafe = (how: string, gate: Gate): string[] =>
+    gate.open ? [] : [`Not safe to start broker ${broker} with ${how}: ${gateLines(gate, broker).join('; ')}.`]
   return [
     ...columns(
       [
@@ -104,10 +100,8 @@ function listText({ broker, repairs, paths, unreadDisks }: BrokerRepairs, width:
       ]),
       width,
     ),
-    ...saveFirst,
-    shut.length === 0
-      ? `${saveFirst.length === 0 ? '' : 'after that, '}broker ${broker} may be started: all its gates are open`
-      : `do NOT start broker ${broker} with ${shut.length === 1 ? '' : 'any of '}${shut.map(({ path }) => path).join(', ')} emptied or missing: one start brings all its directories back, and ${shut.length === 1 ? 'a gate is' : `${shut.length} gates are`} shut`,
+    ...repairs.slice(0, 1).flatMap(({ starts }) => unsafe('its old disks', starts.intact)),
+    ...repairs.flatMap(({ path, gate }) => unsafe(`an empty ${path}`, gate)),
   ]
 }
 

@@ -1,16 +1,18 @@
 import { partitionName } from '../../cluster/snapshot.js'
+import { recordSalvage } from '../../guide/record-salvage.js'
 import { planToJson } from '../../recovery/files/plan-json.js'
 import type { Repair } from '../../repair/reading.js'
 import { fillCommand } from '../../repair/repair-commands.js'
 import { gateText } from '../../repair/repair-lines.js'
 import { toElect } from '../../repair/repair-step.js'
 import { endText, succeeded } from '../../repair/run-command.js'
-import { runCondition } from '../../repair/run-condition.js'
 import { nodeRunRecords } from '../../repair/run-records.js'
-import { electRefusal, runConfirmation, runRefusal } from '../../repair/run-refusal.js'
+import { electRefusal, runCondition, runConfirmation, runRefusal } from '../../repair/run-refusal.js'
+import { declareMethod } from '../../repair/use-cases/note-run.js'
 import { runRepairCommand } from '../../repair/use-cases/run-repair-command.js'
 import { bytesText } from '../../text/bytes.js'
 import { commandLines } from '../../text/command-text.js'
+import { errorText } from '../../text/error-text.js'
 import { resultToJson } from '../json/repair-json.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
 import type { RepairCommandOptions, RUNNABLE } from '../options/repair.js'
@@ -28,6 +30,7 @@ import { isAcknowledged, termsText } from '../text/terms-text.js'
 import { confirmElection, savingOf, termsOf } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { electAndReport, refuseElection } from './elect.js'
+import { guidePortsOf } from './guide-session.js'
 import { seenFolder } from './journals.js'
 import { exitOfPlan, planFor } from './plan.js'
 import { requestsFor } from './requests.js'
@@ -87,6 +90,11 @@ export async function electForRepair(
         })
   const asks = options.yes !== true && output.canAsk
   const saved = await saveBefore(context, connected, { ...planned, plan: admitted }, recovery, asks, reading.broker)
+  const ports = guidePortsOf(connected)
+  const warn = (error: unknown): void =>
+    output.note(`warning: the incident record was not updated: ${errorText(error)}`)
+  if (saved.report !== null) await recordSalvage(ports, saved.report.folder).catch(warn)
+  await declareMethod(reading, options.method ?? null, ports).catch(warn)
   return electAndReport(context, connected, saved.planned, saved.options, {
     all,
     nextSteps: () => [...saved.lines, ...lookAgain(options, output.columns)],
@@ -110,7 +118,7 @@ export async function runForRepair(
   readAgain: () => Promise<Repair>,
 ): Promise<number> {
   const { output, interruption } = context
-  const { broker, path, host, snapshot } = repair.reading
+  const { broker, path, host } = repair.reading
   const filled = fillCommand(connected.repairCommands, name, { broker, host, logDir: path })
   if (filled.kind === 'none') {
     throw new CliError(
@@ -132,7 +140,8 @@ export async function runForRepair(
   if (condition !== null) output.note(condition)
   await confirm(context, runConfirmation(name, broker, repair.method), options.yes === true)
   // Anyone who was asked may have taken minutes: the gate has to be open now.
-  if (name !== 'checkDisk' && options.yes !== true) refuseStep(connected, await readAgain(), name, options)
+  const fresh = name === 'checkDisk' || options.yes === true ? repair : await readAgain()
+  refuseStep(connected, fresh, name, options)
   // From here on a signal ends the command, and this program only after it is recorded.
   let reported = false
   interruption.deferTo(() => {
@@ -142,8 +151,8 @@ export async function runForRepair(
   const { result, notRecorded } = await runRepairCommand(
     name,
     filled.argv,
-    { broker, path, clusterId: snapshot.clusterId },
-    nodeRunRecords(seenFolder()),
+    { reading: fresh.reading, method: options.method ?? null },
+    { ...guidePortsOf(connected), records: nodeRunRecords(seenFolder()) },
     {
       timeLimitMs: options.timeLimitMs,
       signal: interruption.signal,
@@ -165,6 +174,6 @@ export async function runForRepair(
 /** What must not be run as things stand. */
 function refuseStep({ readOnly }: Connected, repair: Repair, name: HostCommand, options: RepairCommandOptions): void {
   const words = { step: `--run ${name}`, keep: '--method keep', replace: '--method replace', elect: '--run elect' }
-  const why = runRefusal(name, { repair, method: options.method ?? null, readOnly, words })
+  const why = runRefusal(name, { reading: repair.reading, method: options.method ?? null, readOnly, words })
   if (why !== null) throw new CliError(EXIT.refused, `${why}; nothing was run`)
 }

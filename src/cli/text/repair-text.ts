@@ -2,7 +2,6 @@ import { partitionName } from '../../cluster/snapshot.js'
 import type { RepairCommands } from '../../config/profile-schema.js'
 import { impactLines } from '../../repair/impact-lines.js'
 import { methodReasonText } from '../../repair/method.js'
-import { nextCommand } from '../../repair/next-command.js'
 import { type ReplicaProgress, type ReturnProgress, shareCaughtUp, writtenOffIn } from '../../repair/progress.js'
 import type { Repair, RepairReading } from '../../repair/reading.js'
 import type { RepairLine } from '../../repair/repair-line.js'
@@ -10,14 +9,11 @@ import { diagnosisLines, hasImpact, METHOD_TITLES, REPLICA_WORDS, stepWord } fro
 import { type RepairMethod, type RepairStep, repairWords, type StepAction } from '../../repair/repair-step.js'
 import { endText } from '../../repair/run-command.js'
 import type { RunRecord } from '../../repair/run-records.js'
-import { nextStep } from '../../repair/steps.js'
 import { commandLines } from '../../text/command-text.js'
 import { utcText } from '../../text/wording.js'
-import type { ConnectionOptions } from '../options/connection.js'
 import type { RepairCommandOptions } from '../options/repair.js'
 import type { TextLine } from '../process/lines.js'
-import { alarmText } from './advice-text.js'
-import { nextLines, runLines } from './command-line.js'
+import { runLines } from './command-line.js'
 import { listsEach, namesText } from './grouping.js'
 import { counted, numberText } from './words.js'
 
@@ -29,7 +25,7 @@ export interface RepairTextOptions {
 /** What is known of the directory, and what its repair would do. */
 export function diagnosisText(reading: RepairReading, { all }: RepairTextOptions): TextLine[] {
   const lines = [...diagnosisLines(reading, utcText), ...(hasImpact(reading) ? impactLines(reading.impact) : [])]
-  return [...alarmText(reading.situation.alarms), ...lines.flatMap((line) => textOf(line, all))]
+  return lines.flatMap((line) => textOf(line, all))
 }
 
 /** Where no one is named in the line itself some of those it is about are reported, however many there are. */
@@ -50,23 +46,23 @@ function textOf({ text, indent, partitions, each }: RepairLine, all: boolean): s
 /** Behind us, each for its own reason. */
 const PASSED: ReadonlySet<RepairStep['status']> = new Set(['done', 'unseen', 'already'])
 
-/** The steps of one method, each with where it stands; those that are done in one line. */
+/** How each step of a method is done. None is marked as the next one: the list of the recovery says that. */
 export function stepsText(
   steps: readonly RepairStep[],
   { taken, reading }: Pick<Repair, 'taken' | 'reading'>,
   runs: readonly RunRecord[],
-  connection: ConnectionOptions,
+  connection: RepairCommandOptions,
+  commands: RepairCommands | null,
   { width, all }: RepairTextOptions,
 ): string[] {
   const { method, changedFrom } = taken
   const why = methodReasonText(taken, reading.seenEmptiedAt === null ? null : utcText(reading.seenEmptiedAt))
   const others = (Object.keys(METHOD_TITLES) as RepairMethod[]).filter((one) => one !== method)
-  const next = nextStep(steps)
   return [
     `STEPS: ${METHOD_TITLES[method]} (other methods: ${others.map((one) => `--method ${one}: ${METHOD_TITLES[one]}`).join('; ')})`,
     `  method because: ${why}${changedFrom === null ? '' : ` (before: ${METHOD_TITLES[changedFrom]})`}`,
     ...steps.flatMap((step, index) => {
-      const head = `${step === next ? '>' : ' '}${index + 1}. [${stepWord(step, steps)}] ${step.title}`
+      const head = ` ${index + 1}. [${step.status === 'now' ? 'ready' : stepWord(step, steps)}] ${step.title}`
       const last = runs.filter((run) => run.step === step.id).at(-1)
       const run = last === undefined ? [] : [`     last run here: ${utcText(last.startedAt)}: ${endText(last)}`]
       const seen = step.seenAt === null ? step.seen : `${step.seen ?? 'seen'} at ${utcText(step.seenAt)}`
@@ -76,6 +72,9 @@ export function stepsText(
         head,
         `     why:   ${step.why}`,
         ...step.how.flatMap((action) => actionLines(action, connection, width)),
+        ...profileActions(step, method, commands, connection).flatMap((action) =>
+          actionLines(action, connection, width),
+        ),
         `     check: ${step.check}`,
         ...(seen === null ? [] : [`     ${step.seenAt === null ? 'now: ' : 'seen:'}  ${seen}`]),
         ...run,
@@ -84,27 +83,20 @@ export function stepsText(
   ]
 }
 
-/** The next command of the profile, with all that was said about this repair; nothing where it has none. */
-export function nextCommandText(
-  repair: Repair,
+/** The step by the profile's command, with all that was said about this repair. */
+function profileActions(
+  { id, command, status }: RepairStep,
+  method: RepairMethod,
   commands: RepairCommands | null,
   options: RepairCommandOptions,
-  width: number | null,
-): string[] {
-  const next = nextCommand(repair, commands)
-  if (next === null) return []
-  const { step, name, once } = next
-  const after = once.length === 0 ? '' : `, once ${once.join(' and ')}`
-  // That the old disk stays has to be named: it cannot be seen from here.
-  const named = step.id === 'start' ? { ...options, method: repair.method } : options
-  return nextLines(
-    options,
-    {
-      why: `${step.title}${after}: the profile has a command for it (it is shown and asks first)`,
-      words: [...sameRepairWords(named), '--run', name],
-    },
-    width,
-  )
+): StepAction[] {
+  if (command === null || commands?.[command] === undefined || status === 'blocked') return []
+  // Which disk the broker starts with has to be named: it cannot be seen from here.
+  const words = [...sameRepairWords(id === 'start' ? { ...options, method } : options), '--run', command]
+  return [
+    { kind: 'words', text: "or run the profile's command, which is shown and asks first" },
+    { kind: 'program', words },
+  ]
 }
 
 /** The same repair again, with all that was said about it. */
@@ -115,7 +107,7 @@ export function sameRepairWords({ broker, logDir, method, writeOff }: RepairComm
   })
 }
 
-function actionLines(action: StepAction, connection: ConnectionOptions, width: number | null): string[] {
+function actionLines(action: StepAction, connection: RepairCommandOptions, width: number | null): string[] {
   switch (action.kind) {
     case 'words':
       return [`     do:    ${action.text}`]

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import type { Watcher } from '../../cluster/watcher.js'
+import type { GuidePorts } from '../../guide/read-guide.js'
 import { monotonicTimers } from '../../lib/clock.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
 import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
 import { nodeRunRecords, type RunRecords } from '../../repair/run-records.js'
 import { type DirectoryNotes, noteDirectories } from '../../repair/use-cases/note-directories.js'
@@ -20,16 +20,16 @@ export function openRepairs(
   cluster: Cluster,
   watcher: Watcher,
   options: {
+    readonly guidePorts: GuidePorts
     /** Where what was seen is kept from run to run. */
     readonly seenFolder: string
-    readonly memory: SeenEmptyStorage
     readonly requestTimeoutMs: number
     readonly refreshMs: number
   },
 ): OpenedRepairs {
   const placements = nodeSeenPlacementsStorage(options.seenFolder)
   const records = nodeRunRecords(options.seenFolder)
-  const { memory, requestTimeoutMs, refreshMs } = options
-  const keeper = createRepairKeeper({ cluster, placements, records, memory, requestTimeoutMs, refreshMs })
+  const { guidePorts: ports, requestTimeoutMs, refreshMs } = options
+  const keeper = createRepairKeeper({ cluster, placements, records, ports, requestTimeoutMs, refreshMs })
   return { keeper, records, notes: noteDirectories(cluster, watcher, placements, monotonicTimers) }
 }

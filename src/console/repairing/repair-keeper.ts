@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster/cluster.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
+import type { GuidePorts } from '../../guide/read-guide.js'
 import type { Repair, RepairTarget } from '../../repair/reading.js'
 import type { StepId } from '../../repair/repair-step.js'
 import type { RunRecords } from '../../repair/run-records.js'
@@ -18,7 +18,7 @@ export interface RepairKeeperServices {
   readonly cluster: Cluster
   readonly placements: SeenPlacementsStorage
   readonly records: RunRecords
-  readonly memory?: SeenEmptyStorage
+  readonly ports: GuidePorts
   readonly requestTimeoutMs: number
   /** Time between readings at least. ms */
   readonly refreshMs: number
@@ -74,7 +74,7 @@ export function createRepairKeeper(services: RepairKeeperServices): RepairKeeper
         method: state.method,
         // The console notes what lies in the directories of all brokers by itself.
         otherBrokers: false,
-        ...(services.memory === undefined ? {} : { memory: services.memory }),
+        ports: services.ports,
         ...(state.repair === null ? {} : { previous: state.repair.reading.progress }),
       })
       changeRepair(control, target, (now) => ({ ...takenOn(now, repair), reading: false, failure: null }))

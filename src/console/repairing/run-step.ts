@@ -1,8 +1,7 @@
 import type { Repair } from '../../repair/reading.js'
 import { fillCommand, type RepairCommandName } from '../../repair/repair-commands.js'
 import { endText, succeeded } from '../../repair/run-command.js'
-import { runCondition } from '../../repair/run-condition.js'
-import { runConfirmation, runRefusal } from '../../repair/run-refusal.js'
+import { runCondition, runConfirmation, runRefusal } from '../../repair/run-refusal.js'
 import { runRepairCommand } from '../../repair/use-cases/run-repair-command.js'
 import { commandText } from '../../text/command-text.js'
 import { QUESTION_SHOWS } from '../app/layout.js'
@@ -36,7 +35,7 @@ export async function confirmAndRun(
   const { repair } = state
   if (repair === null) return control.notice('It was not read yet.', 'warning')
   if (services.runs.isBusy(control)) return
-  const { broker, path, host, snapshot } = repair.reading
+  const { broker, path, host } = repair.reading
   const filled = fillCommand(control.data.place.repairCommands, name, { broker, host, logDir: path })
   if (filled.kind === 'none') {
     return control.notice(`The profile has no repair.commands.${name}: do it by hand, the step shows how.`, 'warning')
@@ -64,6 +63,7 @@ export async function confirmAndRun(
   })
   if (typed === null) return
   // Anyone who was asked may have taken minutes: it has to hold now.
+  let latest = repair
   if (name !== 'checkDisk') {
     const fresh = await services.repairs.keeper.readNow(control, state)
     const now = control.data.repairs.get(repairKey(state))
@@ -75,6 +75,7 @@ export async function confirmAndRun(
     if (fresh.method !== repair.method) {
       return control.notice('The method has changed: read the steps again; nothing was run', 'danger')
     }
+    latest = fresh
   }
   const run: CommandRun = {
     broker,
@@ -88,7 +89,7 @@ export async function confirmAndRun(
     stopping: null,
     result: null,
   }
-  await carryOut(control, services, run, filled.argv, snapshot.clusterId)
+  await carryOut(control, services, run, filled.argv, latest)
 }
 
 async function carryOut(
@@ -96,9 +97,10 @@ async function carryOut(
   services: ConsoleServices,
   run: CommandRun,
   argv: readonly [string, ...string[]],
-  clusterId: string,
+  { reading, method }: Repair,
 ): Promise<void> {
   const { broker, name } = run
+  const state = control.data.repairs.get(repairKey(run))
   const stop = new AbortController()
   // Many lines at once are one change.
   let waiting: string[] = []
@@ -115,8 +117,9 @@ async function carryOut(
       const { result, notRecorded } = await runRepairCommand(
         name,
         argv,
-        { ...run, clusterId },
-        services.repairs.records,
+        // Only a start is confirmed with the disk that it is about; otherwise a method counts once it was chosen.
+        { reading, method: name === 'start' || name === 'restart' ? method : (state?.method ?? null) },
+        { ...services.guidePorts, records: services.repairs.records },
         {
           timeLimitMs: run.timeLimitMs,
           signal: stop.signal,
@@ -162,7 +165,7 @@ function refusalOf(data: ConsoleData, repair: Repair, name: RepairCommandName, o
     elect: 'elect the best of the others',
   }
   const { readOnly } = data.place
-  return runRefusal(name, { repair, method: repair.method, readOnly, oldDiskBack, words })
+  return runRefusal(name, { reading: repair.reading, method: repair.method, readOnly, oldDiskBack, words })
 }
 
 function sentence(text: string): Sentence {

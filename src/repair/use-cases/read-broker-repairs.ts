@@ -1,7 +1,6 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
-import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
+import type { LiveGuide } from '../../guide/read-guide.js'
 import type { RepairReading } from '../reading.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { NoSuchDirectoryError, type RepairOptions, readRepair } from './read-repair.js'
@@ -14,10 +13,7 @@ export interface BrokerRepairs {
   readonly repairs: readonly RepairReading[]
   /** All its directories that are reported of or remembered. */
   readonly paths: readonly string[]
-  /** Of the whole cluster. */
-  readonly alarms: readonly Alarm[]
-  /** What elections left unread on this broker: its start deletes it, whichever of its directories is repaired. */
-  readonly unreadDisks: readonly UnreadDisk[]
+  readonly guide: LiveGuide
   /** What could not be read or kept, one line each. */
   readonly problems: readonly string[]
 }
@@ -34,26 +30,19 @@ export async function readBrokerRepairs(
     throw new NoSuchDirectoryError(`the cluster has no broker ${broker}; its brokers: ${ids}`)
   }
   const paths = directories.flatMap((dir) => (dir.broker === broker && dir.path !== null ? [dir.path] : []))
-  if (paths.length === 0) {
+  const [first, ...others] = paths
+  if (first === undefined) {
     throw new NoSuchDirectoryError(
       `which log directories broker ${broker} has is not known: it does not report them, and none were recorded; name one with --log-dir`,
     )
   }
-  const readings: RepairReading[] = []
+  const reading = await readRepair(cluster, { broker, path: first }, options)
+  const readings = [reading]
   // One after the other: each reads the logs of all that its directory held.
-  for (const path of paths) readings.push(await readRepair(cluster, { broker, path }, options))
+  for (const path of others) readings.push(await readRepair(cluster, { broker, path }, options))
   const repairs = readings.filter(isToRepair)
-  const reported = new Set([...problems, ...repairs.flatMap((reading) => reading.problems)])
-  const { alarms = [], unreadDisks = [] } = readings.at(-1)?.situation ?? {}
-  return {
-    broker,
-    snapshot,
-    repairs,
-    paths,
-    alarms,
-    unreadDisks: unreadDisks.filter((disk) => disk.broker === broker),
-    problems: [...reported],
-  }
+  const reported = new Set([...problems, ...repairs.flatMap((one) => one.problems)])
+  return { broker, snapshot, repairs, paths, guide: (readings.at(-1) ?? reading).guide, problems: [...reported] }
 }
 
 /** While its broker is down a directory counts only if it was seen, or is known, to have failed, or was seen emptied. */

@@ -49,7 +49,7 @@ export function stepsOf(
   } = {},
 ): Pick<Repair, 'method' | 'taken' | 'steps'> {
   const { standing } = reading.directory
-  const unreadDisks = reading.situation.unreadDisks.filter(({ broker }) => broker === reading.broker)
+  const unreadDisks = reading.guide.situation.unreadDisks.filter(({ broker }) => broker === reading.broker)
   const taken = takeMethod(chosen, before, { ...reading, unreadDisks, gone: standing.kind === 'missing' })
   const { method } = taken
   const steps = repairSteps({

@@ -1,20 +1,18 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import { type PartitionEvidence, reportedLog } from '../../cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicConfig } from '../../cluster/snapshot.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
+import { type GuidePorts, readGuide } from '../../guide/read-guide.js'
+import { disksIn } from '../../recovery/incident/disks.js'
 import type { SeenEmpty } from '../../recovery/missing-brokers/seen-empty.js'
-import { unsettled } from '../../recovery/missing-brokers/seen-empty-now.js'
 import { rankOrder } from '../../recovery/planning/rank.js'
-import { readSituation } from '../../recovery/use-cases/read-situation.js'
 import { errorText } from '../../text/error-text.js'
 import { counted } from '../../text/wording.js'
 import { affectedPartitions } from '../affected-partitions.js'
 import { type DiagnosedDirectory, diagnoseDirectories } from '../diagnosis.js'
-import { gateOf } from '../gate.js'
+import { type GateDirectory, type GateInput, gateOf, withContents } from '../gate.js'
 import { type HeldPartitions, heldPartitions } from '../held-partitions.js'
 import { restartImpact } from '../impact.js'
 import { noteSeen } from '../note-seen.js'
-import { otherFailed } from '../other-failed.js'
 import { phaseOf, showsEmptied } from '../phase.js'
 import { type ReturnProgress, returnProgress } from '../progress.js'
 import type { RepairReading, RepairTarget } from '../reading.js'
@@ -29,7 +27,7 @@ export interface RepairOptions {
   /** partitionName of those that the operator gives up. */
   readonly writtenOff: ReadonlySet<string>
   readonly placements: SeenPlacementsStorage
-  readonly memory?: SeenEmptyStorage
+  readonly ports: GuidePorts
   /**
    * Which replicas lie where is noted of the other brokers, too. False where someone else does that, and this is read again and again: on a large
    * cluster it is most of what is read. Default: true.
@@ -72,36 +70,22 @@ export async function readRepair(
   const directories = diagnoseDirectories(snapshot, before).filter((dir) => dir.broker === broker)
   const directory = directoryOf(broker, path, directories)
   const paths = new Set([path, ...directories.flatMap((dir) => dir.path ?? [])])
-  const memory = await options.memory?.load(snapshot.clusterId).catch(() => null)
-  const remembered = memory?.seenEmpty ?? []
-  const { held: all, heldIn, unplaced } = heldOf({ broker, path }, paths, snapshot, before, remembered)
-  const evidences = await readHeldLogs(cluster, broker, all, options.durationMs, problems)
-  const situation = await readSituation(cluster, snapshot, {
-    durationMs: options.durationMs,
-    known: evidences.filter(({ state }) => state.leader === null),
-    ...(options.memory ? { memory: options.memory } : {}),
-  })
+  const { durationMs, writtenOff } = options
+  const guide = await readGuide(cluster, options.ports, { durationMs, snapshot, capabilities })
+  const { alarms, remembered } = guide.situation
+  const { seenEmpty } = remembered
+  const { held: all, heldIn, unplaced } = heldOf({ broker, path }, paths, snapshot, before, seenEmpty)
+  const evidences = [
+    ...all.partitions.flatMap((state) => (state.leader === null && guide.view.logs.get(partitionName(state))) || []),
+    ...(await readLedLogs(cluster, broker, all, durationMs, problems)),
+  ]
   const topicConfigs = await readConfigs(cluster, broker, snapshot, problems)
   const context = { brokers: new Map(snapshot.brokers.map(({ id, state }) => [id, state])), topicConfigs }
-  // By this reading, whether or not it can be kept.
-  const { seenEmpty } = situation.remembered
   const held = withoutWhole(broker, all, seenEmpty)
   const affected = affectedPartitions(broker, held, evidences, context.brokers)
   const impact = restartImpact({ broker, path, snapshot, affected, topicConfigs, config })
-  const { alarms } = situation
-  const { writtenOff } = options
-  const gate = gateOf({
-    broker,
-    held,
-    affected,
-    partitions: snapshot.partitions,
-    context,
-    alarms,
-    writtenOff,
-    noGoAhead: impact.noGoAhead,
-  })
   const shrunk = maybeWiped(affected, context.brokers).filter((one) => !writtenOff.has(partitionName(one)))
-  const chosen = await electedKnowingly(shrunk, situation.remembered.unreadDisks, snapshot.partitions)
+  const chosen = await electedKnowingly(shrunk, remembered.unreadDisks, snapshot.partitions)
   const wiped = shrunk.filter((one) => !chosen.has(partitionName(one)))
   const progress = returnProgress(broker, path, snapshot, held, evidences, options.previous ?? null, writtenOff)
   const brokerState = found.state
@@ -112,9 +96,17 @@ export async function readRepair(
     [...(mayBeEmptied ? paths : [])].filter((one) => showsEmptied(broker, heldIn(one), alarms, seenEmpty, unplaced)),
   )
   const emptied = emptiedPaths.has(path)
-  const firstSeen = remembered.find((one) => one.broker === broker)?.seenAt ?? snapshot.readAt
+  const firstSeen = seenEmpty.find((one) => one.broker === broker)?.seenAt ?? snapshot.readAt
   const seenEmptiedAt = emptied ? firstSeen : null
   const phase = phaseOf({ broker, brokerState, standing: directory.standing, held, alarms, wiped, progress, emptied })
+  const asEmptied = (one: string): GateDirectory => {
+    const contents = withoutWhole(broker, heldIn(one), seenEmpty)
+    const isAsSeen = emptiedPaths.has(one) && !hasFailed(contents)
+    return { path: one, held: contents, disks: isAsSeen ? 'seenEmpty' : 'emptied' }
+  }
+  const others = [...paths].filter((one) => one !== path && (emptiedPaths.has(one) || hasFailed(heldIn(one))))
+  const input = { guide, broker, writtenOff, noGoAhead: impact.noGoAhead }
+  const gates = gatesOf(input, asEmptied(path), others.map(asEmptied), emptiedPaths)
   // Logs take seconds to be read: what someone else noted meanwhile stays.
   const note = (latest: SeenCluster): SeenCluster => {
     notedBefore = findSeen(latest, broker, path) ?? notedBefore
@@ -142,24 +134,53 @@ export async function readRepair(
     held,
     affected,
     impact,
-    gate,
+    ...gates,
     wiped,
     progress,
-    situation,
-    otherFailed: otherFailed(
-      path,
-      directories,
-      snapshot,
-      before,
-      { broker, context, writtenOff },
-      emptiedPaths,
-      seenEmpty,
-    ),
+    guide,
     seenEmptiedAt,
     roomSeen: notedBefore?.room ?? null,
     mode: capabilities.mode,
     config,
     problems,
+  }
+}
+
+function hasFailed({ source }: HeldPartitions): boolean {
+  return source === 'derived' || source === 'noted'
+}
+
+/** One start brings all directories back, so a method counts for the other failed ones too, unless they are declared. */
+function gatesOf(
+  { guide, ...rest }: GateInput,
+  own: GateDirectory,
+  others: readonly GateDirectory[],
+  seenEmptied: ReadonlySet<string>,
+): Pick<RepairReading, 'gate' | 'starts' | 'otherFailed'> {
+  const incident = withContents(guide.incident, rest.broker, [own, ...others])
+  const input = { ...rest, guide: { view: guide.view, incident } }
+  const { pending } = disksIn(incident)(rest.broker)
+  const othersAs = (disks: 'intact' | 'emptied'): GateDirectory[] =>
+    others.map((dir) => {
+      const declared = pending.find(({ logDir }) => logDir === dir.path)?.disks ?? disks
+      return declared === 'intact' && !seenEmptied.has(dir.path) ? { ...dir, disks: 'intact' } : dir
+    })
+  // A directory's own gate leaves out what is in the others alone. The gates of a start leave out nothing.
+  const namesIn = ({ held }: GateDirectory): string[] => held.partitions.map(partitionName)
+  const ownNames = new Set(namesIn(own))
+  const elsewhere = own.held.source === 'unknown' ? [] : others.flatMap(namesIn).filter((name) => !ownNames.has(name))
+  const gate = gateOf({ ...input, writtenOff: new Set([...input.writtenOff, ...elsewhere]) }, [own])
+  return {
+    gate,
+    starts: {
+      intact: gateOf(input, [{ ...own, disks: 'intact' }, ...othersAs('intact')]),
+      emptied: others.length === 0 ? gate : gateOf(input, [own, ...othersAs('emptied')]),
+    },
+    otherFailed: others.map((dir) => ({
+      path: dir.path,
+      holds: gateOf(input, [dir]).holds.length,
+      ...(seenEmptied.has(dir.path) ? { emptied: true } : {}),
+    })),
   }
 }
 
@@ -224,34 +245,26 @@ function heldOf(
     return held
   }
   const any = remembered.some((one) => one.broker === broker)
-  const current = any ? unsettled(remembered, snapshot) : []
-  const unplaced = any ? seenEmptyUnplaced(broker, current, [...paths].map(notedIn)) : []
+  const unplaced = any ? seenEmptyUnplaced(broker, remembered, [...paths].map(notedIn)) : []
   const heldIn = (one: string) => withSeenEmpty(notedIn(one), unplaced, snapshot)
   return { held: heldIn(path), heldIn, unplaced: new Set(unplaced.map(partitionName)) }
 }
 
-/** With histories where no one leads: those decide what an emptied start would cost. */
-async function readHeldLogs(
+/** The log ends of those that have a leader. The guide has read the others. */
+async function readLedLogs(
   cluster: Cluster,
   broker: number,
   held: HeldPartitions,
   durationMs: number,
   problems: string[],
-): Promise<PartitionEvidence[]> {
-  const leaderless = held.partitions.filter(({ leader }) => leader === null)
+): Promise<readonly PartitionEvidence[]> {
   const led = held.partitions.filter(({ leader }) => leader !== null)
-  const ledRead = led.slice(0, Math.max(0, LOGS_READ - leaderless.length))
+  const ledRead = led.slice(0, LOGS_READ)
   if (ledRead.length < led.length) {
     const notRead = counted(led.length - ledRead.length, 'partition')
     problems.push(`not read, since there are too many: the logs of ${notRead} of broker ${broker} with a leader`)
   }
-  const [histories, ends] = await Promise.all([
-    leaderless.length === 0
-      ? []
-      : cluster.readReplicaLogs(leaderless, { durationMs, history: true, placements: false }),
-    ledRead.length === 0 ? [] : cluster.readReplicaLogs(ledRead, { durationMs, history: false }),
-  ])
-  return [...histories, ...ends]
+  return ledRead.length === 0 ? [] : cluster.readReplicaLogs(ledRead, { durationMs, history: false })
 }
 
 async function readConfigs(

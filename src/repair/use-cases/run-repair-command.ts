@@ -1,8 +1,11 @@
+import type { IncidentStores } from '../../guide/incident-stores.js'
 import { errorText } from '../../text/error-text.js'
-import type { RepairTarget } from '../reading.js'
+import type { RepairReading } from '../reading.js'
 import type { RepairCommandName } from '../repair-commands.js'
+import type { RepairMethod } from '../repair-step.js'
 import { type CommandResult, type KnownEnd, type RunOptions, runCommand } from '../run-command.js'
 import type { RunRecords } from '../run-records.js'
+import { declareMethod, expectChange } from './note-run.js'
 
 export interface RepairCommandRun {
   readonly result: CommandResult
@@ -10,24 +13,32 @@ export interface RepairCommandRun {
   readonly notRecorded: string | null
 }
 
-/** Runs a command that was shown and confirmed, and records that it runs, and how it ended. Never rejects. */
+/**
+ * Runs a command that was shown and confirmed, and records that it runs, and how it ended. Never rejects.
+ * `method`: the one that the operator has stated; null: none.
+ */
 export async function runRepairCommand(
   name: RepairCommandName,
   argv: readonly [string, ...string[]],
-  { broker, path, clusterId }: RepairTarget & { readonly clusterId: string },
-  records: RunRecords,
+  { reading, method }: { readonly reading: RepairReading; readonly method: RepairMethod | null },
+  { records, ...stores }: IncidentStores & { readonly records: RunRecords },
   options: RunOptions,
 ): Promise<RepairCommandRun> {
+  const { broker, path, snapshot } = reading
+  let notRecorded: string | null = null
+  const failed = (error: unknown): void => {
+    notRecorded ??= errorText(error)
+  }
   // A restart is how the start step is done there.
-  const step = name === 'restart' ? 'start' : name
-  const started = { broker, path, step, startedAt: new Date(), argv }
-  const record = (known: KnownEnd) =>
-    records.add(clusterId, { ...started, end: known.end, durationMs: known.durationMs }).then(
-      () => null,
-      (error: unknown) => errorText(error),
-    )
+  const started = { broker, path, step: name === 'restart' ? 'start' : name, startedAt: new Date(), argv }
+  const record = ({ end, durationMs }: KnownEnd): Promise<void> =>
+    records.add(snapshot.clusterId, { ...started, end, durationMs })
+  await declareMethod(reading, method, stores, name === 'start').catch(failed)
+  if (name !== 'checkDisk') await expectChange(reading, name === 'start' ? 'start' : 'stop', stores).catch(failed)
   // This program may be killed meanwhile, and the command goes on. Whether it can be recorded is reported at the end.
-  await record({ end: { kind: 'notSeen' }, durationMs: null })
+  await record({ end: { kind: 'notSeen' }, durationMs: null }).catch(() => {})
   const result = await runCommand(argv, options)
-  return { result, notRecorded: await record(result) }
+  await record(result).catch(failed)
+  if (name === 'restart') await expectChange(reading, 'start', stores).catch(failed)
+  return { result, notRecorded }
 }

@@ -13,6 +13,7 @@ import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
+import { memoryPorts } from '../../repair/memory-ports.js'
 import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 
 // Proves, on the demo's emptied leader, read as the console reads it: from the alarm to the return the method does not change unless the operator
@@ -23,6 +24,7 @@ let simulator: RunningSimulator
 let data: ConsoleData
 const placements = memoryStore(NOTHING_SEEN)
 const memory = memoryStore(NOTHING_REMEMBERED)
+const ports = memoryPorts(memory)
 const notices: string[] = []
 /** What the operator answers; null: escape. */
 let answer: string | null = null
@@ -84,7 +86,7 @@ async function look() {
   const keeper = createRepairKeeper({
     cluster,
     placements,
-    memory,
+    ports,
     records: nodeRunRecords('/nowhere/at/all'),
     requestTimeoutMs: 2_000,
     refreshMs: 100,
@@ -104,8 +106,8 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   const words = { step: 'start', keep: 'keep', replace: 'replace', elect: 'elect' }
   const mayStart = () => {
     const { repair, oldDiskBack } = state()
-    const { reading, steps, method } = repair!
-    return runRefusal('start', { repair: { reading, steps, method }, method, readOnly: false, oldDiskBack, words })
+    const { reading, method } = repair!
+    return runRefusal('start', { reading, method, readOnly: false, oldDiskBack, words })
   }
   const emptied = await look()
   const at = emptied.reading.seenEmptiedAt

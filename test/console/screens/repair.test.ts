@@ -20,6 +20,7 @@ import { readRepairSteps, stepsOf } from '../../../src/repair/use-cases/read-rep
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
+import { memoryPorts } from '../../repair/memory-ports.js'
 import { emptiedLeaderNight } from '../../terminal/harness/emptied-leader-night.js'
 import { DrawnConsole, dataOf, type Frame } from './shown-scenario.js'
 
@@ -47,6 +48,7 @@ async function readPhases(): Promise<void> {
     // So slow that it never gets there by itself.
     const simulator = await startSimulator({ ...scenario, catchUpOffsetsPerSecond: 1_000 })
     let cluster: ConnectedCluster | null = null
+    const ports = memoryPorts()
     const placements = memoryStore(NOTHING_SEEN)
     try {
       for (const [phase, happen] of phases) {
@@ -64,6 +66,7 @@ async function readPhases(): Promise<void> {
           durationMs: 10_000,
           writtenOff: new Set(),
           placements,
+          ports,
           records: nodeRunRecords('/nowhere/at/all'),
           method,
           otherBrokers: false,
@@ -239,10 +242,10 @@ describe('the Repair screen', () => {
 describe('the other screens of a repair', () => {
   it('the gate: who keeps it shut, and whether somebody else has it', () => {
     const shut = draw(dataIn('stopped'), REPAIR_GATE_SCREEN, [80, 24])
-    expect(flat(shut)).toContain('Gate SHUT: 1 partition')
+    expect(flat(shut)).toContain('Gate SHUT: clicks-0 would get a leader with less than broker 2')
     expect(shut.text).toMatch(/clicks-0 +in (ISR|ELR).* others have a copy: elect/)
     const open = draw(dataIn('gate open'), REPAIR_GATE_SCREEN, [80, 24])
-    expect(flat(open)).toContain('Gate open: no partition without a leader names broker 1 any more')
+    expect(flat(open)).toContain('Gate open: nothing forbids the start of broker 1')
     expect(open.text).toContain('No partition keeps it shut')
   })
 

@@ -67,9 +67,9 @@ it('a write-off says that all records are given up, and which partition has no o
   const writtenOff = (['no', 'yes', 'unknown'] as const).map(
     (otherCopies, partition): GateHold => ({ topic: 'notes', partition, reason: 'named', namedIn: [], otherCopies }),
   )
-  const gate = { open: true, holds: [], writtenOff, heldUnknown: false, alarms: [], noGoAhead: null }
+  const gate = { open: true, holds: [], writtenOff, heldUnknown: false, blockers: [], noGoAhead: null }
   expect(gateLines(gate, 1).slice(1, 3)).toEqual([
     'ALL records of notes-0 are given up: the only copy is on the failed disk',
-    expect.stringMatching(/^ALL records of notes-1, notes-2 are given up: .* every other copy is deleted$/),
+    expect.stringMatching(/^ALL records of notes-1 and notes-2 are given up: .* every other copy is deleted$/),
   ])
 })

@@ -5,6 +5,7 @@ import type { RepairMethod } from '../../../src/repair/repair-step.js'
 import { NOTHING_SEEN, type SeenCluster, type SeenPlacementsStorage } from '../../../src/repair/seen-placements.js'
 import { repairSteps } from '../../../src/repair/steps.js'
 import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
+import { memoryPorts } from '../../repair/memory-ports.js'
 import { withOurCluster } from './observe.js'
 
 /** What `repair` says of a broker's log directory, and which steps it shows. Paths by their last part; what may differ between two right clusters is left out. */
@@ -50,7 +51,12 @@ export function readView(
       await readRepair(
         cluster,
         { broker, path },
-        { durationMs: DURATION_MS, writtenOff: new Set(writtenOff.map(partitionName)), placements },
+        {
+          durationMs: DURATION_MS,
+          writtenOff: new Set(writtenOff.map(partitionName)),
+          placements,
+          ports: memoryPorts(),
+        },
       ),
       topics,
     ),

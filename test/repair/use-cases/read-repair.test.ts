@@ -4,6 +4,7 @@ import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
 import { connectTo, simulators } from '../../cli/harness.js'
 import { memoryStore } from '../../memory-store.js'
+import { memoryPorts } from '../memory-ports.js'
 
 const simulated = simulators()
 const log = { logDir: '/d', logStartOffset: 0, logEndOffset: 5_000, epochs: [[0, 0]] }
@@ -44,14 +45,16 @@ test.each([
       durationMs: 5_000,
       writtenOff: new Set(),
       placements: memoryStore(NOTHING_SEEN),
-      memory: memoryStore<Remembered>(
-        {
-          servers: [],
-          seenEmpty: [{ broker: 1, seenAt: new Date(5), partitions: [seen], elected: [] }],
-          wiped: [],
-          unreadDisks: [],
-        },
-        new Error('ENOSPC'),
+      ports: memoryPorts(
+        memoryStore<Remembered>(
+          {
+            servers: [],
+            seenEmpty: [{ broker: 1, seenAt: new Date(5), partitions: [seen], elected: [] }],
+            wiped: [],
+            unreadDisks: [],
+          },
+          new Error('ENOSPC'),
+        ),
       ),
     },
   )

@@ -4,26 +4,43 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { endText } from '../../../src/repair/run-command.js'
 import { nodeRunRecords, type RunRecord } from '../../../src/repair/run-records.js'
+import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
+import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
 import { startedLast } from '../../../src/repair/use-cases/read-repair-steps.js'
 import { runRepairCommand } from '../../../src/repair/use-cases/run-repair-command.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { connectTo, simulators } from '../../cli/harness.js'
+import { memoryStore } from '../../memory-store.js'
+import { memoryPorts } from '../memory-ports.js'
 
 // Proves that a command on a host is recorded from its start: this program may be killed while it runs.
+
+const simulated = simulators()
 
 test('a command is recorded while it runs, and once when it has ended', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'run-repair-command-'))
   onTestFinished(() => rm(folder, { recursive: true, force: true }))
   const records = nodeRunRecords(folder)
-  const load = () => records.load('c', 1, '/data/b')
-  const place = { broker: 1, path: '/data/b', clusterId: 'c' }
+  const { simulator } = await simulated(loadNamedScenario('failed-directory'))
+  const ports = memoryPorts()
+  const options = { durationMs: 5_000, writtenOff: new Set<string>(), placements: memoryStore(NOTHING_SEEN), ports }
+  const reading = await readRepair(await connectTo([simulator]), { broker: 1, path: '/data/b' }, options)
+  const load = () => records.load(simulator.clusterId, 1, '/data/b')
   const run = async (script: string) => {
     let meanwhile: Promise<RunRecord[]> | null = null
-    const { notRecorded } = await runRepairCommand('start', [process.execPath, '-e', script], place, records, {
-      timeLimitMs: 60_000,
-      signal: new AbortController().signal,
-      onLine: () => {
-        meanwhile = load()
+    const { notRecorded } = await runRepairCommand(
+      'start',
+      [process.execPath, '-e', script],
+      { reading, method: null },
+      { ...ports, records },
+      {
+        timeLimitMs: 60_000,
+        signal: new AbortController().signal,
+        onLine: () => {
+          meanwhile = load()
+        },
       },
-    })
+    )
     expect(notRecorded).toBeNull()
     return (await meanwhile) ?? []
   }

@@ -9,6 +9,7 @@ import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
 import { readStatus } from '../../read-status.js'
+import { memoryPorts } from '../memory-ports.js'
 
 // Half of the logs of broker 1 are lost, the others are whole, with records that only it has. A repair that has others elected for the whole ones loses these:
 // it wants exactly the elections that status wants. Measured on 4.4.0 as well.
@@ -55,6 +56,7 @@ test.each([
   await simulator.apply({ [event]: { broker: 1, path: '/b' } })
 
   const memory = memoryStore(NOTHING_REMEMBERED)
+  const ports = memoryPorts(memory)
   const placements = memoryStore(NOTHING_SEEN)
   const look = async () => {
     const cluster = await connectCluster({
@@ -72,7 +74,7 @@ test.each([
       {
         durationMs: 5_000,
         writtenOff: new Set(),
-        memory,
+        ports,
         placements,
       },
     )

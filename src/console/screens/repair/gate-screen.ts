@@ -119,12 +119,5 @@ const COPIES: Readonly<Record<GateHold['otherCopies'], string>> = {
 
 function whyText({ hold, writtenOff }: HoldRow): string {
   if (writtenOff) return 'WRITTEN OFF'
-  switch (hold.reason) {
-    case 'named':
-      return `in ${hold.namedIn.join(', ')}`
-    case 'rolesUnknown':
-      return 'ELR unknown'
-    case 'wouldLead':
-      return 'would lead uncleanly'
-  }
+  return hold.reason === 'named' ? `in ${hold.namedIn.join(', ')}` : 'ELR unknown'
 }

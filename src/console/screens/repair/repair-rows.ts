@@ -1,3 +1,4 @@
+import { partitionsText } from '../../../recovery/advice/text.js'
 import { costNumbers } from '../../../repair/common-steps.js'
 import { impactLines } from '../../../repair/impact-lines.js'
 import type { Repair } from '../../../repair/reading.js'
@@ -55,7 +56,7 @@ export function repairRows({ repair }: RepairState, glyphs: Glyphs): readonly Re
       ? [
           told(
             'cost',
-            impact.noGoAhead === null ? `A restart: ${restartText(repair)}` : impact.noGoAhead,
+            impact.noGoAhead === null ? restartText(repair) : impact.noGoAhead,
             () => impactLines(impact),
             impact.noGoAhead !== null || impact.emptiedLeads.length > 0 ? 'danger' : 'plain',
           ),
@@ -116,7 +117,7 @@ function plain(text: string): RepairLine {
 }
 
 function alarmLines({ reading }: Repair): RepairLine[] {
-  return reading.situation.alarms.map(({ text }): RepairLine => ({ ...plain(`ALARM: ${text}`), tone: 'danger' }))
+  return reading.guide.situation.alarms.map(({ text }): RepairLine => ({ ...plain(`ALARM: ${text}`), tone: 'danger' }))
 }
 
 /** The row in one line: how many are in which case. */
@@ -137,8 +138,7 @@ function knownText({ reading }: Repair): string {
 
 function restartText({ reading: { impact } }: Repair): string {
   const { away, emptiedLeads } = impact
-  const emptied =
-    emptiedLeads.length === 0 ? [] : [`if started empty, it WIPES ${counted(emptiedLeads.length, 'partition')}`]
-  const cost = away ? [] : [costNumbers(impact)]
-  return [...emptied, ...cost].join('; ') || 'costs nothing more'
+  const erased = `Restart with an empty disk: ${partitionsText(emptiedLeads)} would be erased on every broker.`
+  const cost = `Restart with this disk: ${away ? 'nothing else goes offline' : costNumbers(impact)}.`
+  return emptiedLeads.length === 0 ? cost : `${erased} ${cost}`
 }

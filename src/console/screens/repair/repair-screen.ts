@@ -261,6 +261,12 @@ function headLines(
     ...(failure === null
       ? []
       : wrapSentence(`Not read: ${failure}`, width - 1).map((text): Line => [' ', span('warning', text)])),
+    ...(where?.guide.steps.slice(0, 1) ?? []).map(
+      ({ title: next, isUrgent }): Line => [
+        ' ',
+        span(isUrgent ? 'danger' : 'plain', cutEnd(`Next in the recovery: ${next}`, width - 1, ellipsis)),
+      ],
+    ),
     ...(repair === null || repair.steps.length === 0 ? [] : wayLines(repair, width)),
   ]
 }

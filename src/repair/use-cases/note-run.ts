@@ -1,0 +1,50 @@
+import { declare } from '../../guide/declare.js'
+import { type IncidentStores, record } from '../../guide/incident-stores.js'
+import { disksIn } from '../../recovery/incident/disks.js'
+import { capitalized } from '../../text/wording.js'
+import { hasLostAllDisks } from '../gate.js'
+import type { RepairReading } from '../reading.js'
+import { type RepairMethod, unreadOnOldDisk } from '../repair-step.js'
+
+/**
+ * Declares what a stated method says about the directory, unless the record knows better. Rejects with one line.
+ * `isStart`: the gate is passed. Until then "emptied" is not declared of a disk that may hold records of its own,
+ * since that would give them up.
+ */
+export async function declareMethod(
+  { guide, broker, path, phase, seenEmptiedAt, held }: RepairReading,
+  method: RepairMethod | null,
+  stores: IncidentStores,
+  isStart = false,
+): Promise<void> {
+  if (method === null || (phase !== 'failed' && phase !== 'away')) return
+  if (seenEmptiedAt !== null || hasLostAllDisks(guide.incident, broker)) return
+  const { failedDirs, pending } = disksIn(guide.incident)(broker)
+  const disks = method === 'keep' ? 'intact' : 'emptied'
+  const before = pending.find(({ logDir }) => logDir === path)?.disks
+  // An old disk that was declared readable stays so when it is replaced.
+  if (before === disks || (before === 'readable' && disks === 'emptied')) return
+  if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
+  const unreadDisks = guide.situation.unreadDisks.filter((disk) => disk.broker === broker)
+  const mayHoldMore =
+    held.source === 'unknown' ||
+    held.partitions.some(({ leader }) => leader === null) ||
+    unreadOnOldDisk({ unreadDisks, held }).length > 0
+  if (disks === 'emptied' && mayHoldMore && !isStart) return
+  // The path is the broker's own: whatever this machine has there is not its disk.
+  const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
+  await declare(guide, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
+}
+
+/** Notes that the broker is about to stop or start for this repair, so that no one is asked what became of it. */
+export async function expectChange(
+  { guide, broker, path, snapshot }: RepairReading,
+  kind: 'stop' | 'start',
+  stores: IncidentStores,
+): Promise<void> {
+  const at = new Date()
+  const title = `${capitalized(kind)} broker ${broker} for the repair of ${path}.`
+  const own = { id: `repair-${at.getTime()}`, kind, title, reason: '', broker, partitions: [] }
+  const next = guide.steps.find((step) => step.kind === kind && step.broker === broker) ?? own
+  await record(stores, snapshot.clusterId, { type: 'advised', next, at })
+}

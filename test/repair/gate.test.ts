@@ -1,0 +1,108 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import type { PartitionEvidence } from '../../src/cluster/replica-log.js'
+import type { BrokerState } from '../../src/cluster/snapshot.js'
+import { checkStart } from '../../src/recovery/advice/advise.js'
+import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import { effectOfReturn, isHarmful } from '../../src/recovery/missing-brokers/return-effect.js'
+import { type GateDirectory, type GateInput, gateOf } from '../../src/repair/gate.js'
+import { offlinePartitions } from '../recovery/evidences.js'
+import { notRead } from '../recovery/scenario-evidence.js'
+import { evidenceOf, partition, snapshotOf } from './night.js'
+import { guideOfNight } from './night-guide.js'
+
+const BROKERS: [number, BrokerState][] = [
+  [1, 'down'],
+  [2, 'up'],
+]
+
+function directory(logs: readonly PartitionEvidence[], disks: GateDirectory['disks'] = 'emptied'): GateDirectory {
+  const partitions = logs.map(({ state }) => state)
+  return {
+    path: '/data/b',
+    disks,
+    held: { source: 'noted', at: null, exact: true, partitions, before: new Map(), gone: [] },
+  }
+}
+
+function inputOf(logs: readonly PartitionEvidence[], remembered = NOTHING_REMEMBERED): GateInput {
+  const snapshot = snapshotOf({ partitions: logs.map(({ state }) => state), brokers: BROKERS })
+  return { guide: guideOfNight(snapshot, logs, remembered), broker: 1, writtenOff: new Set(), noGoAhead: null }
+}
+
+const gateFor = (log: PartitionEvidence, part: Partial<GateInput> = {}) =>
+  gateOf({ ...inputOf([log]), ...part }, [directory([log])])
+const copied = evidenceOf(partition(), { 2: 90 })
+const led = evidenceOf(partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] }), { 2: 90 })
+
+test('through an open gate, an emptied broker leads no partition over replicas with records', () => {
+  fc.assert(
+    fc.property(offlinePartitions(), fc.nat(3), ({ evidence: read, context }, choice) => {
+      const { state } = read
+      const broker = state.replicas[choice % state.replicas.length]!
+      const replicas = read.replicas.map((one) => (one.broker === broker ? notRead(broker, 'down') : one))
+      const evidence = { ...read, replicas }
+      const away = { ...context, brokers: new Map([...context.brokers, [broker, 'down' as const]]) }
+      const snapshot = {
+        ...snapshotOf({ partitions: [state], brokers: [...away.brokers] }),
+        topicConfigs: away.topicConfigs,
+      }
+      const input = {
+        guide: guideOfNight(snapshot, [evidence]),
+        broker,
+        writtenOff: new Set<string>(),
+        noGoAhead: null,
+      }
+      const wipes = (['clean', 'unclean'] as const).some((stop) => {
+        const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, away)
+        return effect.kind === 'leads' && effect.broker === broker && isHarmful(effect, evidence)
+      })
+      if (wipes) expect(gateOf(input, [directory([evidence])]).open).toBe(false)
+    }),
+    { seed: 22, numRuns: 500 },
+  )
+})
+
+test('the blockers are those of checkStart; another leader or a write-off opens the gate', () => {
+  const { view, incident } = inputOf([copied]).guide
+  const shut = gateFor(copied)
+  expect(shut.blockers).toEqual(checkStart(view, incident, 1, [{ path: '/data/b', disks: 'emptied' }]))
+  expect(shut.holds).toMatchObject([{ reason: 'named', namedIn: ['ELR', 'last known ELR'], otherCopies: 'yes' }])
+  expect(gateFor(copied, { writtenOff: new Set(['orders-0']) })).toMatchObject({
+    open: true,
+    blockers: [],
+    writtenOff: [{ topic: 'orders' }],
+  })
+  expect(gateFor(led).open).toBe(true)
+  expect(gateFor(led, { noGoAhead: 'no' }).open).toBe(false)
+  expect(gateFor(evidenceOf(partition({ elr: null, lastKnownElr: null }), { 2: 90 })).holds).toMatchObject([
+    { reason: 'rolesUnknown' },
+  ])
+})
+
+test.each([
+  ['is empty', 0, 'onlyCopy'],
+  ['runs and does not report its log', null, 'silent'],
+])('a partition whose other replica %s has to be written off by name', (_, end, code) => {
+  const log = evidenceOf(partition(), { 2: end })
+  expect(gateFor(log).open).toBe(false)
+  expect(gateFor(log).blockers).toMatchObject([{ code }])
+  expect(gateFor(log, { writtenOff: new Set(['orders-0']) }).open).toBe(true)
+})
+
+test('where the contents were not noted, every offline partition of the broker counts', () => {
+  const elsewhere = evidenceOf(partition({ partition: 7, replicas: [2], elr: [2], lastKnownElr: [2] }), { 2: 5 })
+  const unknown = directory([])
+  const gate = gateOf(inputOf([copied, elsewhere]), [{ ...unknown, held: { ...unknown.held, source: 'unknown' } }])
+  expect(gate).toMatchObject({ open: false, heldUnknown: true, holds: [{ partition: 0 }] })
+})
+
+test('keeping one directory does not overrule that all disks were declared emptied', () => {
+  const all = { broker: 1, disks: 'emptied', logDir: null, mounts: [], at: new Date(0), by: 'operator' } as const
+  const declarations = [{ ...all, phase: 'down', lastLed: null } as const]
+  const kept = [directory([copied], 'intact')]
+  expect(gateOf(inputOf([copied]), kept).open).toBe(true)
+  expect(gateOf(inputOf([copied], { ...NOTHING_REMEMBERED, declarations }), kept).blockers).toMatchObject([
+    { code: 'wipes' },
+  ])
+})
