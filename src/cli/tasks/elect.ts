@@ -47,7 +47,7 @@ export async function refuseElection(
 }
 
 /** Applies a plan with progress on stderr. A signal ends it after the batch in progress. */
-export async function electWithProgress(
+async function electWithProgress(
   { output, interruption }: CommandContext,
   { cluster, readOnly, requestTimeoutMs, journals }: Connected,
   { plan, context, capabilities }: PlannedRecovery,

@@ -121,7 +121,7 @@ function measuredText({ measured, measuredIn, elected }: LossSums): string {
   return `${lossText(measured)}${part}`
 }
 
-export function summaryText({ summary }: RecoveryReport): string {
+function summaryText({ summary }: RecoveryReport): string {
   const parts = countsInWords(summary, numberText)
   return parts.length === 0 ? 'nothing to do' : parts.join(', ')
 }

@@ -9,13 +9,9 @@ import type { Situation } from './situation.js'
 /** What about a partition without a leader decides what has to come before a start. */
 export type Outlook = Pick<Situation, 'noneAlive' | 'onlyEmpty' | 'notRead' | 'brokersUp' | 'remembered'>
 
-/**
- * Its disk is known not to be the original one: that comes before everything else about that broker. `outlook` null: nothing can be elected now, and
- * what comes before its start is not to be advised.
- */
-export function seenEmptyText({ broker, seenAt, partitions }: SeenEmpty, outlook: Outlook | null): string {
-  const rescue =
-    outlook === null ? '' : ` ${rescueText(partitions, outlook)}; then start it, and it refills as a follower.`
+/** Its disk is known not to be the original one: that comes before everything else about that broker. */
+function seenEmptyText({ broker, seenAt, partitions }: SeenEmpty, outlook: Outlook): string {
+  const rescue = ` ${rescueText(partitions, outlook)}; then start it, and it refills as a follower.`
   const where = directoriesText(directoriesOf(partitions))
   return `Do NOT start broker ${broker}: at ${utcText(seenAt)} it was up with an EMPTY log of ${counted(partitions.length, 'partition')} that no other broker leads now${where}: ${someNames(partitions)}.${rescue} This is forgotten once it is in sync under another leader. It is untrue if its original disk is back.`
 }
@@ -67,14 +63,6 @@ export function electionsBeforeStarts(seenEmpty: readonly SeenEmpty[], outlook: 
   }
 }
 
-/** Where every broker that could be started first was seen empty itself. Null: there is an order. */
-export function noSafeOrderText(seenEmpty: readonly SeenEmpty[], outlook: Outlook): string | null {
-  const { noSafeOrder } = electionsBeforeStarts(seenEmpty, outlook)
-  if (noSafeOrder.length === 0) return null
-  const each = seenEmpty.map(({ broker, partitions }) => `broker ${broker} wipes ${someNames(partitions)}`)
-  return `No order of starts keeps everything: each of ${brokerList(noSafeOrder)} was seen empty where another may hold the records. First copy the directories of these partitions away from the stopped brokers. Then decide what to give up: started first, ${each.join('; ')}.`
-}
-
 function isHopeless(one: TopicPartition, { noneAlive, onlyEmpty }: Outlook): boolean {
   const name = partitionName(one)
   return noneAlive.has(name) || onlyEmpty.has(name)
@@ -112,7 +100,7 @@ function rescueText(partitions: readonly SeenEmptyPartition[], outlook: Outlook)
 }
 
 /** Electing comes first only where a broker that is up can be elected; elsewhere other replicas have to be back first. */
-export function electFirst(
+function electFirst(
   partitions: readonly TopicPartition[],
   { noneAlive, onlyEmpty, notRead }: Pick<Outlook, 'noneAlive' | 'onlyEmpty' | 'notRead'>,
 ): string {
@@ -126,26 +114,6 @@ export function electFirst(
     return `First elect ${count(electable)} of them${asFarAs}; for the other ${count(hopeless)} first ${others}`
   }
   return `${electable === 1 ? 'Elect this one first' : `Elect these ${count(electable)} first`}${asFarAs}`
-}
-
-/** Nothing waits for its emptied directories any more: its start costs nothing there, and is wanted for the others. */
-export function refillsText({ broker, seenAt, elected }: SeenEmpty): string {
-  const where = directoriesText(directoriesOf(elected))
-  return `Broker ${broker} was up with EMPTY logs of ${counted(elected.length, 'partition')} at ${utcText(seenAt)}${where}: it has no role in ${elected.length === 1 ? 'it' : 'them'} any more, and refills as a follower when it starts.`
-}
-
-/** What a start would do if the directory of partitions that were not seen empty was emptied, too. */
-export function emptiedToo(
-  broker: number,
-  partitions: readonly TopicPartition[],
-  outlook: Outlook & Pick<Situation, 'refills'>,
-): string | null {
-  if (partitions.length === 0) return null
-  const known = outlook.refills.some((one) => one.broker === broker)
-  const first = electFirst(partitions, outlook)
-  return known
-    ? `if a directory with one of these ${count(partitions.length)} was emptied, too (${someNames(partitions)}): do NOT start it. ${first}.`
-    : `if its disk was replaced, or you are unsure: do NOT start it. ${first}.`
 }
 
 function directoriesOf(partitions: readonly SeenEmptyPartition[]): string[] {

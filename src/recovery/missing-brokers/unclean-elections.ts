@@ -173,30 +173,6 @@ export function uncleanTopicsLines(topics: readonly string[], brokers: readonly 
   ]
 }
 
-/** Before any start: that the setting could not be read, and how to read it. One line each; none where it is known. */
-export function uncleanUnknownLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
-  const [first] = topics
-  if (first === undefined) return []
-  return [
-    `Unknown: whether ${SETTING} is on for ${topicList(topics)} (${topics.length === 1 ? 'its' : 'their'} configuration was not read). If it is, any start makes Kafka elect a replica with less. Check that first, and switch it off:`,
-    `  ${configsCommand(brokers)} --describe --all --entity-type topics --entity-name ${first} | grep ${SETTING}`,
-  ]
-}
-
-/** Before any start: that controllers may have their own value, and how to make it known. One line each; none where they have none. */
-export function uncleanByControllerLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
-  if (topics.length === 0) return []
-  return [
-    `Unknown: whether the controllers have ${SETTING} in their own server.properties. Brokers say that it is off for ${topicList(topics)}, but do not know the controllers' value, by which Kafka elects. If it is on there, any start makes Kafka elect a replica with less. Where you are not sure, first set it for ${topics.length === 1 ? 'the topic' : 'the topics'}:`,
-    ...switchOffCommands(topics, brokers).map((command) => `  ${command}`),
-  ]
-}
-
-/** The same where there is little room: `status` prints the rest. */
-export function uncleanByControllerShort(topics: readonly string[]): string[] {
-  return topics.length === 0 ? [] : ['Unknown: whether controllers allow unclean elections (status).']
-}
-
 /** Up to so many topics have a line each. */
 const LINES = 3
 

@@ -8,7 +8,6 @@ import { outcomeOfStart } from '../../../src/recovery/missing-brokers/if-started
 import { startFindings } from '../../../src/recovery/missing-brokers/start-advice.js'
 import {
   uncleanByController,
-  uncleanByControllerLines,
   uncleanTopicsLines,
   uncleanUnknown,
 } from '../../../src/recovery/missing-brokers/unclean-elections.js'
@@ -237,11 +236,5 @@ describe('unclean elections while the last leader is down', () => {
     expect(uncleanByController({ ...evidence.state, leader: 2 }, ofBroker, { quorum: quorum(100), brokers })).toBe(
       false,
     )
-    expect(uncleanByControllerLines(['u'], brokers)).toMatchObject([
-      expect.stringMatching(/^Unknown: whether the controllers .* off for topic u, /),
-      expect.stringMatching(
-        /^ {2}kafka-configs.sh .* --entity-name u --add-config unclean.leader.election.enable=false$/,
-      ),
-    ])
   })
 })
