@@ -32,7 +32,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(option('--dry-run', 'print the whole path; send nothing that writes'))
       .addOption(option('--yes', 'do not ask; stop at the first step that needs a decision'))
       .addOption(option('--accept <code,...>', `acknowledge these: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
-      .addOption(option('--step <id>', 'do only this step, if it is the next one'))
+      .addOption(option('--step <step-id>', 'do only this step, if it is the next one'))
       .addOption(option('--skip', 'with --step: leave this optional step out'))
       .addOption(
         option('--salvage <dir>', 'save records below this folder, not in the state folder', (dir) => resolve(dir)),

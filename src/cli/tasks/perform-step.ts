@@ -1,5 +1,4 @@
-import { record } from '../../guide/incident-stores.js'
-import { performStep } from '../../guide/perform.js'
+import { giveUpDisk, performStep } from '../../guide/perform.js'
 import type { Performer, StepEvent, StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
 import type { Step } from '../../recovery/advice/step.js'
@@ -17,18 +16,8 @@ export async function performWithProgress(
   { folders, maxBytesPerSecond }: PerformOptions,
 ): Promise<StepOutcome> {
   if (reading.connected === null) {
-    if (step.action.kind !== 'giveUp') throw reading.error
-    const at = new Date()
-    const { broker } = step.action
-    const text = `Gave up what only the disk of broker ${broker} holds.`
-    const { clusterId } = reading.guide.view.snapshot
-    await record(
-      ports,
-      clusterId,
-      { type: 'diskGivenUp', broker, at },
-      { type: 'step', step, result: 'done', text, at },
-    )
-    return { isDone: true, text, notes: [] }
+    if (step.kind !== 'giveUp') throw reading.error
+    return giveUpDisk(reading.guide, step, ports)
   }
   const { cluster, journals, readOnly, requestTimeoutMs, reportName } = reading.connected
   const progress = startProgress(output)

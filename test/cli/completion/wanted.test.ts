@@ -36,6 +36,8 @@ describe('where a word is being typed', () => {
     ['kafka-recovery salvage show saved --topic ', 'topic'],
     ['kafka-recovery salvage produce saved --to ', 'topic'],
     ['kafka-recovery status --profile ', 'profile'],
+    ['kafka-recovery declare --broker ', 'broker'],
+    ['kafka-recovery recover --step ', 'any'],
     ['kafka-recovery profiles remove ', 'profile'],
     ['kafka-recovery elect --plan ', 'file'],
     ['kafka-recovery elect --salvage ', 'dir'],
