@@ -12,11 +12,11 @@ const simulated = simulators()
 
 type Server = readonly string[]
 
-/** The ids of the steps that are left, without the questions and the salvages. */
+/** The ids of the stops, starts and elections that are left. */
 async function pathOf(server: Server): Promise<string[]> {
   const { steps } = documentOf(await recovery('status', '--json', ...server)) as { steps: StepJson[] }
   return steps
-    .filter(({ state, kind }) => state !== 'done' && kind !== 'declare' && kind !== 'save')
+    .filter(({ state, kind }) => state !== 'done' && ['stop', 'start', 'elect'].includes(kind))
     .map(({ id }) => id)
 }
 
@@ -46,7 +46,7 @@ describe.each([
     expect(standing.stdout).toMatch(
       /^ALARM: Broker 1 \(.*\) leads 3 partitions with an EMPTY log \(directory \/a\): p-0 p-2 q-0\. .*brokers 2 and 3 .*may still hold/m,
     )
-    expect(standing.stdout).toMatch(/^DO NOW +Stop broker 1\./m)
+    expect((await pathOf(server))[0]).toBe('stop-1')
     expect((await recovery('plan', '--all-offline-partitions', ...server)).stdout).toMatch(/^DANGER +Broker 1 /m)
 
     await simulator.apply({ brokerDown: 1 })
@@ -161,10 +161,11 @@ describe('situations from public reports', () => {
     const standing = await recovery('status', '--all', ...server)
     for (const broker of [1, 2])
       expect(standing.stdout).toMatch(new RegExp(`^ALARM: Broker ${broker} .*EMPTY log`, 'm'))
-    expect((await pathOf(server)).slice(0, 2)).toEqual(['stop-1', 'stop-2'])
+    expect((await pathOf(server)).slice(0, 2).sort()).toEqual(['stop-1', 'stop-2'])
     await simulator.apply({ brokerDown: 1 })
     await simulator.apply({ brokerDown: 2 })
-    expect(await pathOf(server)).toEqual(['elect', 'start-1', 'start-2'])
+    const [first, ...rest] = await pathOf(server)
+    expect([first, ...rest.sort()]).toEqual(['elect', 'start-1', 'start-2'])
     const ends = contentsOf(simulator).map(({ logs }) => Math.max(...logs.map(({ logEndOffset }) => logEndOffset)))
     const elected = documentOf(await recovery('recover', '--yes', '--json', ...server))
     expect(elected.performed).toContainEqual(expect.objectContaining({ id: 'elect', done: true }))

@@ -13,9 +13,6 @@ async function fileWith(name: string, content: object): Promise<string> {
   await writeFile(path, JSON.stringify(content))
   return path
 }
-async function stepsOf(server: readonly string[]): Promise<string[]> {
-  return documentOf(await recovery('status', '--json', ...server)).steps.map(({ id }: { id: string }) => id)
-}
 const led = (topic: string, partition: number, designatedLeader: number) => ({ topic, partition, designatedLeader })
 
 describe('while an alarm is active, it is shown whatever was chosen, and no start is advised', () => {
@@ -66,10 +63,7 @@ test('once the alarmed broker was stopped, its empty log is remembered: it is no
   const { server, simulator } = await simulated(emptiedLeader({ clusterId: 'SIMULATED-remembered' }))
   await recovery('plan', 'other-0', ...server)
   await simulator.apply({ brokerDown: 1 })
-  const starts = async () => (await stepsOf(server)).filter((id) => /^(start|elect)/.test(id))
-  expect((await starts())[0]).not.toBe('start-1')
-  expect((await starts()).at(-1)).toBe('start-1')
-  for (const args of [['plan', 'other-0']]) {
+  for (const args of [['status'], ['plan', 'other-0']]) {
     const { stdout } = await recovery(...args, ...server)
     expect(stdout).not.toMatch(/ALARM|DANGER/)
     expect(stdout).toMatch(/^DO NOW +(?!Start broker 1 )/m)

@@ -38,7 +38,7 @@ describe('status and failed log directories', () => {
     expect(stopped.stdout).toMatch(
       /SEEN BEFORE ITS BROKER WENT DOWN: 1 log directory .*\n {2}broker 1 \/data\/b: failed, first seen at \d{4}-\d\d-\d\d [\d:]+ UTC; it held 1 partition$/m,
     )
-    expect(stopped.stdout).toMatch(/^DO NOW +Declare the state /m)
+    expect(stopped.stdout).toMatch(/Declare the state [\s\S]*Start broker 1 with \/data\/b repaired/)
     expect(stopped.stdout).toMatch(/^summary: .*, 1 log directory seen failed or empty before, /m)
     expect(documentOf(await recovery('status', '--json', ...server)).seenFailedLogDirs).toMatchObject([
       { broker: 1, path: '/data/b', kind: 'failed', partitions: 1 },

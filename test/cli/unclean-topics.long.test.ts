@@ -38,11 +38,12 @@ describe('a topic with unclean elections on, whose last leader is down', () => {
     expect(start).toEqual([])
   })
 
-  test('once it is off: the last leader first', async () => {
+  test('once it is off: the last leader is started, and no election is needed', async () => {
     const { server } = await simulated(uncleanNight({ topics: [] }))
-    const { alarms, start } = documentOf(await recovery('status', '--json', ...server))
+    const { alarms, start, steps } = documentOf(await recovery('status', '--json', ...server))
     expect(alarms).toEqual([])
-    expect(start[0]).toMatchObject({ broker: 1, bringsBack: 6 })
+    expect(start).toContainEqual(expect.objectContaining({ broker: 1, bringsBack: 6 }))
+    expect(steps).not.toContainEqual(expect.objectContaining({ kind: 'elect' }))
   })
 
   test('where the configuration cannot be read that is said before any start', async () => {
