@@ -64,13 +64,14 @@ function timelineRow({ at, text, result }: AccountEntry): string[] {
 }
 
 function cutText(totals: IncidentTotals): string {
-  return `${unknownText(totals) === null ? '' : 'at least '}${offsetsText(totals.cut)}`
+  if (totals.unknown === 0) return offsetsText(totals.cut)
+  return totals.cut === 0 ? 'unknown' : `at least ${offsetsText(totals.cut)}`
 }
 
 function unknownText({ unknown, unreadBrokers }: IncidentTotals): string | null {
   const parts = [
-    ...(unknown === 0 ? [] : [`${counted(unknown, 'partition')} may have lost more`]),
-    ...(unreadBrokers.length === 0 ? [] : [`the disks of ${brokerList(unreadBrokers)} were not read`]),
+    ...(unknown === 0 ? [] : [`what ${counted(unknown, 'partition')} lost with replicas that were not read`]),
+    ...(unreadBrokers.length === 0 ? [] : [`records that ${brokerList(unreadBrokers)} had not replicated`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

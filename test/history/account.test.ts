@@ -30,7 +30,7 @@ test('the summary gives the totals, what is unknown and the salvage in three lin
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Cut: at least 20 offsets, 12 of them saved. Produced again: 8 records.',
-    'Unknown: 1 partition may have lost more; the disks of broker 3 were not read.',
+    'Unknown: what 1 partition lost with replicas that were not read; records that broker 3 had not replicated.',
     'Saved in /salvages/first',
   ])
   expect(accountSummary(accountOf(OPEN))).toEqual(['Cut: 0 offsets. Produced again: 0 records.'])
