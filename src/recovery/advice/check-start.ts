@@ -4,9 +4,10 @@ import { rangesOf } from '../incident/observe-partitions.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
 import type { LostRange } from '../planning/plan.js'
 import { withoutRanges } from '../planning/ranges.js'
-import { type Danger, findingsOf, type Risk } from './findings.js'
+import { type Danger, mayHold, type Risk } from './finding.js'
+import { findingsOf } from './findings.js'
 import { uncleanTopics } from './unclean-topics.js'
-import type { Case, World } from './world.js'
+import type { Case, Copy, World } from './world.js'
 
 /** Why a broker must not start yet. */
 export interface Blocker {
@@ -43,13 +44,13 @@ export function dangersOf(world: World, partition: Case): readonly Danger[] {
   )
 }
 
+function isUnreadHolder(copy: Copy): boolean {
+  return copy.access === 'away' && copy.log === null && !copy.hasFollowed && mayHold(copy)
+}
+
 /** Running brokers about which the operator has to say whether they came back with their data. */
-export function doubtedBrokers({ hosts, declared }: World, { state, copies, isDoubtful }: Case): number[] {
-  const isAtStake = copies.some(
-    ({ broker, access, returns, fate, log }) =>
-      access === 'away' && returns && fate !== 'lost' && log === null && hosts.get(broker)?.disks.isAsLastRead !== true,
-  )
-  if (!isDoubtful || !isAtStake) return []
+export function doubtedBrokers({ declared }: World, { state, copies, isDoubtful }: Case): number[] {
+  if (!isDoubtful || !copies.some(isUnreadHolder)) return []
   const suspects = copies.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
@@ -101,9 +102,8 @@ export function blockersOf(world: World, broker: number): Blocker[] {
  * A leader's log begins late, and a replica of the partition has lost its disk: either nothing was ever written, or an
  * empty log has led. That is too little to stop brokers for, so the unread disk has to be looked at.
  */
-function unexplained({ declared, hosts }: World, { state, copies, isDoubtful }: Case, broker: number): Risk[] {
+function unexplained({ declared }: World, { state, copies, isDoubtful }: Case, broker: number): Risk[] {
   if (!isDoubtful || state.leader === null || !state.replicas.some((id) => declared.emptied.has(id))) return []
-  const copy = copies.find((candidate) => candidate.broker === broker)
-  const isUnread = copy?.log === null && copy.fate !== 'lost' && hosts.get(broker)?.disks.isAsLastRead !== true
+  const isUnread = copies.some((copy) => copy.broker === broker && isUnreadHolder(copy))
   return isUnread ? [{ code: 'unreadDisk', holder: broker }] : []
 }

@@ -141,7 +141,15 @@ function soleCases({ view, cases, hosts }: World, broker: number): Case[] {
       const copies = state.replicas.map((id): Copy => {
         const access = isUp(id) && !state.offlineReplicas.includes(id) ? 'live' : 'away'
         const returns = hosts.get(id)?.disks.returns ?? true
-        const nothing = { log: null, held: null, source: null, isRefilled: false, isSuspect: false, isOwed: false }
+        const nothing = {
+          log: null,
+          held: null,
+          source: null,
+          isRefilled: false,
+          isSuspect: false,
+          hasFollowed: false,
+          isOwed: false,
+        }
         return { broker: id, access, returns, fate: 'kept', ...nothing }
       })
       const alone = { ...state, leader: broker, isr: [broker] }

@@ -37,6 +37,8 @@ export interface Copy {
   readonly isRefilled: boolean
   /** It is refilled or has shrunk: a role no longer proves that it has the committed records. */
   readonly isSuspect: boolean
+  /** It followed the partition's leader until a step stopped its broker, so it holds nothing of its own. */
+  readonly hasFollowed: boolean
   /** It may hold records that no one has read and that the leader lacks. */
   readonly isOwed: boolean
 }
@@ -199,6 +201,7 @@ function copyOf(
     source: reported !== null ? 'broker' : isOnDisk ? 'disk' : null,
     isRefilled,
     isSuspect: isRefilled || seen?.hasShrunk === true,
+    hasFollowed: isAway && held === null && disks.wasOnline(state),
     // Producers may have written to an emptied leader between its last salvage and its stop.
     isOwed:
       isAway &&

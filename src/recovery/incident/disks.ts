@@ -22,6 +22,8 @@ export interface BrokerDisks {
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
   readonly isGivenUp: boolean
+  /** Whether the replica was online until a step stopped the broker, and so had followed its leader. */
+  wasOnline(partition: TopicPartition): boolean
   /** `seen`: the replica's log as it was last read, which names its directory. */
   fateOf(partition: TopicPartition, seen: SeenLog | undefined): Fate
 }
@@ -81,6 +83,8 @@ function disksOf(
     mounts,
     unreadMounts: mounts.filter((path) => handled?.read.includes(path) !== true),
     isGivenUp: handled?.isGivenUp === true,
+    wasOnline: (partition) =>
+      whole?.by === 'stop' && ![...failed.values()].some((held) => held.has(partitionName(partition))),
     fateOf(partition, seen) {
       if (whole !== undefined && whole.disks !== 'intact') return FATES[whole.disks]
       const fate = fateInDirectory(partition, seen)

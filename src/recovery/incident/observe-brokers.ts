@@ -5,6 +5,7 @@ import {
   lastLeader,
   partitionName,
 } from '../../cluster/snapshot.js'
+import { findPartition } from '../diagnosis/diagnosis.js'
 import type { AlarmCode } from '../missing-brokers/alarm.js'
 import { type Declaration, declaredBrokers } from '../missing-brokers/declarations.js'
 import type { FailedDir, Incident, Progress, TimelineEntry } from './record.js'
@@ -60,7 +61,10 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
     !isUnavailable(id) &&
     progress.brokers.some((broker) => broker.id === id && broker.state === 'down') &&
     !declaredBrokers(declarations).emptied.has(id) &&
-    snapshot.partitions.every(({ leader, replicas }) => leader === null || leader === id || !replicas.includes(id))
+    snapshot.partitions.every((state) => {
+      const wasOffline = (): boolean => findPartition(progress.partitions, state)?.state?.leader === null
+      return !state.replicas.includes(id) || state.leader === null || (state.leader === id && wasOffline())
+    })
   const entries: TimelineEntry[] = [
     ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
     ...snapshot.brokers.flatMap(({ id, state }) => {

@@ -200,10 +200,10 @@ function withLogs(
   const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
-    watched.logs.length > 0 &&
+    watched.state?.leader === null &&
     earlier(broker) === undefined &&
-    read.some((log) => log.broker === broker) &&
-    !wasEmptied(broker, state, readLog(broker, evidence)) &&
+    read.some((log) => log.broker === broker && log.logEndOffset > 0) &&
+    !wasEmptied(broker, state, null) &&
     !emptiedLeaders(state, evidence, knowledge).includes(broker)
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
   return {

@@ -1,5 +1,5 @@
 import { byTopicPartition, isCountedOn, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
-import { type Declaration, isPending } from '../missing-brokers/declarations.js'
+import { type Declaration, declaredBrokers, isPending } from '../missing-brokers/declarations.js'
 import { withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { mergeRanges } from '../planning/ranges.js'
 import type { IncidentEvent } from './event.js'
@@ -188,13 +188,20 @@ function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRea
     }
   })
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  const found = new Set(whole.map(partitionName))
+  const isAllRead =
+    whole.length === logs.length &&
+    !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
+    progress.partitions.every(
+      ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
+    )
   return {
     remembered: withoutUnread(incident, broker, whole),
     progress: {
       ...progress,
       partitions,
       disks: withDisk(progress, broker, (disk) => ({ ...disk, read: [...new Set([...disk.read, ...mounts])] })),
-      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || whole.length < logs.length),
+      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
     },
   }
 }

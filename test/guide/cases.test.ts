@@ -1,0 +1,118 @@
+import { describe, expect, test } from 'vitest'
+import { scenarioOf } from '../simulator/client.js'
+import type { Incident } from './incident.js'
+import { modelProgram } from './model-program.js'
+import { runRobot } from './robot.js'
+import type { Fate, Move } from './world.js'
+
+// Whole recoveries to read: a cluster, what happened to it, and the steps that the robot is given. The oracle judges
+// each as it does the seeded ones.
+
+interface Case {
+  /** The assignment of each partition of topic t. Each replica is in /a, or in the directory after its id. */
+  readonly partitions: readonly (readonly (number | readonly [number, string])[])[]
+  readonly config?: Record<string, string>
+  readonly history: readonly Move[]
+  readonly mountsIntact?: boolean
+  readonly steps: string
+}
+
+const write = (records: number, partition = 0): Move => ({ appendRecords: { topic: 't', partition, records } })
+const stop = (broker: number): Move => ({ brokerDown: broker })
+const kill = (broker: number): Move => ({ brokerDown: { broker, kill: true } })
+const start = (broker: number): Move => ({ brokerUp: broker })
+const fate = (broker: number, is: Fate, path?: string): Move => ({ fate: { broker, is, ...(path ? { path } : {}) } })
+const replace = (broker: number, path = '/a'): Move => ({ replaceLogDir: { broker, path, electedAtOnce: true } })
+
+/** Brokers 1, 2 and 3 are left with 15, 13 and 10 records, and all are down. */
+const LAGGING = [write(10), stop(3), write(3), stop(2), write(2), kill(1)]
+
+const CASES: Record<string, Case> = {
+  'a last leader that returns needs no election, and live logs are saved first': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, start(2), start(3)],
+    steps: 'save declare start',
+  },
+  'a last leader that is gone is passed over': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, start(2), start(3), fate(1, 'gone')],
+    steps: 'save declare elect',
+  },
+  'a readable disk gives what the elected log lacks': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, start(2), start(3), fate(1, 'readable')],
+    steps: 'save declare inspect elect save produce',
+  },
+  'an emptied last leader starts only after the election': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, start(2), start(3), fate(1, 'emptied')],
+    steps: 'save declare declare elect giveUp start',
+  },
+  'an emptied leader that took writes is saved and stopped before any other start': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, replace(1), start(1), write(4)],
+    steps:
+      'declare disableUnclean save stop declare declare start start elect declare giveUp start produce restoreUnclean',
+  },
+  'a broker with one emptied directory keeps the lead of what its other one holds': {
+    partitions: [
+      [1, 2],
+      [[1, '/b'], 2],
+    ],
+    history: [write(5), write(5, 1), stop(2), write(3), write(3, 1), kill(1), start(2), fate(1, 'emptied', '/b')],
+    mountsIntact: true,
+    steps: 'save declare inspect elect giveUp start',
+  },
+  'unclean election is off while replicas return, and on again afterwards': {
+    partitions: [[1, 2], [3]],
+    config: { 'unclean.leader.election.enable': 'true' },
+    history: [write(5), stop(2), write(3), kill(1)],
+    steps: 'disableUnclean declare declare start save start restoreUnclean',
+  },
+  'the only copy is saved from its disk before the partition comes back empty': {
+    partitions: [[1], [2]],
+    history: [write(5), kill(1), fate(1, 'readable')],
+    steps: 'declare inspect save recreate produce',
+  },
+  'replicas move off brokers that are gone until min ISR holds': {
+    partitions: [[1, 2], [3, 2]],
+ config: { 'min.insync.replicas': '2' },
+    history: [write(5), kill(1), fate(1, 'gone')],
+    steps: 'declare reassign',
+  },
+  'a failed directory that is repaired brings its only copy back': {
+    partitions: [[[1, '/b']], [2]],
+    history: [write(5), { failLogDir: { broker: 1, path: '/b' } }],
+    steps: 'declare stop start',
+  },
+}
+
+function incidentOfCase({ partitions, config = {}, history, mountsIntact = false }: Case): Incident {
+  const healthy = partitions.map((replicas, partition) => {
+    const placed = replicas.map((replica) => (typeof replica === 'number' ? ([replica, '/a'] as const) : replica))
+    const assignment = placed.map(([broker]) => broker)
+    const logs = placed.map(([broker, logDir]) => [
+      broker,
+      { logDir, logStartOffset: 0, logEndOffset: 0, epochs: [[0, 0]] },
+    ])
+    return {
+      partition,
+      assignment,
+      leader: assignment[0]!,
+      leaderEpoch: 0,
+      isr: assignment,
+      logs: Object.fromEntries(logs),
+    }
+  })
+  const brokers = [1, 2, 3].map((id) => ({ id, logDirs: ['/a', '/b'] }))
+  const scenario = scenarioOf({ brokers, topics: [{ name: 't', config, partitions: healthy }] })
+  const quiet = { offlineRecords: [], hasProducers: false, balancesLeaders: false, mishaps: [] }
+  return { seed: 0, mode: 'elr', scenario, history, mountsIntact, ...quiet }
+}
+
+describe('the steps of a recovery', () => {
+  test.each(Object.entries(CASES))('%s', async (_, recovery) => {
+    const { steps, failures, story } = await runRobot(incidentOfCase(recovery), modelProgram)
+    expect({ steps: steps.join(' '), failures }, story).toEqual({ steps: recovery.steps, failures: [] })
+  })
+})
