@@ -30,7 +30,7 @@ afterAll(async () => {
 
 it.each(commands)('$document: $command', async ({ command }) => {
   // Some commands want a person: a confirmation is given as scripts give it.
-  const asked = / (elect|restore|salvage produce) /.test(command) && !command.includes('--dry-run')
+  const asked = / (elect|recover|restore|salvage produce) /.test(command) && !command.includes('--dry-run')
   const { exitCode, stderr } = await execa('bash', ['-c', inRoot(asked ? `${command} --yes` : command)], {
     cwd: folder,
     env: { SERVERS: simulator.bootstrapServers, KAFKA_RECOVERY_HOME: join(folder, 'home') },
