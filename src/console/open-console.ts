@@ -183,12 +183,12 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     stopListening()
     stopNotes()
     stopSteps()
-    steps.stop()
     stopWatching()
     notes.stop()
     repairs.keeper.stop()
     live.stop()
     watcher.stop()
+    await steps.stop()
   }
 }
 

@@ -57,7 +57,8 @@ export interface LiveSteps {
   outdate(): void
   /** The steps from a reading that begins now, for the check before a write. Rejects if the cluster cannot be read. */
   readNow(): Promise<Guide | LiveGuide>
-  stop(): void
+  /** Resolves when it writes to the record no more. A reading in progress is not waited for. */
+  stop(): Promise<void>
 }
 
 /** What the console has from `recover`, so that both show and run the same for a step. */

@@ -6,12 +6,16 @@ import { errorText } from '../../text/error-text.js'
 export interface FollowedStore<T> extends ClusterStore<T> {
   /** Whether another writer has changed the facts since the last call, or they became readable or unreadable. */
   takeChange(clusterId: string): Promise<boolean>
+  /** Refuses further updates. Resolves when the one in progress has ended. */
+  close(): Promise<void>
 }
 
 /** `factsOf`: the part of a value that counts as a change. */
 export function followStore<T>(store: ClusterStore<T>, factsOf: (value: T) => unknown): FollowedStore<T> {
   type Loaded = { readonly value: T } | { readonly problem: string }
   let known: Loaded | null = null
+  let writing: Promise<unknown> = Promise.resolve()
+  let isClosed = false
   const isKnown = (now: Loaded): boolean => {
     if (known === null) return true
     if ('problem' in now || 'problem' in known) return isDeepStrictEqual(now, known)
@@ -20,13 +24,20 @@ export function followStore<T>(store: ClusterStore<T>, factsOf: (value: T) => un
   return {
     load: (clusterId) => store.load(clusterId),
     async update(clusterId, change) {
+      if (isClosed) throw new Error('the console was left')
       let wasKnown = false
-      const value = await store.update(clusterId, (kept) => {
+      const updated = store.update(clusterId, (kept) => {
         wasKnown = isKnown({ value: kept })
         return change(kept)
       })
+      writing = updated.catch(() => {})
+      const value = await updated
       if (wasKnown) known = { value }
       return value
+    },
+    async close() {
+      isClosed = true
+      await writing
     },
     async takeChange(clusterId) {
       const now = await store.load(clusterId).then(

@@ -100,10 +100,11 @@ class FollowedSteps implements LiveSteps {
     return this.#inTurn(() => this.#read({}))
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancelRest?.()
     this.#listeners.clear()
+    await Promise.all([this.#memory.close(), this.#progress.close()])
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

@@ -95,7 +95,7 @@ export class NightConsole {
     const stops = [night.watcher.subscribe(changed), live.subscribe(changed), steps.subscribe(changed)]
     this.#stop = () => {
       for (const stop of stops) stop()
-      steps.stop()
+      void steps.stop()
       live.stop()
     }
   }

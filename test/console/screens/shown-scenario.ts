@@ -83,7 +83,7 @@ export async function dataOf(
       const now = new Date(watcher.current().snapshot!.readAt.getTime() + 12_000)
       return asRead(firstData(place, readers, now), readers)
     } finally {
-      steps.stop()
+      await steps.stop()
       live.stop()
       watcher.stop()
       await cluster.close()

@@ -32,7 +32,7 @@ async function watched(tookMs = 0) {
   await current()
   const intact = () =>
     declare(steps.current().guide!, { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false }, ports)
-  return { night, steps, state, rests, current, intact }
+  return { night, steps, state, rests, current, intact, ports }
 }
 
 describe('the steps of a watched cluster', () => {
@@ -70,6 +70,20 @@ describe('the steps of a watched cluster', () => {
     rests[0]?.end()
     await current()
     expect(steps.current().guide?.steps.map(({ id }) => id)).toContain('declare-2')
+  })
+
+  it('write nothing to the record once they are stopped, also from a reading in progress', async () => {
+    const { night, steps, state, ports } = await watched()
+    const before = await ports.progress.load('night')
+    const reading = held()
+    state.hold = reading.promise
+    night.brokers.set(2, 'down')
+    night.alter('a-0', { offlineReplicas: [1, 2] }).show()
+    await expect.poll(() => state.readings).toBe(2)
+    await steps.stop()
+    reading.release()
+    await settled()
+    expect(await ports.progress.load('night')).toBe(before)
   })
 
   it('are unknown, with the reason, while the cluster cannot be read', async () => {
