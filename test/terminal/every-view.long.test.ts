@@ -75,7 +75,7 @@ describe('a bad night', () => {
         press(['\r', 'IF THIS LEADS'], ['v', 'Type y to read records'], ['y\r', /1,844 +1 /]),
       ),
     ],
-    ['alarm', press(['', 'ALARM, broker 6'], ['!', 'Stop broker 6.'])],
+    ['recovery', press(['', 'ALARM, broker 6'], ['!', 'Stop broker 6.'])],
     ['log-dirs', press(['', '[2]Log dirs 1'], ['2', /\/data\/b +FAILED/])],
     ['dir', ways(failedDir, press(['o', 'offline because of 3 /data/b']))],
     ['repair', failedDirRepair],

@@ -78,9 +78,9 @@ describe('the whole job', () => {
       expect(started.leaderOf('orders', 0)).toBe(4)
       // The others see it too, at once.
       await screen.waitFor('[1]Partitions 8')
-      // What only their disks hold is deleted when they start: how it is saved stands at the end.
-      screen.send('/MOUNTED_DIR\r')
-      await screen.waitFor('--log-dir MOUNTED_DIR')
+      // What only their disks hold is deleted when they start: the end of the report says so, and names the steps.
+      screen.send('/Only its disk\r')
+      await screen.waitFor('Only its disk may hold records of')
 
       const [report = ''] = readdirSync(join(started.home, 'reports'))
       expect(statSync(join(started.home, 'reports', report)).mode & 0o777).toBe(0o600)

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { afterEach, expect, inject, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type ScreenProgram, startProgram } from './harness/screen-program.js'
@@ -28,7 +29,8 @@ async function take(screen: ScreenProgram, title: string): Promise<void> {
 
 it("finishes the default demo with Enter, the typed texts and the profile's commands", async () => {
   const { home } = await night('emptied-leader')
-  const program = [join(inject('packageRoot'), 'bin/kafka-recovery.js'), 'demo', '--refresh-ms', '300']
+  const bin = join(inject('packageRoot'), 'bin/kafka-recovery.js')
+  const program = [bin, 'demo', '--refresh-ms', '300']
   const screen = startProgram(process.execPath, program, { env: { KAFKA_RECOVERY_HOME: home } })
   ends.push(() => screen.dispose())
   await screen.waitFor('DO NOW')
@@ -37,6 +39,7 @@ it("finishes the default demo with Enter, the typed texts and the profile's comm
   const asked = (lines: readonly string[]) => /^Type(: .*| one of)/m.exec(lines.join('\n'))?.[1]?.trim() ?? null
   const typed: string[] = []
   for (let step = next(await screen.waitFor((lines) => next(lines) !== null)); step !== 'No step is left'; ) {
+    expect(typed.length, typed.join()).toBeLessThan(25)
     const taken = step
     screen.send('\r')
     for (let last: string | null = null; step === taken; ) {
@@ -47,6 +50,11 @@ it("finishes the default demo with Enter, the typed texts and the profile's comm
       if (last === null) step = next(lines)
       else {
         typed.push(last === 'one of' ? 'intact' : last.slice(2))
+        // The repair on the host, which no command of the profile does.
+        if (typed.at(-1) === 'start broker 3') {
+          const [, control = ''] = /--control (\S+)/.exec(flat(lines)) ?? []
+          await execa(process.execPath, [bin, 'simulate-control', '--control', control, 'repair-dir', '3', '/data/b'])
+        }
         screen.send(`${typed.at(-1)}\r`)
       }
     }
