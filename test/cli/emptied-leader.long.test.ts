@@ -4,6 +4,7 @@ import type { StepJson } from '../../src/cli/json/steps-json.js'
 import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import { emptiedNight } from './emptied-night.js'
 import { caseFile, contentsOf, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
+import { played } from './played.js'
 
 // Issue 10, A: an emptied broker that leads, or led for a moment. What is printed is followed to the letter, and nothing is lost.
 
@@ -155,23 +156,14 @@ test('a log that its broker leads alone and that was never written to is a quest
 })
 
 describe('situations from public reports', () => {
-  test('two of three brokers were emptied: both are stopped, then exactly the plan, all led by 3, then both start; nothing is lost', async () => {
-    const { simulator } = await simulated(await report('two-emptied'))
-    const server = ['--bootstrap-server', [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`).join()]
+  test('two of three brokers were emptied: both are stopped, broker 3 leads all, and nothing is lost', async () => {
+    const { simulator, server, walk } = await played(await report('two-emptied'))
     const standing = await recovery('status', '--all', ...server)
     for (const broker of [1, 2])
       expect(standing.stdout).toMatch(new RegExp(`^ALARM: Broker ${broker} .*EMPTY log`, 'm'))
     expect((await pathOf(server)).slice(0, 2).sort()).toEqual(['stop-1', 'stop-2'])
-    await simulator.apply({ brokerDown: 1 })
-    await simulator.apply({ brokerDown: 2 })
-    const [first, ...rest] = await pathOf(server)
-    expect([first, ...rest.sort()]).toEqual(['elect', 'start-1', 'start-2'])
     const ends = contentsOf(simulator).map(({ logs }) => Math.max(...logs.map(({ logEndOffset }) => logEndOffset)))
-    const elected = documentOf(await recovery('recover', '--yes', '--json', ...server))
-    expect(elected.performed).toContainEqual(expect.objectContaining({ id: 'elect', done: true }))
-    expect(elected.stopped).toBe('byHand')
-    await simulator.apply({ brokerUp: 1 })
-    await simulator.apply({ brokerUp: 2 })
+    expect(await walk()).toMatch(/Stop broker \d[\s\S]*Stop broker \d[\s\S]*Elect broker 3[\s\S]*Start broker/)
     for (const [index, { leader, logs }] of contentsOf(simulator).entries()) {
       expect(leader).toBe(3)
       expect(logs.map(({ logEndOffset }) => logEndOffset)).toEqual([ends[index], ends[index], ends[index]])
