@@ -1,0 +1,67 @@
+import type { TestCluster } from '../harness/cluster.js'
+import type { JavaClients } from '../harness/java-clients.js'
+import type { DivergedPartition } from '../harness/partition-writer.js'
+
+/** The acknowledged records of a partition that were on a usable disk. */
+export interface Owed {
+  readonly topic: string
+  readonly partition: number
+  readonly values: readonly string[]
+}
+
+/** What these brokers hold of each partition. */
+export function heldBy(partitions: readonly DivergedPartition[], brokers: readonly number[]): Owed[] {
+  return partitions.map(({ topic, partition, logs }) => ({
+    topic,
+    partition,
+    values: [...new Set(brokers.flatMap((id) => logs.get(id) ?? []))],
+  }))
+}
+
+const PROBE = 'after-the-recovery'
+
+/** Looks at a cluster through Kafka's own clients. */
+export class Auditor {
+  constructor(
+    private readonly java: JavaClients,
+    private readonly kafka: TestCluster,
+  ) {}
+
+  /** The topic's own settings as NAME=VALUE, sorted. */
+  overrides(topic: string): Promise<string[]> {
+    return this.#ask(topic, 'overrides')
+  }
+
+  async deleteTopic(topic: string): Promise<void> {
+    await this.#ask(topic, 'delete')
+  }
+
+  /** Empty: every partition has a leader, takes a write with acks=all, and holds exactly its records, each once. */
+  async faults(owed: readonly Owed[]): Promise<string[]> {
+    const faults: string[] = []
+    for (const { topic, partition, values } of owed) {
+      const name = `${topic}-${partition}`
+      const view = (await this.kafka.describe(topic)).find((one) => one.partition === partition)
+      if (view === undefined || view.leader < 0) {
+        faults.push(`${name} has no leader`)
+        continue
+      }
+      // The write comes first: once it is acknowledged, the high watermark is past every earlier record.
+      await this.#ask(topic, `write ${partition} ${PROBE}`)
+      const read = await this.#ask(topic, `read ${partition}`)
+      const wanted = [...values, PROBE]
+      const missing = wanted.filter((value) => !read.includes(value))
+      const surplus = read.filter((value, at) => !wanted.includes(value) || read.indexOf(value) < at)
+      if (missing.length > 0) faults.push(`${name} lacks ${missing.length} records, from "${missing[0]}" on`)
+      if (surplus.length > 0) faults.push(`${name} has ${surplus.length} records too many, from "${surplus[0]}" on`)
+    }
+    return faults
+  }
+
+  async #ask(topic: string, command: string): Promise<string[]> {
+    const servers = this.kafka.brokers.filter(({ isRunning }) => isRunning).map(({ port }) => `127.0.0.1:${port}`)
+    const [outcome, ...results] = (await this.java.ask(`${servers.join()} ${topic} ${command}`)).split('\t')
+    if (outcome !== 'ok') throw new Error(`${topic}: ${command}: ${outcome}`)
+    return results
+  }
+}

@@ -1,0 +1,99 @@
+import { existsSync } from 'node:fs'
+import { mkdtemp } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
+import type { IncidentTotals } from '../../../src/recovery/incident/totals.js'
+import { type ClusterOptions, startCluster, type TestCluster, type TopicToCreate } from '../harness/cluster.js'
+import { type JavaClients, startJavaClients } from '../harness/java-clients.js'
+import type { Settings } from '../harness/server-properties.js'
+import { until } from '../harness/until.js'
+import { Auditor, type Owed } from './audit.js'
+import { Robot } from './robot.js'
+import { Site } from './site.js'
+
+const VERSION = '4.4.0'
+
+/** One incident on a cluster whose brokers all run, and which has no topic. */
+export class Stage {
+  readonly kafka: TestCluster
+  readonly transcript: string[] = []
+  readonly #topics: TopicToCreate[] = []
+  readonly #startedAt = Date.now()
+
+  constructor(
+    readonly site: Site,
+    readonly auditor: Auditor,
+  ) {
+    this.kafka = site.kafka
+  }
+
+  /** A topic of two partitions for the incident to create. It is checked at the end, and deleted. */
+  topic(name: string, replicas: readonly number[], config: Settings = {}): TopicToCreate {
+    const topic = { name, assignment: [replicas, replicas], config }
+    this.#topics.push(topic)
+    return topic
+  }
+
+  /** An operator with a fresh state folder. */
+  async robot(connection: readonly string[] = ['--bootstrap-server', this.kafka.bootstrapServers]): Promise<Robot> {
+    const home = await mkdtemp(join(this.kafka.folder, 'home-'))
+    return new Robot(this.site, home, connection, (line) => this.log(line))
+  }
+
+  log(line: string): void {
+    this.transcript.push(`${((Date.now() - this.#startedAt) / 1_000).toFixed(1)} s ${line}`)
+  }
+
+  /** The records are back, the topics are set as they were created, and the account of the incident is right. */
+  async expectRecovered(robot: Robot, owed: readonly Owed[], totals: Partial<IncidentTotals>): Promise<void> {
+    expect(await this.auditor.faults(owed)).toEqual([])
+    for (const { name, config = {} } of this.#topics) {
+      const own = Object.entries(config).map(([key, value]) => `${key}=${value}`)
+      await expect.poll(() => this.auditor.overrides(name)).toEqual(own.sort())
+    }
+    const account = JSON.parse(await robot.succeed('incident', 'show', '--json'))
+    this.log(JSON.stringify([account.totals, account.partitions]))
+    expect(account.totals).toMatchObject(totals)
+    expect(account.finishedAt).not.toBeNull()
+  }
+
+  /** Until the logs are gone from the disks, since Kafka places new replicas by the number of logs in each directory. */
+  async deleteTopics(): Promise<void> {
+    const logDirs = this.kafka.brokers.filter(({ isRunning }) => isRunning).flatMap((broker) => broker.logDirs)
+    for (const { name, assignment } of this.#topics) {
+      await this.auditor.deleteTopic(name)
+      const paths = logDirs.flatMap((dir) => assignment.map((_, partition) => join(dir, `${name}-${partition}`)))
+      await until(`${name} to be deleted`, () => {
+        const left = paths.filter((path) => existsSync(path))
+        return left.length === 0 ? { done: undefined } : { seen: left }
+      })
+    }
+  }
+}
+
+/** Gives each test of the suite a stage. They share one cluster, which is only replaced after a failure. */
+export function sharedCluster(options: Omit<ClusterOptions, 'version'>): () => Stage {
+  let java: JavaClients
+  let site: Site | null = null
+  let stage: Stage
+  beforeAll(async () => {
+    java = await startJavaClients(VERSION, 'Auditor')
+  })
+  beforeEach(async () => {
+    site ??= new Site(await startCluster({ version: VERSION, ...options }))
+    stage = new Stage(site, new Auditor(java, site.kafka))
+    await site.startAll()
+  })
+  afterEach(async ({ task }) => {
+    const hasFailed = task.result?.state === 'fail'
+    if (hasFailed || process.env.SHOW_STEPS) console.log(`${task.name}\n${stage?.transcript.join('\n')}`)
+    if (!hasFailed) return stage.deleteTopics()
+    await site?.kafka.dispose()
+    site = null
+  })
+  afterAll(async () => {
+    await site?.kafka.dispose()
+    await java?.stop()
+  })
+  return () => stage
+}

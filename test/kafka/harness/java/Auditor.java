@@ -1,0 +1,83 @@
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * Kafka's own clients, which check a topic after a recovery. Each input line is SERVERS TOPIC COMMAND. It is answered with
+ * one line: "ok" and the results, all separated by tabs, or the exception. The commands:
+ * read PARTITION          the values that a read_committed consumer gets
+ * write PARTITION VALUE   with acks=all
+ * overrides               NAME=VALUE of each setting of the topic itself
+ * delete                  deletes the topic
+ */
+public final class Auditor {
+    public static void main(String[] args) throws Exception {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            try {
+                System.out.println("ok" + run(line.split(" ")).stream().map(one -> "\t" + one).collect(Collectors.joining()));
+            } catch (Exception error) {
+                System.out.println(error.toString().replace('\n', ' '));
+            }
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static List<String> run(String[] words) throws Exception {
+        Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", words[0]));
+        String topic = words[1];
+        switch (words[2]) {
+            case "read" -> {
+                return read(config, new TopicPartition(topic, Integer.parseInt(words[3])));
+            }
+            case "write" -> {
+                config.putAll(Map.of("acks", "all", "linger.ms", 0, "delivery.timeout.ms", 60_000));
+                try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+                    producer.send(new ProducerRecord<>(topic, Integer.parseInt(words[3]), null, words[4])).get();
+                }
+            }
+            case "overrides" -> {
+                try (Admin admin = Admin.create(config)) {
+                    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+                    return admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
+                        .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                        .map(entry -> entry.name() + "=" + entry.value()).sorted().toList();
+                }
+            }
+            case "delete" -> {
+                try (Admin admin = Admin.create(config)) {
+                    admin.deleteTopics(List.of(topic)).all().get();
+                }
+            }
+            default -> throw new IllegalArgumentException(words[2]);
+        }
+        return List.of();
+    }
+
+    private static List<String> read(Map<String, Object> config, TopicPartition partition) {
+        config.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", 20));
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            List<String> values = new ArrayList<>();
+            while (consumer.position(partition) < end) {
+                consumer.poll(Duration.ofMillis(200)).forEach(record -> values.add(record.value()));
+            }
+            return values;
+        }
+    }
+}
