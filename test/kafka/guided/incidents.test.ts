@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { leaveLongerLogOnOlderEpoch, leaveTwoBehind } from '../harness/diverge.js'
-import { reachEmptiedLeader, untilReplicaOnline } from '../harness/emptied-leader.js'
+import { untilReplicaOnline } from '../harness/emptied-leader.js'
+import { expectInOrder } from '../harness/open-steps.js'
 import { PartitionWriter } from '../harness/partition-writer.js'
 import { heldBy, type Owed } from './audit.js'
 import { saveProfile } from './host-commands.js'
-import type { Robot } from './robot.js'
 import { type Stage, sharedCluster } from './stage.js'
 
 // Every topic has two partitions, so a total is twice the number of one partition unless one directory is affected.
@@ -15,14 +15,6 @@ const NOTHING_CUT = { cut: 0, saved: 0, produced: 0 }
 
 function allBack(records: number): typeof NOTHING_CUT {
   return { cut: records, saved: records, produced: records }
-}
-
-function expectInOrder({ did }: Robot, ...steps: readonly string[]): void {
-  let from = 0
-  for (const step of steps) {
-    from = did.indexOf(step, from) + 1
-    expect(from, `${steps.join(', ')} in this order among ${did.join(', ')}`).toBeGreaterThan(0)
-  }
 }
 
 /** Logs of 15, 13 and 10 records, all brokers down. Broker 1 returns with the directory of partition 0 emptied, and leads. */
@@ -59,7 +51,7 @@ describe('three brokers, with ELR', () => {
     const robot = await stage.robot(['--bootstrap-server', `127.0.0.1:${stage.kafka.broker(1).port}`])
     await robot.follow()
     await stage.expectRecovered(robot, owed, allBack(4))
-    expectInOrder(robot, 'save', 'stop 1', 'start 2', 'elect', 'start 1', 'produce')
+    expectInOrder(robot.did, 'save', 'stop 1', 'start 2', 'elect', 'start 1', 'produce')
   })
 
   test('the check fails for an operator who starts every broker instead', async () => {
@@ -76,8 +68,9 @@ describe('three brokers, with ELR', () => {
     await stage.kafka.start(2, 3)
     const colleague = await stage.robot()
     await colleague.follow()
-    await stage.expectRecovered(colleague, owed, allBack(4))
-    expectInOrder(colleague, 'declare 1', 'elect', 'start 1')
+    // Nothing shows which partition the emptied directory held, so broker 2 leads both, and 4 + 6 records are cut.
+    await stage.expectRecovered(colleague, owed, allBack(10))
+    expectInOrder(colleague.did, 'declare 1', 'elect', 'start 1')
   })
 
   test('diverged logs are saved before the last leader returns, and a colleague imports the incident', async () => {
@@ -96,12 +89,22 @@ describe('three brokers, with ELR', () => {
 
   test('an emptied last leader is up and has not been elected yet', async () => {
     const stage = current()
-    const partitions = await reachEmptiedLeader(stage.kafka, [stage.topic('not-elected', ALL)])
-    stage.site.noteEmptied(stage.kafka.broker(1).logDirs)
+    const { kafka, site } = stage
+    // With min ISR 2, broker 2 stays in the ELR. Kafka elects broker 1 only when the return of broker 2 empties the ELR.
+    const writer = await PartitionWriter.onNew(kafka, [stage.topic('not-elected', ALL, { 'min.insync.replicas': '2' })])
+    await writer.write(10, ALL)
+    await site.kill(3)
+    await writer.write(3, [1, 2])
+    await site.kill(2)
+    await kafka.broker(1).kill()
+    await site.start(1, [{ path: null, disks: 'emptied' }])
+    await kafka.untilDescribed('not-elected', 'broker 1 to be the last known leader', (views) =>
+      views.every(({ leader, elr, lastKnownElr }) => leader < 0 && elr?.join() === '2' && lastKnownElr?.join() === '1'),
+    )
     const robot = await stage.robot()
     await robot.follow()
-    await stage.expectRecovered(robot, heldBy(partitions, [2, 3]), NOTHING_CUT)
-    expectInOrder(robot, 'stop 1', 'elect', 'start 1')
+    await stage.expectRecovered(robot, heldBy(writer.partitions, [2, 3]), NOTHING_CUT)
+    expectInOrder(robot.did, 'stop 1', 'elect', 'start 1')
   })
 
   test('the disk of a dead broker is readable and has the newest records', async () => {
@@ -120,7 +123,7 @@ describe('three brokers, with ELR', () => {
     const robot = await stage.robot()
     await robot.follow()
     await stage.expectRecovered(robot, heldBy(partitions, [1, 2]), { ...allBack(40), unknown: 2 })
-    expectInOrder(robot, 'save', 'elect', 'produce')
+    expectInOrder(robot.did, 'save', 'elect', 'produce')
   })
 })
 
@@ -186,7 +189,7 @@ describe('four brokers, without ELR', () => {
     const robot = await stage.robot()
     await robot.follow()
     await stage.expectRecovered(robot, owed, { ...NOTHING_CUT, unknown: 1 })
-    expectInOrder(robot, 'start 2', 'elect', 'start 1')
+    expectInOrder(robot.did, 'start 2', 'elect', 'start 1')
   })
 
   test('a topic has unclean election on, and the first replica to start has the shortest log', async () => {
@@ -204,7 +207,7 @@ describe('four brokers, without ELR', () => {
     const robot = await stage.robot()
     await robot.follow()
     await stage.expectRecovered(robot, heldBy(writer.partitions, [2, 3]), { ...NOTHING_CUT, unknown: 2 })
-    expectInOrder(robot, 'disableUnclean', 'start 2', 'start 3', 'elect', 'restoreUnclean')
+    expectInOrder(robot.did, 'disableUnclean', 'start 2', 'start 3', 'elect', 'restoreUnclean')
   })
 
   test('partitions go offline during a reassignment', async () => {
@@ -242,7 +245,7 @@ describe('four brokers, without ELR', () => {
       ...NOTHING_CUT,
       unknown: 2,
     })
-    expectInOrder(robot, 'recreate', 'reassign')
+    expectInOrder(robot.did, 'recreate', 'reassign')
     for (const topic of ['lost', 'short']) {
       await kafka.untilDescribed(topic, 'two replicas in sync', (views) => views.every(({ isr }) => isr.length === 2))
     }

@@ -1,6 +1,7 @@
 import { execa, type ResultPromise } from 'execa'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { bin, type Ran } from '../../cli/harness.js'
+import { stepName } from '../harness/open-steps.js'
 import type { Site } from './site.js'
 
 /** For a whole recovery. It is only reached when the steps go in circles. ms */
@@ -49,10 +50,10 @@ export class Robot {
     const deadline = Date.now() + DEADLINE_MS
     const failed: string[] = []
     for (let step = await this.#next(); step !== undefined && !isEnough(step); step = await this.#next()) {
-      const { id, kind, broker } = step
+      const { id, kind } = step
       if (Date.now() > deadline) throw new Error(`the recovery does not end; the next step is ${id}`)
       if (kind === 'wait') continue
-      const name = broker === null ? kind : `${kind} ${broker}`
+      const name = stepName(step)
       if (!(await this.#do(step))) failed.push(id)
       else if (this.did.at(-1) !== name) this.did.push(name)
       if (failed.filter((other) => other === id).length === MAX_FAILURES) throw new Error(`step ${id} keeps failing`)

@@ -33,10 +33,6 @@ export class Site {
 
   async empty(id: number, paths: readonly string[]): Promise<void> {
     for (const path of paths) await this.kafka.broker(id).emptyLogDir(path)
-    this.noteEmptied(paths)
-  }
-
-  noteEmptied(paths: readonly string[]): void {
     for (const path of paths) this.#emptied.add(path)
   }
 
