@@ -3,6 +3,7 @@ import { afterEach, expect, test } from 'vitest'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { type ClusterOptions, startCluster, type TestCluster } from './harness/cluster.js'
 import { untilReplicaOnline } from './harness/emptied-leader.js'
+import { openSteps, stopsAndStarts } from './harness/open-steps.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 
 // Nights in which the program looks late, or where a start is the danger: 10 records on 1, 2 and 3, then 3 dies, 13 on 1 and 2, 2 dies, 15 on 1. Then
@@ -98,13 +99,13 @@ test('a killed ELR member wakes the emptied last leader: that one is stopped fir
   await kafka.untilDescribed(TOPIC, 'the last leader with an empty log', (views) =>
     views.every(({ leader, elr, lastKnownElr }) => leader < 0 && elr?.join() === '2' && lastKnownElr?.join() === '1'),
   )
-  const standing = await recovery('status', ...server)
+  const standing = await recovery('status', '--all', ...server)
   expect(standing.stdout).toMatch(/^ALARM: Broker 1 .*EMPTY log of 2 partitions.* When broker 2 starts, it may become/m)
-  expect(standing.stdout).not.toMatch(/start first/i)
+  expect(stopsAndStarts(await openSteps(server))[0]).toBe('stop 1')
   // Its metadata directory is a new one, too: the old one's entry among the observers does not make its view an old one.
   expect(standing.stdout + standing.stderr).not.toMatch(/may be (old|stale)/)
   await kafka.broker(1).stop()
-  expect((await recovery('status', ...server)).stderr).toMatch(/Do NOT start broker 1: .*First start brokers 2 and 3/)
+  expect(stopsAndStarts(await openSteps(server)).slice(0, 2)).toEqual(['start 2', 'start 3'])
   await kafka.start(2, 3)
   await electAsPrinted()
   await kafka.start(1)
@@ -132,7 +133,7 @@ test('an alarm goes on when a follower that was cut takes over', async () => {
   await kafka.broker(1).kill()
   await restartEmptied(1)
   await untilLedByEmptied()
-  expect((await recovery('status', ...server)).stdout).toMatch(/^ALARM: Broker 1 .*EMPTY log/m)
+  expect((await recovery('status', '--all', ...server)).stdout).toMatch(/^ALARM: Broker 1 .*EMPTY log/m)
   // Started in spite of it, and then 1 is restarted by what restarts it.
   await kafka.start(2)
   await untilInSync(1, 2)
@@ -140,15 +141,15 @@ test('an alarm goes on when a follower that was cut takes over', async () => {
   await kafka.start(1)
   await untilInSync(1, 2)
   await kafka.untilDescribed(TOPIC, 'led by 2', (views) => views.every(({ leader }) => leader === 2))
-  const { stdout } = await recovery('status', ...server)
+  const { stdout } = await recovery('status', '--all', ...server)
   expect(stdout).toMatch(
     /^ALARM: Broker 2 .*leads 2 partitions with an EMPTY log.* on broker 3 are unavailable.*Broker 1 has cut/m,
   )
-  expect(stdout).toMatch(/NOW stop brokers 1 and 2 /)
+  expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 1', 'stop 2', 'start 3'])
   await rescueFrom3(writer)
 })
 
-test('an emptied leader that was written to, or whose directory was taken out, is a note that tells what to do', async () => {
+test('an emptied leader that was written to, or whose directory was taken out, is asked about before any start', async () => {
   const writer = await outage({ logDirsPerBroker: 2 })
   const one = kafka.broker(1)
   const gone = one.logDirOf(TOPIC, 0)
@@ -161,13 +162,14 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   await kafka.untilAlive([1])
   await untilLedByEmptied()
   await kafka.produce(TOPIC, 0, ['new'], { acks: 1 })
-  const { stdout } = await recovery('status', ...server)
+  const { stdout } = await recovery('status', '--all', ...server)
   expect(stdout).not.toMatch(/^ALARM/m)
-  expect(stdout).toMatch(
-    new RegExp(`^Note: Broker 1 leads 1 partition with a log that has no record .*\\(${TOPIC}-0\\)`, 'm'),
-  )
-  expect(stdout).toMatch(/do not start brokers 2 and 3, .*: first stop broker 1 .*, then start brokers 2 and 3/)
+  const [question] = await openSteps(server)
+  expect(question).toMatchObject({ kind: 'declare', broker: 1, partitions: [{ topic: TOPIC, partition: 0 }] })
+  expect(question?.reason).toMatch(/no record from before the outage/)
   expect(stdout).toMatch(/^summary: .* 1 with a leader that may have lost its log/m)
+  expect((await recovery('declare', '--broker', '1', '--disks', 'emptied', '--log-dir', gone, ...server)).exit).toBe(0)
+  expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 1', 'start 2', 'start 3'])
   await one.stop()
   await kafka.start(2, 3)
   await kafka.untilAlive([2, 3])

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { untilReplicaOnline, untilSessionOver } from './harness/emptied-leader.js'
+import { expectInOrder, openSteps, stopsAndStarts } from './harness/open-steps.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 
 // Issue 10, A1, A2, A4 and B9: one of two directories of broker 1 is emptied while 2 and 3 are down with their data (13 and 10 records of 15). Its empty
@@ -68,20 +69,22 @@ test.each<Case>([
     emptied.every(({ partition }) => views.find((view) => view.partition === partition)?.leader === 1),
   )
   if (!seenBefore) {
-    const standing = await recovery('status', ...server)
+    const standing = await recovery('status', '--all', ...server)
     expect(standing.stdout).toMatch(
       new RegExp(
         `^ALARM: Broker 1 .*leads ${names.length} partitions? with an EMPTY log \\(directory .*\\): ${names.join(' ')}\\.`,
         'm',
       ),
     )
-    expect(standing.stdout).not.toMatch(/start first/i)
+    expect(stopsAndStarts(await openSteps(server))[0]).toBe('stop 1')
   }
 
   await one.stop()
   const none = await recovery('status', ...server)
   expect(none.exit).toBe(3)
-  expect(none.stderr).toMatch(/Do NOT start broker 1: .*First start brokers 2 and 3 with their original disks/)
+  const whileDown = await openSteps(server)
+  expect(stopsAndStarts(whileDown).slice(0, 2)).toEqual(['start 2', 'start 3'])
+  expect(whileDown.filter(({ kind }) => kind === 'start').slice(0, 2)).toMatchObject([{ disks: [] }, { disks: [] }])
   await three.start()
   await two.start()
   await kafka.untilAlive([2, 3])
@@ -89,16 +92,16 @@ test.each<Case>([
   const before = documentOf(await recovery('status', '--json', ...server))
   const toElect = before.electBeforeStart.map((one: { partition: number }) => `${topic}-${one.partition}`)
   expect(toElect).toEqual(names)
+  expectInOrder(stopsAndStarts(await openSteps(server)), 'elect', 'start 1')
   const file = folder.path(`${topic}.json`)
   await recovery('plan', ...toElect, '--output', file, ...server)
   expect((await recovery('elect', '--plan', file, '--yes', ...server)).stdout).toMatch(`${names.length} elected`)
 
-  const after = await recovery('status', ...server)
-  expect(after.stdout).not.toMatch(/^Do NOT start/m)
-  expect(after.stdout).toMatch(/^Broker 1 was up with EMPTY logs .*refills as a follower/m)
-  expect(after.stdout).toMatch(
-    new RegExp(`^ {2}broker 1 .*: may bring back ${all.length - names.length} partition`, 'm'),
-  )
+  const after = documentOf(await recovery('status', '--json', ...server))
+  expect(after).toMatchObject({ seenEmpty: [], refills: [{ broker: 1 }] })
+  const left = await openSteps(server)
+  expect(stopsAndStarts(left)).toEqual(['start 1'])
+  expect(left.find(({ kind }) => kind === 'start')?.reason).toMatch(`Up to ${all.length - names.length} partition`)
   await one.start()
   await kafka.untilDescribed(topic, 'all in sync', (views) => views.every(({ isr }) => isr.length === 3))
   for (const { partition, logs } of writer.partitions) {
@@ -130,10 +133,10 @@ test('started in spite of the alarm, the others are cut to it: that is reported 
   await untilReplicaOnline(kafka, topic)
   await kafka.elect('preferred', topic, 0)
   await kafka.untilDescribed(topic, 'led by the emptied 1', ([view]) => view?.leader === 1)
-  expect((await recovery('status', ...server)).stdout).toMatch(/^ALARM: Broker 1 .*EMPTY log/m)
+  expect((await recovery('status', '--all', ...server)).stdout).toMatch(/^ALARM: Broker 1 .*EMPTY log/m)
   await kafka.start(2, 3)
   await kafka.untilDescribed(topic, 'all in sync', ([view]) => view?.isr.length === 3)
-  const reported = await recovery('status', '--exit-code', ...server)
+  const reported = await recovery('status', '--all', '--exit-code', ...server)
   expect(reported.exit).toBe(1)
   expect(reported.stdout).toMatch(/^ALARM: WIPED: 1 partition/m)
   // These logs had one segment: stopping the followers would be an outage for nothing.

@@ -1,19 +1,20 @@
 import { afterEach, expect, test } from 'vitest'
 import { TOPIC_RESOURCE } from '../../src/protocol/rpc/describe-configs.js'
 import { IncrementalAlterConfigs } from '../../src/protocol/rpc/incremental-alter-configs.js'
-import { recovery } from '../cli/harness.js'
+import { ownFolder } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
+import { openSteps } from './harness/open-steps.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 
 // Controllers that are no brokers elect by their own server.properties, and brokers tell of their own alone.
 
+ownFolder()
 let kafka: TestCluster
 afterEach(async () => {
   await kafka?.dispose()
 })
 
 const SETTING = 'unclean.leader.election.enable'
-const UNKNOWN = /^Unknown: whether the controllers have unclean.leader.election.enable in their own server.properties/m
 
 /** 3, then 2, then 1 die, with 10, 13 and 15 records; 4 lives, and has no replica. */
 async function outage(onControllers: 'true' | 'false'): Promise<void> {
@@ -38,9 +39,9 @@ async function outage(onControllers: 'true' | 'false'): Promise<void> {
 
 test("brokers say that unclean elections are off, and Kafka elects by the controllers' own value", async () => {
   await outage('true')
-  const { stdout } = await recovery('status', '--bootstrap-server', kafka.bootstrapServers)
-  expect(stdout).toMatch(UNKNOWN)
-  expect(stdout).toMatch(/^ {2}kafka-configs.sh .* --entity-name u --add-config unclean.leader.election.enable=false$/m)
+  const [first] = await openSteps(['--bootstrap-server', kafka.bootstrapServers])
+  expect(first).toMatchObject({ kind: 'disableUnclean', title: 'Switch unclean leader election off for topic u.' })
+  expect(first?.reason).toMatch(/controllers' setting cannot be read/)
   await kafka.start(3)
   await kafka.untilDescribed('u', 'led by 3, which has less', ([view]) => view?.leader === 3)
 })
@@ -60,7 +61,8 @@ test('set for the topic, it is known, and holds for the controllers', async () =
   expect(responses[0]).toMatchObject({ errorCode: 0 })
   await kafka.start(3)
   await kafka.untilAlive([3, 4])
-  const { stdout } = await recovery('status', '--bootstrap-server', kafka.bootstrapServers)
-  expect(stdout).not.toMatch(/^Unknown/m)
+  const kinds = (await openSteps(['--bootstrap-server', kafka.bootstrapServers])).map(({ kind }) => kind)
+  expect(kinds).toContain('start')
+  expect(kinds).not.toContain('disableUnclean')
   expect((await kafka.describe('u'))[0]).toMatchObject({ leader: -1 })
 })
