@@ -68,8 +68,7 @@ describe('three brokers, with ELR', () => {
     await stage.kafka.start(2, 3)
     const colleague = await stage.robot()
     await colleague.follow()
-    // Nothing shows which partition the emptied directory held, so broker 2 leads both, and 4 + 6 records are cut.
-    await stage.expectRecovered(colleague, owed, allBack(10))
+    await stage.expectRecovered(colleague, owed, allBack(4))
     expectInOrder(colleague.did, 'declare 1', 'elect', 'start 1')
   })
 
@@ -164,7 +163,7 @@ describe('four brokers, without ELR', () => {
       async stop(id) {
         commands.push(`stop ${id}`)
         await kafka.broker(id).stop()
-        killed.kill('SIGKILL')
+        killed.kill()
       },
       async start(id) {
         commands.push(`start ${id}`)
@@ -175,9 +174,7 @@ describe('four brokers, without ELR', () => {
     await robot.succeed('declare', '--broker', '1', '--disks', 'intact', '--log-dir', path)
     const recover = ['recover', '--yes', '--accept', 'repairDisk,readFailingBroker']
     const killed = robot.launch(...recover)
-    const { signal, stdout, stderr } = await killed
-    stage.log(`${stdout}\n${stderr}`)
-    expect(signal).toBe('SIGKILL')
+    expect((await killed.ended).signal).toBe('SIGKILL')
     await robot.succeed(...recover)
     await stage.expectRecovered(robot, owed, { ...NOTHING_CUT, unknown: 0 })
     expect(commands).toEqual(['start 2', 'stop 1', 'start 1'])

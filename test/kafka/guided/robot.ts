@@ -1,4 +1,4 @@
-import { execa, type ResultPromise } from 'execa'
+import { execa } from 'execa'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { bin, type Ran } from '../../cli/harness.js'
 import { stepName } from '../harness/open-steps.js'
@@ -9,6 +9,16 @@ const DEADLINE_MS = 300_000
 /** A step is refused when the cluster has changed since `status`. One that fails this often is a dead end. */
 const MAX_FAILURES = 3
 const UNREACHABLE = 3
+
+interface Ended extends Ran {
+  readonly signal: string | null
+}
+
+export interface Launched {
+  readonly ended: Promise<Ended>
+  /** Sends SIGKILL. */
+  kill(): boolean
+}
 
 /** An operator with no rules of their own: asks `status --json`, does the first ready step, and asks again. */
 export class Robot {
@@ -24,18 +34,23 @@ export class Robot {
   ) {}
 
   /** Starts the built command line with this operator's state folder and connection options. */
-  launch(...args: readonly string[]): ResultPromise<{ reject: false }> {
-    return execa(process.execPath, [bin('kafka-recovery'), ...args, ...this.connection], {
+  launch(...args: readonly string[]): Launched {
+    const child = execa(process.execPath, [bin('kafka-recovery'), ...args, ...this.connection], {
       reject: false,
       stdin: 'ignore',
       env: { KAFKA_RECOVERY_HOME: this.home },
     })
+    const end = async (): Promise<Ended> => {
+      const { exitCode, signal, stdout, stderr } = await child
+      const exit = exitCode ?? -1
+      if (!args.includes('--json')) this.log(`$ ${args.join(' ')} (exit ${exit})\n${stdout}\n${stderr}`.trim())
+      return { exit, signal: signal ?? null, stdout, stderr }
+    }
+    return { ended: end(), kill: () => child.kill('SIGKILL') }
   }
 
-  async run(...args: readonly string[]): Promise<Ran> {
-    const { exitCode = -1, stdout, stderr } = await this.launch(...args)
-    if (!args.includes('--json')) this.log(`$ ${args.join(' ')} (exit ${exitCode})\n${stdout}\n${stderr}`.trim())
-    return { exit: exitCode, stdout, stderr }
+  run(...args: readonly string[]): Promise<Ran> {
+    return this.launch(...args).ended
   }
 
   /** The output of a command that has to succeed. */
