@@ -31,7 +31,7 @@ export interface AffectedPartition {
 export type Role = 'ISR' | 'ELR' | 'last known ELR'
 
 /** In which lists the partition still names this broker. A list that was not reported may name it: said as such by `rolesUnknown`. */
-export function rolesOf(state: PartitionState, broker: number): Role[] {
+function rolesOf(state: PartitionState, broker: number): Role[] {
   const { isr, elr, lastKnownElr } = state
   return [
     ...(isr.includes(broker) ? (['ISR'] as const) : []),
