@@ -260,7 +260,7 @@ describe('several failed directories of one broker', () => {
     expect((await one('/data/b')).stdout).toMatch(/broker 1 is down; orders-4 would get a leader with less/)
     expect((await one('/data/c', '--run', 'elect', '--yes')).exit).toBe(0)
     expect(await startOf('/data/b')).toBe('now')
-    expect((await recovery('repair', '--broker', '1', ...server)).stdout).not.toMatch(/SHUT|with an empty/)
+    expect((await recovery('repair', '--broker', '1', ...server)).stdout).not.toMatch(/SHUT|Not safe .* empty/)
   })
 })
 
