@@ -105,7 +105,8 @@ test('a killed ELR member wakes the emptied last leader: that one is stopped fir
   // Its metadata directory is a new one, too: the old one's entry among the observers does not make its view an old one.
   expect(standing.stdout + standing.stderr).not.toMatch(/may be (old|stale)/)
   await kafka.broker(1).stop()
-  expect(stopsAndStarts(await openSteps(server)).slice(0, 2)).toEqual(['start 2', 'start 3'])
+  // Broker 2 is in the ELR and may lead at once, so broker 3 is read before it.
+  expect(stopsAndStarts(await openSteps(server)).slice(0, 2)).toEqual(['start 3', 'start 2'])
   await kafka.start(2, 3)
   await electAsPrinted()
   await kafka.start(1)
@@ -168,7 +169,7 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   expect(question).toMatchObject({ kind: 'declare', broker: 1, partitions: [{ topic: TOPIC, partition: 0 }] })
   expect(question?.reason).toMatch(/no record from before the outage/)
   expect(stdout).toMatch(/^summary: .* 1 with a leader that may have lost its log/m)
-  expect((await recovery('declare', '--broker', '1', '--disks', 'emptied', '--log-dir', gone, ...server)).exit).toBe(0)
+  expect((await recovery('declare', '--broker', '1', '--disks', 'emptied', ...server)).exit).toBe(0)
   expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 1', 'start 2', 'start 3'])
   await one.stop()
   await kafka.start(2, 3)

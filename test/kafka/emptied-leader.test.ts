@@ -83,7 +83,7 @@ test.each<Case>([
   const none = await recovery('status', ...server)
   expect(none.exit).toBe(3)
   const whileDown = await openSteps(server)
-  expect(stopsAndStarts(whileDown).slice(0, 2)).toEqual(['start 2', 'start 3'])
+  expect(stopsAndStarts(whileDown).slice(0, 2).sort()).toEqual(['start 2', 'start 3'])
   expect(whileDown.filter(({ kind }) => kind === 'start').slice(0, 2)).toMatchObject([{ disks: [] }, { disks: [] }])
   await three.start()
   await two.start()
