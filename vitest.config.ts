@@ -15,7 +15,7 @@ const expect = { poll: { timeout: 30_000 } }
 const chaiConfig = { truncateThreshold: 1_500 }
 
 /** These take minutes each. On a clean checkout Vitest knows no times, and the one that came last kept a single worker busy for six minutes. */
-const LONGEST = ['crash/kill', 'faults/campaign', 'secrets/secrets', 'terminal/fuzz', 'missing-brokers/obedience']
+const LONGEST = ['crash/kill', 'faults/campaign', 'secrets/secrets', 'terminal/fuzz', 'guide/robot']
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

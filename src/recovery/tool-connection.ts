@@ -2,7 +2,7 @@ import { type Broker, type ClusterSnapshot, hasRole, type PartitionState } from 
 import { countUp } from '../lib/groups.js'
 
 /** Maximum broker addresses that are added to the servers of a printed command. */
-const MAX_ADDED = 5
+export const MAX_ADDED = 5
 
 /** How Kafka's tools connect. Never a secret: the file is named, and not read. */
 export interface ToolConnection {

@@ -116,13 +116,6 @@ export function durationText(milliseconds: number): string {
     .join(' ')
 }
 
-/** 1st, 2nd, 3rd, 4th. */
-export function ordinal(number: number): string {
-  const tens = number % 100
-  const ending = tens >= 11 && tens <= 13 ? 'th' : (['th', 'st', 'nd', 'rd'][number % 10] ?? 'th')
-  return `${number}${ending}`
-}
-
 /** Why nothing is written, and what to do. `what`: "nothing is elected". */
 export function readOnlyText(what: string): string {
   return `read-only: ${what}; run it again without --read-only, and with no profile that is read-only`

@@ -126,7 +126,7 @@ test('started in spite of the alarm, the others are cut: reported with what they
       /^ALARM: WIPED: 2 partitions\. The empty log of broker 1 .*p-0: broker 2 up to 13, broker 3 up to 10 \(2026-03-01 02:03:04 UTC\); p-2: /m,
     )
     expect(reported.stdout).toMatch(
-      /^ {2}NOW save what may be left\. .*\*\.log\.deleted files .* file\.delete\.delay\.ms/m,
+      /^ALARM: .* NOW save what may be left\. .*\*\.log\.deleted files .* file\.delete\.delay\.ms/m,
     )
     expect(reported.stdout).toContain('--acknowledge-wiped')
     expect(reported.stdout).not.toMatch(/^all is well/m)

@@ -13,11 +13,11 @@ describe('a topic with unclean elections on, whose last leader is down', () => {
       const { server, simulator } = await simulated(uncleanNight())
       const { stdout, stderr } = await recovery(...args, ...server)
       const text = stdout + stderr
-      expect(text).toMatch(/^DANGER +Kafka can elect any replica there at any moment/m)
+      expect(text).toMatch(/^DANGER +With unclean election on, Kafka can elect any replica at any moment/m)
       expect(text).toMatch(/^DO NOW +Switch unclean leader election off for 2 topics\./m)
       const { stdout: explained } = await recovery('status', '--all', ...server)
       expect(explained).toMatch(/^ALARM: unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/m)
-      expect(explained).toMatch(/^ {2}NOW switch it off for topics audit, orders\./m)
+      expect(explained).toMatch(/^ALARM: .* NOW switch it off for topics audit, orders\./m)
       const port = simulator.ports.get(2)
       for (const topic of ['audit', 'orders']) {
         expect(explained).toContain(

@@ -49,7 +49,7 @@ export const RETIRED_IN_PRINT: readonly Retired[] = [
   { not: /\b(some|any)body\b/i, use: 'someone, anyone; another client' },
   { not: /\balarms? (still )?stands?\b/i, use: 'an alarm is active' },
   { not: /\bhas to stand\b|\bstands? as before\b/i, use: 'must be; is as before' },
-  { not: /\b(the|this|other|another|more than one|which) ways?\b/i, use: 'method (how), option (which)' },
+  { not: /\b(the|this|other|another|more than one|which) ways?\b(?! back)/i, use: 'method (how), option (which)' },
 ]
 
 /** The words of `text` that the project does not use, each with what it uses instead. */

@@ -25,7 +25,8 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
     const { output } = context
     const declared = await declare((await session.read()).guide, statement, session.ports)
     const { guide, connection } = await session.read()
-    const dispute = disputeText(statement, guide)
+    // An answer that only says where the disk can be read makes no claim about the broker's logs.
+    const dispute = declared.some(({ mounts }) => mounts.length > 0) ? null : disputeText(statement, guide)
     if (dispute !== null) output.note(`warning: ${dispute}`)
     if (output.json) {
       const declarations = declared.map(({ disks: state, logDir, mounts, at }) => ({

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot, LogDir, TopicPartition } from '../../cluster/snapshot.js'
 import type { Step } from '../../recovery/advice/step.js'
 import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
-import { electionsBeforeStarts } from '../../recovery/missing-brokers/seen-empty-advice.js'
+import { electableBeforeStarts } from '../../recovery/missing-brokers/seen-empty-advice.js'
 import type { StartAdvice } from '../../recovery/missing-brokers/start-advice.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import type { SeenFailure } from '../../repair/use-cases/note-failures.js'
@@ -44,9 +44,7 @@ export function statusToJson(
     seenEmpty: status.situation.seenEmpty.map(({ broker, seenAt, partitions }) => ({ broker, seenAt, partitions })),
     refills: status.situation.refills.map(({ broker, seenAt, elected }) => ({ broker, seenAt, partitions: elected })),
     unreadDisks: status.situation.unreadDisks,
-    electBeforeStart: electionsBeforeStarts(status.situation.seenEmpty, status.situation).electable.map(
-      ({ topic, partition }) => ({ topic, partition }),
-    ),
+    electBeforeStart: electableBeforeStarts(status.situation),
     uncleanElections: status.situation.uncleanTopics,
     uncleanElectionsByController: status.situation.uncleanByController,
     unsureLeaders: status.situation.unsureLeaders,
@@ -70,8 +68,14 @@ export function alarmToJson({ code, text, broker, partitions, alsoStop, commands
   }))
 }
 
-/** Without the brokers that the steps never start, such as those that were declared gone. */
+/** Without the brokers that the steps never start. None while a running broker endangers records, or may. */
 function inOrderOf(steps: readonly Step[], starts: readonly StartAdvice[]): StartAdvice[] {
+  const isDanger = ({ action, partitions, isUrgent }: Step): boolean =>
+    action.kind === 'declare'
+      ? action.question === 'returned' && partitions.length > 0
+      : action.kind === 'stop' && isUrgent
+  if (steps.some((step) => step.state === 'ready' && isDanger(step))) return []
+
   const brokers = new Set(steps.filter(({ kind }) => kind === 'start').map(({ broker }) => broker))
   return [...brokers]
     .flatMap((id) => starts.filter(({ broker }) => broker === id))

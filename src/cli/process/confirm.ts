@@ -32,7 +32,7 @@ export function refuseWithoutTerminal({ output }: CommandContext): void {
   )
 }
 
-export function mismatch(answer: string, phrase: string): CliError {
+function mismatch(answer: string, phrase: string): CliError {
   return new CliError(EXIT.refused, mismatchText(terminalText(answer), terminalText(phrase)))
 }
 

@@ -1,5 +1,5 @@
 import { NoBrokerReachableError } from '../../cluster/connections.js'
-import type { Endpoint } from '../../config/endpoint.js'
+import { type Endpoint, endpointText } from '../../config/endpoint.js'
 import type { DeclarePorts } from '../../guide/declare.js'
 import { nodeGuidePorts } from '../../guide/node-ports.js'
 import { type Guide, type GuideOptions, type GuidePorts, type LiveGuide, readGuide } from '../../guide/read-guide.js'
@@ -7,6 +7,7 @@ import { rememberedGuide } from '../../guide/remembered-guide.js'
 import type { Progress } from '../../recovery/incident/record.js'
 import { progressAt } from '../../recovery/incident/store.js'
 import { isOpen } from '../../recovery/incident/update.js'
+import { MAX_ADDED } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, resolveTarget, type Target } from './connected.js'
@@ -86,7 +87,7 @@ export async function withGuide<T>(
       await noteRemembered(context, target.servers, stateFolder)
       throw first
     }
-    return { guide, connected: null, connection: options, error: first }
+    return { guide, connected: null, connection: withServers(options, addresses), error: first }
   }
   try {
     return await use({ target, ports, folder, read })
@@ -99,6 +100,13 @@ export async function withGuide<T>(
 function onlyIfAllDown(error: unknown): NoBrokerReachableError {
   if (error instanceof NoBrokerReachableError && error.attempts.every(({ isDown }) => isDown)) return error
   throw error
+}
+
+/** Printed commands then reach whichever broker starts first, also from a machine without the record. */
+function withServers(options: ConnectionOptions, others: readonly Endpoint[]): ConnectionOptions {
+  if (options.bootstrapServer === undefined || (options.brokerEndpoint ?? []).length > 0) return options
+  const added = others.slice(0, MAX_ADDED).map(endpointText)
+  return { ...options, bootstrapServer: [options.bootstrapServer, ...added].join(',') }
 }
 
 function addressesOf({ brokers }: Progress, tried: readonly string[]): Endpoint[] {

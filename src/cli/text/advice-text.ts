@@ -1,6 +1,6 @@
 import type { Guide } from '../../guide/read-guide.js'
 import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
-import { alarmParts } from '../../recovery/missing-brokers/broker-alarms.js'
+
 import type { Situation } from '../../recovery/missing-brokers/situation.js'
 import { saveDisksSteps } from '../../recovery/missing-brokers/unread-disks-advice.js'
 import { commandText } from '../../text/command-text.js'
@@ -40,16 +40,12 @@ function otherAlarms({ steps, view }: Guide): TextLine[] {
   )
 }
 
-/** What may happen, what to do now and what that costs: one below the other, never cut. */
+/** Each alarm in full, with its commands. */
 export function alarmText(alarms: readonly Alarm[]): TextLine[] {
-  return alarms.flatMap(({ text, commands = [] }) => {
-    const [what = '', ...steps] = alarmParts(text)
-    return [
-      { text: `ALARM: ${what}`, look: 'alarm' },
-      ...steps.map((step) => `  ${step}`),
-      ...commands.map((command): TextLine => ({ text: `    ${command}`, look: 'command' })),
-    ]
-  })
+  return alarms.flatMap(({ text, commands = [] }): TextLine[] => [
+    { text: `ALARM: ${text}`, look: 'alarm' },
+    ...commands.map((command): TextLine => ({ text: `    ${command}`, look: 'command' })),
+  ])
 }
 
 /** Which disks to save before their brokers start, each with the command that does it. */

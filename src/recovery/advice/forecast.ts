@@ -89,7 +89,7 @@ function ledBy(partition: Case, leader: number): Case {
 }
 
 /** The state of a partition after a controlled shutdown of one replica's broker. */
-export function stateAfterStop(state: PartitionState, broker: number): PartitionState {
+function stateAfterStop(state: PartitionState, broker: number): PartitionState {
   const offlineReplicas = [...new Set([...state.offlineReplicas, broker])]
   if (state.leader === null || !state.isr.includes(broker)) return { ...state, offlineReplicas }
   const isr = state.isr.filter((id) => id !== broker)

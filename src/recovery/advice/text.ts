@@ -41,7 +41,7 @@ export function stepWords({ action, partitions }: Draft): Words {
       return {
         title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
         reason: action.isKnownOn
-          ? 'Kafka can elect any replica there at any moment, and the others then delete what it lacks.'
+          ? 'With unclean election on, Kafka can elect any replica at any moment, and the others delete what it lacks.'
           : "The controllers' setting cannot be read, and if it is on, any start can elect a stale replica.",
       }
     case 'restoreUnclean':

@@ -3,7 +3,7 @@ import { commonRanges, offsetsIn } from '../planning/ranges.js'
 import type { Progress } from './record.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
-export interface Totals {
+interface Totals {
   /** Seen on some replica, and missing from the leader's log. */
   readonly cut: number
   /** Of `cut`, held by a salvage. */
@@ -12,7 +12,7 @@ export interface Totals {
   readonly produced: number
 }
 
-export interface PartitionTotals extends TopicPartition, Totals {
+interface PartitionTotals extends TopicPartition, Totals {
   /** Brokers that may have held more, and whose logs were not read. */
   readonly unknownOn: readonly number[]
   /** The salvages that hold what was cut. */

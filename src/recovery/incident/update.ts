@@ -100,7 +100,7 @@ export function isOpen({ id, finishedAt }: Progress): boolean {
 }
 
 /** The record that an event at this time belongs to: the present one, or a new one. */
-export function begun(incident: Incident, at: Date): Incident {
+function begun(incident: Incident, at: Date): Incident {
   const { id, finishedAt } = incident.progress
   if (id !== null && (finishedAt === null || at.getTime() - finishedAt.getTime() < SAME_INCIDENT_MS)) return incident
   return { ...incident, progress: { ...(id === null ? incident.progress : NO_PROGRESS), id: at.toISOString() } }

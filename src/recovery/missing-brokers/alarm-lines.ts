@@ -2,7 +2,7 @@ import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { brokerList, brokerWithHost, capitalized, count, counted, offsetsText, utcText } from '../../text/wording.js'
 import { costText } from './broker-alarms.js'
 import { CUT_SEGMENTS_ADVICE } from './cut-segments.js'
-import type { EmptyLeader, UnsureLeaders } from './led-by-emptied.js'
+import type { EmptyLeader } from './led-by-emptied.js'
 import type { WipedPartition } from './seen-partition.js'
 import type { StoppingCost } from './stopping-cost.js'
 import { furthestHeld } from './wiped-partition.js'
@@ -23,14 +23,10 @@ export function directoriesText(directories: readonly string[]): string {
   return ` (${directories.length === 1 ? 'directory' : 'directories'} ${directories.join(', ')})`
 }
 
-/**
- * The alarm about an emptied broker that leads: what would be lost, the rescue in its order, what stopping costs. Measured on 4.4.0: the
- * rescue keeps all that the others hold (test/kafka/emptied-leader.test.ts).
- */
+/** The alarm about an emptied broker that leads: what would be lost, and what stopping it costs. */
 export function emptyLeaderLine(
   { broker, partitions, directories, whole, cut, writtenSince }: EmptyLeader,
   { host, cost }: { readonly host: string | null; readonly cost: StoppingCost | null },
-  notToStart: readonly number[] = [],
 ): string {
   const name = brokerWithHost(broker, host)
   const many = counted(partitions.length, 'partition')
@@ -44,58 +40,15 @@ export function emptyLeaderLine(
   const since =
     writtenSince === 0
       ? ''
-      : ` ${capitalized(offsetsText(writtenSince))} ${writtenSince === 1 ? 'was' : 'were'} written to it since: this rescue loses ${writtenSince === 1 ? 'it' : 'them'}.`
+      : ` ${capitalized(offsetsText(writtenSince))} ${writtenSince === 1 ? 'was' : 'were'} written to it since: the recovery steps save ${writtenSince === 1 ? 'it' : 'them'} before the stop.`
   const stop = brokerList([broker, ...cut].sort((a, b) => a - b))
   const price = cost === null ? '' : ` ${costText(cost, [broker, ...cut])}`
-  const rescue =
-    keepStopped(whole, notToStart) ??
-    `start ${others} with ${whole.length === 1 ? 'its original disk' : 'their original disks'}, elect ${partitions.length === 1 ? 'this partition' : 'these partitions'} (status names the command), and start ${stop} last`
-  return `${name} leads ${many} ${empty}${directoriesText(directories)}: ${someNames(partitions)}. The replicas on ${others} are unavailable and may still hold the records: started now, ${cuts} to match.${gone} NOW stop ${stop} and whatever restarts ${cut.length === 0 ? 'it' : 'them'} (systemd, Kubernetes). Start no broker before that. THEN ${rescue}.${since}${price}`
+  return `${name} leads ${many} ${empty}${directoriesText(directories)}: ${someNames(partitions)}. The replicas on ${others} are unavailable and may still hold the records: started now, ${cuts} to match.${gone}${since} NOW stop ${stop} and whatever restarts ${cut.length === 0 ? 'it' : 'them'} (systemd, Kubernetes). Start no broker before that.${price}`
 }
 
 export function allEmptyLine(broker: number, host: string | null, partitions: number): string {
   const name = brokerWithHost(broker, host)
   return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Elect none of these before.`
-}
-
-/** Replaces the advice to start `brokers` if one of them would wipe another partition. Null: all may start. */
-function keepStopped(brokers: readonly number[], notToStart: readonly number[]): string | null {
-  const blocked = brokers.filter((id) => notToStart.includes(id))
-  if (blocked.length === 0) return null
-  return `keep ${brokerList(blocked)} stopped (seen with an EMPTY log), and run status again for the next step`
-}
-
-/**
- * Where nothing shows whether a leader's log was emptied: visible, but no alarm. `notToStart`: brokers that were seen with emptied disks themselves, and
- * are not to be started before others.
- */
-export function unsureLeadersLine(
-  { brokers, partitions, away: unavailable, why }: UnsureLeaders,
-  notToStart: readonly number[],
-): string {
-  const allowed = unavailable.filter((id) => !notToStart.includes(id))
-  const away = allowed.length === 0 ? unavailable : allowed
-  const leaders = capitalized(brokerList(brokers))
-  const lead = brokers.length === 1 ? 'leads' : 'lead'
-  const many = counted(partitions.length, 'partition')
-  const names = someNames(partitions)
-  const others = brokerList(away)
-  const disks = away.length === 1 ? 'its original disk' : 'their original disks'
-  if (why === 'unread') {
-    return `Note: ${leaders} ${lead} ${many} alone, and the logs could not be read (${names}). Whether they were emptied is unknown. Read them (kafka-recovery replicas) before ${others} ${away.length === 1 ? 'starts' : 'start'}.`
-  }
-  if (why === 'mayLead') {
-    const [its, start] = unavailable.length === 1 ? ['its disk', 'starts'] : ['their disks', 'start']
-    const these = partitions.length === 1 ? 'this partition' : 'these partitions'
-    const rescue =
-      keepStopped(unavailable, notToStart) ??
-      `start ${brokerList(unavailable)}, and look at the status again before you start ${brokerList(brokers)}`
-    return `Note: when ${brokerList(unavailable)} ${start}, ${brokerList(brokers)} may become leader of ${many} with an empty log (${names}). Most probably nothing was ever written there. If a directory of ${brokerList(brokers)} was replaced or taken out of log.dirs, the records are lost then. If you are not sure, first look at ${its}: if the .log files of ${these} have 0 bytes, all is well. If not, stop ${brokerList(brokers)}, ${rescue}.`
-  }
-  const rescue =
-    keepStopped(away, notToStart) ?? `start ${others} with ${disks}, elect these, and start the others last`
-  const logs = partitions.length === 1 ? 'a log that has' : 'logs that have'
-  return `Note: ${leaders} ${lead} ${many} with ${logs} no record from before this outage (${names}). Either nothing was ever written there, or the records are lost with a directory that was replaced or taken out of log.dirs: that is unknown. If records are missing there, do not start ${others}, which would cut theirs: first stop ${brokerList(brokers)} and whatever is in sync with ${brokers.length === 1 ? 'it' : 'them'}, then ${rescue}.`
 }
 
 /** The alarm about lost records: what the followers held, and what may be left on their disks. */

@@ -15,7 +15,7 @@ import { contradictionAlarms, type Declared, declaredBrokers } from './declarati
 import { doubtfulTouches, unsureOnStart } from './doubtful-touches.js'
 import { type LedFindings, type LedReading, ledFindings, NOTHING_LED, type UnsureLeaders } from './led-by-emptied.js'
 import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
-import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyAway, seenEmptyIndex } from './seen-empty.js'
+import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
 import type { WipedPartition } from './seen-partition.js'
 import { costOfStopping } from './stopping-cost.js'
 import { maybeElectedUncleanly, type UncleanFinding, uncleanAlarm } from './unclean-elections.js'
@@ -84,15 +84,11 @@ export function alarmsAmong(
   const quorum = snapshot.problems
     .filter(({ code }) => code === 'noQuorum')
     .map(({ text, broker }): Alarm => ({ code: 'noQuorum', text, broker, partitions: [] }))
-  const notToStart = seenEmptyAway(remembered.seenEmpty, snapshot).map(({ broker }) => broker)
+
   const leading = led.emptied.map(
     (one): Alarm => ({
       code: 'emptyLogLeads',
-      text: emptyLeaderLine(
-        one,
-        { host: hosts.get(one.broker) ?? null, cost: cost(one.broker, ...one.cut) },
-        notToStart,
-      ),
+      text: emptyLeaderLine(one, { host: hosts.get(one.broker) ?? null, cost: cost(one.broker, ...one.cut) }),
       broker: one.broker,
       partitions: one.partitions,
       ...(one.cut.length === 0 ? {} : { alsoStop: one.cut }),

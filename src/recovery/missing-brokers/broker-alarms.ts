@@ -164,11 +164,6 @@ export function brokerAlarmLine(alarm: BrokerAlarm, details: BrokerAlarmDetails)
   return `${name} is up with ${log} of ${many}${role}. ${when} become leader and wipe ${losers}. NOW stop ${broker} and whatever restarts it (systemd, Kubernetes). Start no broker.${price}`
 }
 
-/** An alarm's text in its parts, for where they stand below each other: what may happen, what to do now, what that costs. */
-export function alarmParts(text: string): string[] {
-  return text.split(/ (?=NOW |THEN |Stopping (?:it|them) takes )/)
-}
-
 /** What stopping these brokers costs, as the last part of an alarm. */
 export function costText(
   { offline, underMinIsr, minIsrUnknown }: StoppingCost,

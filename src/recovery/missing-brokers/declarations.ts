@@ -13,7 +13,7 @@ export type DiskState = (typeof DISK_STATES)[number]
  * returned: the broker runs with these disks. past: it has stopped since, so only the history still counts.
  */
 export const DECLARATION_PHASES = ['failed', 'down', 'returned', 'past'] as const
-export type DeclarationPhase = (typeof DECLARATION_PHASES)[number]
+type DeclarationPhase = (typeof DECLARATION_PHASES)[number]
 
 /** A fact about a broker's disks that the cluster cannot show. */
 export interface Declaration {

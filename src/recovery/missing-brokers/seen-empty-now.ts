@@ -211,23 +211,6 @@ function isSettled(broker: number, seen: SeenEmptyPartition, state: PartitionSta
   return hasOlderThan(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
 }
 
-/** Those of which the snapshot alone does not show that they are settled. */
-export function unsettled(
-  seen: readonly SeenEmpty[],
-  { partitions }: Pick<ClusterSnapshot, 'partitions'>,
-): readonly SeenEmpty[] {
-  const states = statesOf({ partitions }, seen, [])
-  return seen.map((one) => {
-    const open = (list: readonly SeenEmptyPartition[]) =>
-      list.filter((partition) => {
-        const state = states.get(partitionName(partition))
-        const same = state !== undefined && sameTopic(partition, state.topicId) && state.replicas.includes(one.broker)
-        return same && !isInSync(one.broker, state) && !allInSync(state)
-      })
-    return { ...one, partitions: open(one.partitions), elected: open(one.elected) }
-  })
-}
-
 function allInSync({ replicas, isr }: PartitionState): boolean {
   return replicas.every((id) => isr.includes(id))
 }

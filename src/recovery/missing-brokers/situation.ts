@@ -1,14 +1,12 @@
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import {
   type BrokerState,
-  byTopicPartition,
   type ClusterSnapshot,
   isCountedOn,
   type PartitionState,
   partitionName,
   type TopicPartition,
 } from '../../cluster/snapshot.js'
-import { addTo } from '../../lib/groups.js'
 import { acceptableAsLeader } from '../planning/predicted-winner.js'
 import { isEmptyLog, rankReplicas } from '../planning/rank.js'
 import { type Alarm, forbidsStarts } from './alarm.js'
@@ -21,7 +19,7 @@ import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
 import { refillsOnStart, type SeenEmpty, seenEmptyAway, seenEmptyNames } from './seen-empty.js'
 import type { ShownEmpty } from './sightings.js'
 import { type StartAdvice, startAdviceCollector, startFindings } from './start-advice.js'
-import { uncleanByController, uncleanTopics, uncleanUnknown } from './unclean-elections.js'
+import { uncleanByController, uncleanTopics } from './unclean-elections.js'
 import { cutByStart, type UnreadDisk } from './unread-disks.js'
 
 /** What an operator must know of the whole cluster before anything is started or elected in any part of it. */
@@ -32,9 +30,7 @@ export interface Situation {
   readonly starts: readonly StartAdvice[]
   /** Topics that allow unclean elections, which may have one by what is advised (uncleanTopics), by name. */
   readonly uncleanTopics: readonly string[]
-  /** Topics of partitions without a leader of which it is unknown whether they allow unclean elections (uncleanUnknown), by name. */
-  readonly uncleanUnknown: readonly string[]
-  /** The same where the brokers do not allow them, and the controllers may (uncleanByController), by name. */
+  /** Topics of offline partitions whose brokers allow no unclean election, and whose controllers may. By name. */
   readonly uncleanByController: readonly string[]
   /** Of the cluster: for addresses. */
   readonly brokers: ClusterSnapshot['brokers']
@@ -55,10 +51,6 @@ export interface Situation {
   readonly noneAlive: ReadonlySet<string>
   /** partitionName of those of which only empty logs were read: electing one would be the loss that is to be avoided. */
   readonly onlyEmpty: ReadonlySet<string>
-  /** partitionName of those whose logs were not read for this: whether an alive replica can be elected is for a plan to say. */
-  readonly notRead: ReadonlySet<string>
-  /** For each missing broker those among them that it has a replica of, and does not bring back by itself. */
-  readonly wouldBeCandidateOf: ReadonlyMap<number, readonly TopicPartition[]>
 }
 
 type SituationContext = {
@@ -125,35 +117,24 @@ export function situationOf(snapshot: ClusterSnapshot, reading: SituationReading
   const advice = startAdviceCollector(context)
   const noneAlive = new Set<string>()
   const onlyEmpty = new Set<string>()
-  const notRead = new Set<string>()
-  const candidates = new Map<number, TopicPartition[]>()
-  const unknown = new Set<string>()
   const byController = new Set<string>()
   for (const state of snapshot.partitions) {
     if (state.leader !== null) continue
     const name = partitionName(state)
-    if (uncleanUnknown(state, context)) unknown.add(state.topic)
     if (uncleanByController(state, context, snapshot)) byController.add(state.topic)
     const evidence = read.get(name)
     const findings = startFindings(evidence ?? unreadEvidence(state, context, snapshot.readAt), context)
     advice.add(state, findings)
     const outlook = electionOutlook(state, evidence ?? null, context)
-    if (outlook === 'notRead') notRead.add(name)
     if (outlook === 'onlyEmpty') onlyEmpty.add(name)
-    if (outlook !== 'noneAlive') continue
-    noneAlive.add(name)
-    for (const { broker, bringsBack } of findings) {
-      if (!bringsBack) addTo(candidates, broker, { topic: state.topic, partition: state.partition })
-    }
+    if (outlook === 'noneAlive') noneAlive.add(name)
   }
-  for (const partitions of candidates.values()) partitions.sort(byTopicPartition)
   const seenEmpty = seenEmptyAway(remembered.seenEmpty, snapshot)
   const isLost = (broker: number): boolean =>
     remembered.declarations?.some((fact) => fact.broker === broker && isWhollyLost(fact)) === true
   return {
     alarms,
     uncleanTopics: uncleanTopics(unsure, snapshot, context),
-    uncleanUnknown: [...unknown].sort(),
     uncleanByController: [...byController].sort(),
     brokers: snapshot.brokers,
     starts: forbidsStarts(alarms) ? [] : advice.advice(new Set(seenEmpty.map(({ broker }) => broker))),
@@ -166,13 +147,11 @@ export function situationOf(snapshot: ClusterSnapshot, reading: SituationReading
     brokersUp: new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : []))),
     noneAlive,
     onlyEmpty,
-    notRead,
-    wouldBeCandidateOf: candidates,
   }
 }
 
 /** Whether someone could be elected before any start; `evidence` null: its logs were not read. */
-export function electionOutlook(
+function electionOutlook(
   state: PartitionState,
   evidence: PartitionEvidence | null,
   context: SituationContext,

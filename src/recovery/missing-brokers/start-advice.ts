@@ -16,7 +16,7 @@ import {
 } from './return-effect.js'
 
 /** So many partitions, in which another broker has a part. */
-export interface WithOther {
+interface WithOther {
   readonly broker: number
   readonly partitions: number
 }

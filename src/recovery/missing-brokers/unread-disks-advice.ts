@@ -43,12 +43,6 @@ function stepFor(disks: readonly UnreadDisk[], report: string | null): SaveDisks
   return { brokers, why, text, words: wordsFor(report) }
 }
 
-/** Why this program does not start the broker with these disks, one line; null: there are none. */
-export function unsavedRefusal(broker: number, disks: readonly UnreadDisk[]): string | null {
-  if (disks.length === 0) return null
-  return `starting broker ${broker} may delete records of ${someNames(partitionsOf(disks))} that only its disks hold. Save them first, or give them up with --acknowledge-unsaved: the status command shows how`
-}
-
 /** Not every broker that is down has lost its host. */
 function inPlace(one: boolean): string {
   const together = one ? '' : ' Repeat --log-dir to save all of them at once.'

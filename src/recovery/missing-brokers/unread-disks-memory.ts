@@ -154,20 +154,6 @@ export async function forgetSaved(
   return { disks: disks.filter((disk) => disk.broker === broker), problem }
 }
 
-/** An operator gives up what only the disks of this broker hold. @returns what was remembered of it. Rejects where it cannot be read or kept */
-export async function acknowledgeUnread(
-  memory: SeenEmptyStorage,
-  clusterId: string,
-  broker: number,
-): Promise<readonly UnreadDisk[]> {
-  let known: readonly UnreadDisk[] = []
-  await memory.update(clusterId, (kept) => {
-    known = kept.unreadDisks.filter((one) => one.broker === broker)
-    return known.length === 0 ? kept : { ...kept, unreadDisks: kept.unreadDisks.filter((one) => one.broker !== broker) }
-  })
-  return known
-}
-
 const nothing = () => []
 
 type HasNothing = ReturnType<typeof replicasWithNothing>

@@ -24,7 +24,7 @@ describe('without a terminal', () => {
     const night = await played(DIVERGED)
     const { exit, stdout } = await night.run('recover', '--dry-run')
     expect(exit).toBe(0)
-    expect(stdout).toMatch(/^1 +Save 500 [\s\S]*^2 +Declare [\s\S]*Start broker 3/m)
+    expect(stdout).toMatch(/^1 +Save .*500 or more[\s\S]*^2 +Declare [\s\S]*Start broker 3/m)
     expect(night.writes).toEqual([])
     expect((await stepsOf(night)).filter(({ state }) => state === 'done')).toEqual([])
   })

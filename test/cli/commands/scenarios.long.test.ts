@@ -9,7 +9,7 @@ ownFolder()
 /** What each demo has to show, in this order, to teach its lesson. */
 const LESSONS: Readonly<Record<string, RegExp>> = {
   'night-shift': /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Produced [\d,]+ records again/,
-  'longest-is-not-best': /Save 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
+  'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
   'save-first': /Save .*Elect .*Produced 601 records again/,
   'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1/,

@@ -17,7 +17,7 @@ describe('unclean elections on, the last leader down', () => {
     )
     expect(joined(body)).toContain('ALARM, unclean elections: enter: steps')
     const steps = joined(drawn.show('recovery').body)
-    expect(steps).toMatch(/DANGER Kafka can elect any replica.*> 1 ready Switch unclean leader election off/)
+    expect(steps).toMatch(/DANGER With unclean election on.*> 1 ready Switch unclean leader election off/)
     expect(steps).not.toContain('ready Start')
   })
 

@@ -1,5 +1,5 @@
 import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
-import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
+
 import {
   type StartAdvice,
   startAdviceCollector,
@@ -15,11 +15,4 @@ export function startAdvice(
   const collected = startAdviceCollector(context)
   for (const evidence of evidences) collected.add(evidence.state, startFindings(evidence, context))
   return collected.advice(new Set(notToStart))
-}
-
-export function isUseful(
-  { broker, bringsBack, once }: Situation['starts'][number],
-  { wouldBeCandidateOf }: Situation,
-): boolean {
-  return bringsBack.length + once.length + (wouldBeCandidateOf.get(broker)?.length ?? 0) > 0
 }

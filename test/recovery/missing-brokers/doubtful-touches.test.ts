@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { unsureLeadersLine } from '../../../src/recovery/missing-brokers/alarm-lines.js'
 import { PlayedNight } from './played-night.js'
 
 // Brokers 3, 2 and 1 lose power, and 1 is started first. With min.insync.replicas=2 it is no leader yet: 2 is in the ELR. Once 2 registers, 1 leads.
@@ -46,9 +45,6 @@ describe('an empty log that leads once another broker starts', () => {
       { why: 'mayLead', brokers: [1], partitions: [{ topic: '__new', partition: 0 }], away: [2] },
     ])
     expect(situation.starts[0]).toMatchObject({ broker: 2, harms: [] })
-    expect(unsureLeadersLine(situation.unsureLeaders[0]!, [])).toMatch(
-      /^Note: when broker 2 starts, broker 1 may become leader of 1 partition with an empty log \(__new-0\)\. .*first look at its disk/,
-    )
   })
 
   it('is an alarm where the whole directory is empty: it was replaced', async () => {

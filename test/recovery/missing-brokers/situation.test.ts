@@ -97,8 +97,8 @@ describe('the situation of the whole cluster', () => {
       ...evidence,
       replicas: evidence.replicas.map(({ broker }) => notRead(broker, 'late')),
     }))
-    const { onlyEmpty, notRead: unknown } = situationOf(snapshotOf(late, context), reading(late))
+    const { onlyEmpty, noneAlive } = situationOf(snapshotOf(late, context), reading(late))
     expect(onlyEmpty).toEqual(new Set())
-    expect(unknown).toEqual(new Set(late.map(({ state }) => partitionName(state))))
+    expect(noneAlive).toEqual(new Set())
   })
 })

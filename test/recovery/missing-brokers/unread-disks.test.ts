@@ -8,7 +8,6 @@ import { leaderLogIn } from '../../../src/recovery/apply/partition-outcome.js'
 import { reportOf } from '../../../src/recovery/apply/report.js'
 import { situationContext } from '../../../src/recovery/missing-brokers/situation.js'
 import {
-  acknowledgeUnread,
   applyNotingDisks,
   forgetSaved,
   keepUnreadDisks,
@@ -185,12 +184,9 @@ describe('after an election that left a disk unread', () => {
     expect(disks.map(({ broker }) => broker)).toEqual(unsaved)
   })
 
-  it.each([
-    ['its records were saved', (night: PlayedNight) => savedWith(night, { laterBy: 0 })],
-    ['an operator gives them up', (night: PlayedNight) => acknowledgeUnread(night.memory, 'night', 3)],
-  ])('is silent once %s', async (_, settle) => {
+  it('is silent once its records were saved', async () => {
     const night = await electedWithoutBroker3()
-    await settle(night)
+    await savedWith(night, { laterBy: 0 })
     expect(await advice(night)).not.toContain('save')
   })
 

@@ -17,7 +17,6 @@ import { startSimulator } from '../../../src/simulator/simulator.js'
 import { readStatus } from '../../read-status.js'
 import { withoutSilent } from '../../runs.js'
 import { OPTIONS } from '../live/watched-night.js'
-import { isUseful } from '../missing-brokers/advice-of.js'
 
 // `status`, `plan` and the console read one cluster in their own ways: what they say of it has to be the same.
 
@@ -82,7 +81,7 @@ const alarmsOf = (alarms: readonly Alarm[]) =>
 
 const startsOf = (situation: Situation) => ({
   forbidden: anyStartHarms(situation.alarms),
-  first: situation.starts.filter((advice) => isUseful(advice, situation)).map(({ broker }) => broker),
+  first: situation.starts.map(({ broker }) => broker),
 })
 
 /** The volumes of broker 2 are not mounted, and whoever led last is down: no role of a live broker has its logs read. */

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { connectCluster } from '../../../src/cluster/connect.js'
 import { partitionName } from '../../../src/cluster/snapshot.js'
 import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
-import { electionsBeforeStarts } from '../../../src/recovery/missing-brokers/seen-empty-advice.js'
+import { electableBeforeStarts } from '../../../src/recovery/missing-brokers/seen-empty-advice.js'
 import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepair } from '../../../src/repair/use-cases/read-repair.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
@@ -85,7 +85,7 @@ test.each([
   await simulator.apply({ brokerUp: 2 })
   await simulator.apply({ brokerUp: 3 })
   const { situation, seenEmptiedAt, gate } = await look()
-  const first = electionsBeforeStarts(situation.seenEmpty, situation).electable.map(partitionName)
+  const first = electableBeforeStarts(situation).map(partitionName)
   expect(first).toEqual(['orders-1', 'orders-3'])
   const wanted = seenEmptiedAt === null ? [] : gate.holds.map(partitionName)
   expect(wanted).toEqual(event === 'removeLogDir' ? first : [])
