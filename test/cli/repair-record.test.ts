@@ -93,6 +93,7 @@ test('no start cuts diverged records that are not saved, and the salvage of an e
   await simulator.apply({ brokerDown: 1 })
   await expect(repair('--method keep --run start --yes')).rejects.toThrow(/records of orders-0 on .* are not saved yet/)
   const saved = folder.path('saved')
-  await repair(`--run elect --yes --accept committedLoss,betterMissing,contested --salvage ${saved}`)
+  await repair(`--method replace --run elect --yes --accept committedLoss,betterMissing,contested --salvage ${saved}`)
   expect((await incident()).progress.partitions).toMatchObject([{ topic: 'orders', saved: [{ folder: saved }] }])
+  expect((await incident()).remembered.declarations).toMatchObject([{ logDir: '/data/b', disks: 'emptied' }])
 })

@@ -4,18 +4,13 @@ import { disksIn } from '../../recovery/incident/disks.js'
 import { capitalized } from '../../text/wording.js'
 import { hasLostAllDisks } from '../gate.js'
 import type { RepairReading } from '../reading.js'
-import { type RepairMethod, unreadOnOldDisk } from '../repair-step.js'
+import type { RepairMethod } from '../repair-step.js'
 
-/**
- * Declares what a stated method says about the directory, unless the record knows better. Rejects with one line.
- * `isStart`: the gate is passed. Until then "emptied" is not declared of a disk that may hold records of its own,
- * since that would give them up.
- */
+/** Declares what a stated method says about the directory, unless the record knows better. Rejects with one line. */
 export async function declareMethod(
-  { guide, broker, path, phase, seenEmptiedAt, held }: RepairReading,
+  { guide, broker, path, phase, seenEmptiedAt, gate }: RepairReading,
   method: RepairMethod | null,
   stores: IncidentStores,
-  isStart = false,
 ): Promise<void> {
   if (method === null || (phase !== 'failed' && phase !== 'away')) return
   if (seenEmptiedAt !== null || hasLostAllDisks(guide.incident, broker)) return
@@ -25,12 +20,8 @@ export async function declareMethod(
   // An old disk that was declared readable stays so when it is replaced.
   if (before === disks || (before === 'readable' && disks === 'emptied')) return
   if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
-  const unreadDisks = guide.situation.unreadDisks.filter((disk) => disk.broker === broker)
-  const mayHoldMore =
-    held.source === 'unknown' ||
-    held.partitions.some(({ leader }) => leader === null) ||
-    unreadOnOldDisk({ unreadDisks, held }).length > 0
-  if (disks === 'emptied' && mayHoldMore && !isStart) return
+  // "Emptied" would give up an only copy, which takes a write-off by name.
+  if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
   // The path is the broker's own: whatever this machine has there is not its disk.
   const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
   await declare(guide, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })

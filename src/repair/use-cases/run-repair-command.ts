@@ -33,7 +33,7 @@ export async function runRepairCommand(
   const started = { broker, path, step: name === 'restart' ? 'start' : name, startedAt: new Date(), argv }
   const record = ({ end, durationMs }: KnownEnd): Promise<void> =>
     records.add(snapshot.clusterId, { ...started, end, durationMs })
-  await declareMethod(reading, method, stores, name === 'start').catch(failed)
+  await declareMethod(reading, method, stores).catch(failed)
   if (name !== 'checkDisk') await expectChange(reading, name === 'start' ? 'start' : 'stop', stores).catch(failed)
   // This program may be killed meanwhile, and the command goes on. Whether it can be recorded is reported at the end.
   await record({ end: { kind: 'notSeen' }, durationMs: null }).catch(() => {})
