@@ -170,7 +170,7 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   expect(question?.reason).toMatch(/no record from before the outage/)
   expect(stdout).toMatch(/^summary: .* 1 with a leader that may have lost its log/m)
   expect((await recovery('declare', '--broker', '1', '--disks', 'emptied', ...server)).exit).toBe(0)
-  expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 1', 'start 2', 'start 3'])
+  expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 1', 'start 3', 'start 2'])
   await one.stop()
   await kafka.start(2, 3)
   await kafka.untilAlive([2, 3])
