@@ -101,7 +101,9 @@ test.each<Case>([
   expect(after).toMatchObject({ seenEmpty: [], refills: [{ broker: 1 }] })
   const left = await openSteps(server)
   expect(stopsAndStarts(left)).toEqual(['start 1'])
-  expect(left.find(({ kind }) => kind === 'start')?.reason).toMatch(`Up to ${all.length - names.length} partition`)
+  expect(left.find(({ kind }) => kind === 'start')?.reason).toMatch(
+    `${all.length - names.length} partitions can recover`,
+  )
   await one.start()
   await kafka.untilDescribed(topic, 'all in sync', (views) => views.every(({ isr }) => isr.length === 3))
   for (const { partition, logs } of writer.partitions) {
