@@ -1,7 +1,8 @@
 import type { Capabilities, Cluster } from '../cluster/cluster.js'
 import type { PartitionEvidence } from '../cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
-import { advise } from '../recovery/advice/advise.js'
+import { runInSlices, sharedSlices } from '../lib/slices.js'
+import { advising } from '../recovery/advice/advise.js'
 import type { Advice } from '../recovery/advice/step.js'
 import { readMoveTargets } from '../recovery/apply/move-replicas.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
@@ -123,14 +124,15 @@ export async function guideOf(
   const at = view.snapshot.readAt
   const observed: IncidentEvent = { type: 'observed', view, servers: ports.servers, at }
   const incident = update(before, observed)
-  const troubled = (problem: string): Guide => {
+  const advise = (from: ClusterView): Promise<Advice> => runInSlices(advising(from, incident), sharedSlices)
+  const troubled = async (problem: string): Promise<Guide> => {
     const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
     const alarmed = { ...view, alarms: [...view.alarms, alarm] }
-    return { ...advise(alarmed, incident), view: alarmed, incident }
+    return { ...(await advise(alarmed)), view: alarmed, incident }
   }
   if (trouble !== null) return troubled(trouble)
-  const advice = advise(view, incident)
+  const advice = await advise(view)
   if (before.remembered.trouble !== undefined) return { ...advice, view, incident }
   if (advice.steps.length === 0 && !isOpen(before.progress)) {
     return { ...advice, view, incident: { ...incident, progress: before.progress } }

@@ -42,3 +42,11 @@ export async function eachInSlices<T>(
     if ((index & (stride - 1)) === 0 && slices.due()) await slices.pause()
   }
 }
+
+/** Runs a generator to its end, and pauses at its yields whenever the slice is used up. */
+export async function runInSlices<T>(work: Generator<void, T>, slices: Slices): Promise<T> {
+  for (let next = work.next(); ; next = work.next()) {
+    if (next.done === true) return next.value
+    if (slices.due()) await slices.pause()
+  }
+}

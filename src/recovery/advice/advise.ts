@@ -4,11 +4,12 @@ import type { ClusterView } from '../incident/view.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
 import { type Blocker, blockersOf } from './check-start.js'
 import { mayHold } from './finding.js'
+import { findingsOf } from './findings.js'
 import { after, afterStop } from './forecast.js'
 import { nextDrafts } from './rules.js'
 import { type Action, type Advice, type ChangedDisk, type Draft, type Step, stepKey } from './step.js'
 import { stepWords } from './text.js'
-import { type Case, worldOf } from './world.js'
+import { type Case, type World, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 8
@@ -39,8 +40,14 @@ const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
   'produce',
 ])
 
-/** The steps from the present state to a healthy cluster. Pure. `incident`: the record after this view was observed. */
-export function advise(view: ClusterView, incident: Incident): Advice {
+/** Partitions between two points at which the caller may pause. */
+const STRIDE = 256
+
+/**
+ * The steps from the present state to a healthy cluster. Pure. `incident`: the record after this view was observed.
+ * It yields where a caller can pause, because a large outage takes seconds and the console must answer keys meanwhile.
+ */
+export function* advising(view: ClusterView, incident: Incident): Generator<void, Advice> {
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
@@ -48,7 +55,11 @@ export function advise(view: ClusterView, incident: Incident): Advice {
   const steps: Step[] = []
   let world = worldOf(view, incident, skippedKeys(incident))
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
-  for (let drafts = nextDrafts(world); drafts.length > 0 && steps.length < most; drafts = nextDrafts(world)) {
+    while (steps.length < most) {
+    yield* examining(world)
+    const drafts = nextDrafts(world)
+    if (drafts.length === 0) break
+
     const state = steps.length === 0 ? 'ready' : 'blocked'
     for (const draft of drafts) {
       const id = freeId(draft.action, usedIds)
@@ -58,6 +69,14 @@ export function advise(view: ClusterView, incident: Incident): Advice {
     }
   }
   return { done, steps }
+}
+
+/** Most of the rules' work is in the findings, which are kept once they are worked out. */
+function* examining({ cases }: World): Generator<void> {
+  for (const [index, partition] of cases.entries()) {
+    findingsOf(partition)
+    if ((index + 1) % STRIDE === 0) yield
+  }
 }
 
 /**

@@ -197,7 +197,7 @@ function waitWords({ until, broker }: ActionOf<'wait'>, names: string): Words {
     case 'answers':
       return {
         title: `Wait for broker ${broker} to report its logs.`,
-        reason: 'The controller counts on it, so it answers or is fenced within 30 s.',
+        reason: 'It answers or is fenced within 30 s. If it is only slow, raise --request-timeout-ms.',
       }
     case 'caughtUp':
       return {
