@@ -139,7 +139,10 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
     .filter((dir) => dir.broker === broker && dir.state !== 'unknown')
     .map((dir) => dir.path)
   if (reported.length > 0 ? reported.includes(spelled) : posix.isAbsolute(path)) return spelled
-  const how = reported.length > 0 ? `it has ${reported.join(', ')}` : 'give the absolute path from its log.dirs'
+  const how =
+    reported.length > 0
+      ? `it has ${reported.join(', ')}; for one that was removed, leave the option out`
+      : 'give the absolute path from its log.dirs'
   throw new InputFileError(`--log-dir ${path}: is no log directory of broker ${broker}; ${how}`)
 }
 

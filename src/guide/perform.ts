@@ -29,6 +29,13 @@ export function writesToCluster({ kind }: Step): boolean {
   return WRITING.has(kind)
 }
 
+/** What the operator types to confirm a step on the cluster of this name. Null: the step does not change the cluster. */
+export function phraseOf(step: Step, clusterName: string): string | null {
+  const { action, kind, partitions } = step
+  const changed = 'topics' in action ? action.topics : 'settings' in action ? action.settings : partitions
+  return writesToCluster(step) ? `${kind} ${changed.length} ${clusterName}` : null
+}
+
 /** The confirmed step in a fresh reading. Null: it is no longer next, or now goes beyond what was confirmed. */
 export function stillAdvised(confirmed: Step, { steps }: Guide): Step | null {
   const step = steps.find(({ id, state }) => id === confirmed.id && state === 'ready')

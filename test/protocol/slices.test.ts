@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { eachInSlices, sharedSlices } from '../../src/lib/slices.js'
+import { eachInSlices, runInSlices, sharedSlices } from '../../src/lib/slices.js'
 
 /** Works for so long without a pause. ms */
 function spin(ms: number): void {
@@ -8,6 +8,17 @@ function spin(ms: number): void {
 }
 
 describe('work in slices', () => {
+  it('pauses a generator at the yields where its slice is used up, and gives its result', async () => {
+    const happened: (number | string)[] = []
+    function* work() {
+      for (const part of [1, 2, 3]) yield void happened.push(part)
+      return 'result'
+    }
+    const slices = { due: () => happened.at(-1) === 2, pause: async () => void happened.push('pause') }
+    expect(await runInSlices(work(), slices)).toBe('result')
+    expect(happened).toEqual([1, 2, 'pause', 3])
+  })
+
   it('lets others have their turn, however many are working: their slices do not add up', async () => {
     const WORKERS = 20
     let turns = 0

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { declarationText, declare } from '../../guide/declare.js'
-import { skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
+import { phraseOf, skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
 import { planOfProduce } from '../../guide/perform-produce.js'
 import type { StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
@@ -8,6 +8,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { confirmedName } from '../../recovery/confirm/election-policy.js'
 import { RefusedError } from '../../recovery/refused.js'
+import { runHostStep } from '../../repair/use-cases/run-host-step.js'
 import { commandLines } from '../../text/command-text.js'
 import { counted, readOnlyText } from '../../text/wording.js'
 import type { CommandContext } from '../process/context.js'
@@ -19,7 +20,7 @@ import type { Stop } from '../text/recover-text.js'
 import { previewLines } from '../text/step-preview.js'
 import { hostAdvice, labelled, screenWidth } from '../text/steps-text.js'
 import type { GuideSession, Reading } from './guide-session.js'
-import { hostCommandOf, runHostCommand } from './host-command.js'
+import { hostCommandOf } from './host-command.js'
 import type { Operator } from './operator.js'
 import { type PerformOptions, performWithProgress } from './perform-step.js'
 
@@ -174,7 +175,11 @@ export class Walk {
       if (typeof confirmed === 'string') return confirmed
     }
     if (command !== null) {
-      const ran = await runHostCommand(this.context, this.session, { step, guide }, command, this.options.timeLimitMs)
+      const ran = await runHostStep({ step, guide }, command, this.session.ports, {
+        timeLimitMs: this.options.timeLimitMs,
+        signal: this.context.interruption.signal,
+        onLine: (line) => this.context.output.note(`  | ${line}`),
+      })
       this.performed.push({ step, outcome: { ...ran, notes: [] } })
       this.#tell(ran.text)
       this.context.interruption.signal.throwIfAborted()
@@ -194,15 +199,7 @@ export class Walk {
     const { clusterId } = first.guide.view.snapshot
     await this.preview(shown, first)
     if (writesToCluster(shown) && target.readOnly) throw new CliError(EXIT.refused, readOnlyText('nothing is changed'))
-    const amount =
-      'topics' in shown.action
-        ? shown.action.topics
-        : 'settings' in shown.action
-          ? shown.action.settings
-          : shown.partitions
-    const phrase = writesToCluster(shown)
-      ? `${shown.kind} ${amount.length} ${confirmedName(target.name, clusterId)}`
-      : null
+    const phrase = phraseOf(shown, confirmedName(target.name, clusterId))
     const confirmed = await this.#confirmed(shown, first, phrase)
     if (typeof confirmed === 'string') return confirmed
     const { step } = confirmed

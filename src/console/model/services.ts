@@ -13,6 +13,7 @@ import type { PlanningContext } from '../../recovery/planning/planning-context.j
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
 import type { Repair, RepairTarget } from '../../repair/reading.js'
 import type { RunRecords } from '../../repair/run-records.js'
+import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
 import type { AdvisedSteps } from './steps-state.js'
@@ -69,10 +70,7 @@ export interface StepTools {
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
   hostAdvice(step: Step, guide: Guide): string
   /** The profile's command for it. A string: why that cannot be used. Null: there is none. */
-  hostCommand(
-    step: Step,
-    guide: Guide,
-  ): { readonly name: string; readonly argv: readonly [string, ...string[]] } | string | null
+  hostCommand(step: Step, guide: Guide): HostCommand | string | null
 }
 
 export interface RunOrder {

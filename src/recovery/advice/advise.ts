@@ -55,7 +55,7 @@ export function* advising(view: ClusterView, incident: Incident): Generator<void
   const steps: Step[] = []
   let world = worldOf(view, incident, skippedKeys(incident))
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
-    while (steps.length < most) {
+  while (steps.length < most) {
     yield* examining(world)
     const drafts = nextDrafts(world)
     if (drafts.length === 0) break

@@ -1,10 +1,9 @@
-import { record } from '../../../guide/incident-stores.js'
-import { performStep, skipStep, stillAdvised, writesToCluster } from '../../../guide/perform.js'
+import { giveUpDisk, performStep, phraseOf, skipStep, stillAdvised, writesToCluster } from '../../../guide/perform.js'
 import type { StepEvent } from '../../../guide/performing.js'
 import type { Guide, LiveGuide } from '../../../guide/read-guide.js'
 import { systemClock } from '../../../lib/clock.js'
 import type { Step } from '../../../recovery/advice/step.js'
-import { endText, runCommand, succeeded } from '../../../repair/run-command.js'
+import { runHostStep } from '../../../repair/use-cases/run-host-step.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
 import { commandText } from '../../../text/command-text.js'
 import { count, counted, readOnlyText } from '../../../text/wording.js'
@@ -45,8 +44,7 @@ export async function doStep(
   if (action.kind === 'declare') return declareStep(control, services, { step, action, guide })
   if (step.args === null) return onHost(control, services, shown, width)
   if (writesToCluster(step) && services.readOnly) return control.notice(readOnlyText('nothing is changed'), 'danger')
-  const amount = 'topics' in action ? action.topics : 'settings' in action ? action.settings : step.partitions
-  const phrase = writesToCluster(step) ? `${step.kind} ${amount.length} ${confirmedIn(control.data)}` : null
+  const phrase = phraseOf(step, confirmedIn(control.data))
   const preview = await services.stepTools.preview(step, guide, width)
   if (!(await confirm(control, step, phrase, [{ sentence: step.title, token: 'title' }, ...preview]))) return
   await runStep(control, services, step, (running) =>
@@ -122,18 +120,13 @@ async function onHost(
     ...(await stepTools.preview(step, guide, width)),
   ]
   if (!(await confirm(control, step, `${name} broker ${step.broker}`, body))) return
-  const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
-    record(guidePorts, guide.view.snapshot.clusterId, { type: 'step', step, result, text, at: new Date() })
   await runStep(control, services, step, (running) =>
     ifStillAdvised(services, step, running, async () => {
-      await note('begun', `Running the profile's ${name} command for broker ${step.broker}.`)
       const onLine = (text: string): void =>
         running.show(({ lines }) => ({ lines: [...lines, text].slice(-OUTPUT_LINES) }))
-      const result = await runCommand(argv, { timeLimitMs: TIME_LIMIT_MS, signal: running.stop, onLine })
-      const text = `The ${name} command: ${endText(result)}.`
-      if (succeeded(result)) return { isDone: true, text: `${text} The step is done when the cluster shows it.` }
-      await note('failed', text)
-      return { isDone: false, text }
+      const options = { timeLimitMs: TIME_LIMIT_MS, signal: running.stop, onLine }
+      const ran = await runHostStep({ step, guide }, command, guidePorts, options)
+      return ran.isDone ? { ...ran, text: `${ran.text} The step is done when the cluster shows it.` } : ran
     }),
   )
 }
@@ -172,18 +165,8 @@ async function perform(
 
 /** Giving a disk up changes the record alone, and may be what lets the first broker start. */
 async function withoutBrokers({ guidePorts }: ConsoleServices, { step, guide }: Advised): Promise<StepResult> {
-  if (step.action.kind !== 'giveUp') return { isDone: false, text: 'No broker answers, and nothing was sent.' }
-  const { broker } = step.action
-  const at = new Date()
-  const text = `Gave up what only the disk of broker ${broker} holds.`
-  const { clusterId } = guide.view.snapshot
-  await record(
-    guidePorts,
-    clusterId,
-    { type: 'diskGivenUp', broker, at },
-    { type: 'step', step, result: 'done', text, at },
-  )
-  return { isDone: true, text }
+  if (step.kind === 'giveUp') return giveUpDisk(guide, step, guidePorts)
+  return { isDone: false, text: 'No broker answers, and nothing was sent.' }
 }
 
 function progressText(happened: StepEvent): string | null {

@@ -1,0 +1,26 @@
+import { type IncidentStores, record } from '../../guide/incident-stores.js'
+import type { Guide } from '../../guide/read-guide.js'
+import type { Step } from '../../recovery/advice/step.js'
+import { endText, runCommand, succeeded } from '../run-command.js'
+
+/** The profile's command for a step on a broker's host. */
+export interface HostCommand {
+  readonly name: 'stop' | 'start' | 'restart'
+  readonly argv: readonly [string, ...string[]]
+}
+
+/** Runs the command, with its beginning and its failure in the incident record. The cluster shows its success. */
+export async function runHostStep(
+  { step, guide }: { readonly step: Step; readonly guide: Guide },
+  { name, argv }: HostCommand,
+  stores: IncidentStores,
+  options: Parameters<typeof runCommand>[1],
+): Promise<{ readonly isDone: boolean; readonly text: string }> {
+  const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
+    record(stores, guide.view.snapshot.clusterId, { type: 'step', step, result, text, at: new Date() })
+  await note('begun', `Running the profile's ${name} command for broker ${step.broker}.`)
+  const result = await runCommand(argv, options)
+  const text = `The ${name} command: ${endText(result)}.`
+  if (!succeeded(result)) await note('failed', text)
+  return { isDone: succeeded(result), text }
+}
