@@ -63,7 +63,12 @@ function neverWritesToALedOne({ night, othersChanged }: NightRun, name: string, 
     expect(last, `${write.api} of ${name}, never read`).toBeDefined()
     if (last === undefined) continue
     expect(last.topicId, `${write.api} of ${name}, shown as another topic of that name`).toBe(truths[0]?.topicId)
-    if (write.replicas !== null) {
+    // After an election during another operator's reassignment, that operator's target is set again.
+    const isTheirTarget = night.happenings.some(
+      ({ what }) =>
+        what.kind === 'reassign' && partitionName(what) === name && String(what.replicas) === String(write.replicas),
+    )
+    if (write.replicas !== null && !isTheirTarget) {
       expect([...write.replicas].sort(), `${name}: other members than were shown`).toEqual([...last.replicas].sort())
     }
     const reordered = writes.some((one) => one.api === 'reorder' && one.at < write.at)
