@@ -1,4 +1,4 @@
-import { partitionName } from '../cluster/snapshot.js'
+import { INTERNAL_TOPICS, partitionName } from '../cluster/snapshot.js'
 import type { StepResult } from '../recovery/incident/record.js'
 import type { IncidentTotals } from '../recovery/incident/totals.js'
 import { brokerList, count, counted, durationText, offsetsText, utcText } from '../text/wording.js'
@@ -9,18 +9,22 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   begun: ' (begun; no result was recorded)',
   done: '',
   failed: ' (failed)',
-  skipped: ' (skipped)',
+  skipped: '',
 }
 
-/** The cost of an incident in at most three lines. */
+/** The cost of an incident in at most four lines. */
 export function accountSummary({ totals, folders }: Account): string[] {
   const unknown = unknownText(totals)
+  const left = unproducedText(totals)
   const [folder] = folders
+
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
   const sums = `Cut: ${cutText(totals)}${totals.cut === 0 ? '' : `, ${count(totals.saved)} of them saved`}.`
   return [
     `${sums} Produced again: ${counted(totals.produced, 'record')}.`,
+    ...(left === null ? [] : [`Not produced again: ${left}.`]),
     ...(unknown === null ? [] : [`Unknown: ${unknown}.`]),
+
     ...(folder === undefined ? [] : [`Saved in ${where}`]),
   ]
 }
@@ -68,10 +72,23 @@ function cutText(totals: IncidentTotals): string {
   return totals.cut === 0 ? 'unknown' : `at least ${offsetsText(totals.cut)}`
 }
 
+/** The saved offsets of partitions to which nothing was produced. Null: there are none. */
+function unproducedText({ partitions }: IncidentTotals): string | null {
+  const left = partitions.filter(({ produced }) => produced === 0)
+  const savedOf = (isInternal: boolean): number =>
+    left.reduce((sum, { topic, saved }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? saved : 0), 0)
+  const [ordinary, internal] = [savedOf(false), savedOf(true)]
+  const parts = [
+    ...(ordinary === 0 ? [] : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" produces them)`]),
+    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics`]),
+  ]
+  return parts.length === 0 ? null : parts.join('; ')
+}
+
 function unknownText({ unknown, unreadBrokers }: IncidentTotals): string | null {
   const parts = [
     ...(unknown === 0 ? [] : [`what ${counted(unknown, 'partition')} lost with replicas that were not read`]),
-    ...(unreadBrokers.length === 0 ? [] : [`records that ${brokerList(unreadBrokers)} had not replicated`]),
+    ...(unreadBrokers.length === 0 ? [] : [`whether ${brokerList(unreadBrokers)} held unreplicated records`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

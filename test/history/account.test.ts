@@ -30,10 +30,17 @@ test('the summary gives the totals, what is unknown and the salvage in three lin
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Cut: at least 20 offsets, 12 of them saved. Produced again: 8 records.',
-    'Unknown: what 1 partition lost with replicas that were not read; records that broker 3 had not replicated.',
+    'Unknown: what 1 partition lost with replicas that were not read; whether broker 3 held unreplicated records.',
     'Saved in /salvages/first',
   ])
   expect(accountSummary(accountOf(OPEN))).toEqual(['Cut: 0 offsets. Produced again: 0 records.'])
+})
+
+test('saved offsets that were not produced again are named, with the command where there is one', () => {
+  const partitions = ['orders', '__consumer_offsets'].map((topic) => watchedPartition(topic, { producedRecords: 0 }))
+  expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
+    'Not produced again: 6 saved offsets ("salvage produce FOLDER" produces them); 6 offsets of internal topics.',
+  )
 })
 
 test('elections and repair commands of its time join the timeline in order', async () => {

@@ -1,3 +1,4 @@
+import { leftBrokersText } from '../../guide/left-brokers.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Account } from '../../history/account.js'
 import { accountSummary } from '../../history/account-parts.js'
@@ -25,7 +26,8 @@ export function endLines(guide: Guide, account: Account, width: number): string[
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
       : `No step is left. ${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
   const cost = guide.incident.progress.id === null ? [] : accountSummary(account)
-  return [state, ...cost].flatMap((line) => labelled('', line, 0, width))
+  const left = leftBrokersText(guide)
+  return [state, ...(left === null ? [] : [left]), ...cost].flatMap((line) => labelled('', line, 0, width))
 }
 
 /** How to run `recover` again. */

@@ -1,4 +1,5 @@
 import type { ClusterSnapshot, TopicPartition } from '../../cluster/snapshot.js'
+import { leftBrokersText } from '../../guide/left-brokers.js'
 import type { Guide } from '../../guide/read-guide.js'
 import { partitionsText } from '../../recovery/advice/text.js'
 import { alarmSubject } from '../../recovery/missing-brokers/alarm.js'
@@ -36,7 +37,8 @@ export function statusScreen(status: ClusterStatus | null, guide: Guide, options
       ? labelled('Brokers', 'none answers; these steps come from the incident record', LABEL_WIDTH, width)
       : factLines(status, guide, width)
   const top = [...headingOf(guide.view.snapshot, options, width), ...facts]
-  if (guide.steps.length === 0) return [...top, ...(status === null ? [] : labelled('', verdictOf(status), 0, width))]
+  if (guide.steps.length === 0)
+    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, guide), 0, width))]
   const next = nextStepLines(guide, options.connection, options.columns)
   const title = 'THE WAY BACK (status --all has every reason and partition)'
   const head = [...top, '', title]
@@ -119,13 +121,13 @@ export function factLines(status: ClusterStatus, { incident, steps }: Guide, wid
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
 }
 
-function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus): string {
+function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus, guide: Guide): string {
   if (healthy && underReplicated.length === 0) {
     return `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
   }
   const rest =
     offline.length > 0
       ? 'The steps for the offline partitions were skipped.'
-      : 'status --all shows what is not healthy yet.'
+      : (leftBrokersText(guide) ?? 'status --all shows what is not healthy yet.')
   return `No recovery step is left. ${rest}`
 }

@@ -3,7 +3,7 @@ import { planOfStep } from '../../guide/perform-elect.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { CODE_MEANINGS } from '../../recovery/advice/text.js'
-import { lossText } from '../../text/wording.js'
+import { brokerList, lossText } from '../../text/wording.js'
 import { columns } from './columns.js'
 import { listsEach, namesText } from './grouping.js'
 import { labelled } from './steps-text.js'
@@ -22,8 +22,22 @@ export function previewLines(step: Step, guide: Guide, options: PreviewOptions):
   const indent = Math.max(...step.accept.map(({ length }) => length)) + 4
   return [
     ...detailLines(step, guide, options),
+    ...laterLines(step, guide),
     ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
   ]
+}
+
+/** A write that cuts records reads as their loss, unless the steps that bring them back are named. */
+function laterLines({ kind, partitions }: Step, { steps, incident }: Guide): string[] {
+  if (kind !== 'elect' && kind !== 'recreate') return []
+  const names = new Set(partitions.map(partitionName))
+  const isAffected = (partition: TopicPartition): boolean => names.has(partitionName(partition))
+  const disks = steps.flatMap(({ action, partitions: saved }) =>
+    action.kind === 'save' && action.disk !== null && saved.some(isAffected) ? [action.disk.broker] : [],
+  )
+  if (disks.length > 0) return [`  A later step saves what only ${brokerList([...new Set(disks)])} held.`]
+  const isSaved = incident.progress.partitions.some((watched) => watched.saved.length > 0 && isAffected(watched))
+  return kind === 'recreate' && isSaved ? ['  A later step produces their saved records again.'] : []
 }
 
 function detailLines({ action, partitions, state }: Step, { view }: Guide, options: PreviewOptions): string[] {

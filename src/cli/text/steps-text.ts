@@ -97,8 +97,9 @@ export function hostAdvice({ action, accept }: Step, { view }: Pick<Guide, 'view
   const host = view.snapshot.brokers.find(({ id }) => id === action.broker)?.host
   const where = host ? `Its host is ${host}.` : ''
   if (action.kind === 'start') {
-    const isRepair = accept.includes('repairDisk')
-    return `${isRepair ? 'Repair or replace the failed disk first. ' : ''}${where}`.trim()
+    const isKept = action.changed.every(({ disks }) => disks === 'intact')
+    const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
+    return `${accept.includes('repairDisk') ? first : ''} ${where}`.trim()
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''

@@ -1,3 +1,4 @@
+import { idleBrokers } from '../../guide/left-brokers.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { brokerList, counted } from '../../text/wording.js'
 import { cutEnd } from '../layout/cut.js'
@@ -72,11 +73,12 @@ export function nextStepLines({ steps: advised, watched }: ConsoleData, room: St
   ]
 }
 
-/** The brokers that are down and that no ready step starts. */
+/** The brokers that are down, that the recovery depends on, and that no ready step starts. */
 function keptStopped({ guide }: AdvisedSteps): number[] {
   const started = guide?.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready') ?? []
   const down = guide?.view.snapshot.brokers.filter(({ state }) => state === 'down') ?? []
-  return down.map(({ id }) => id).filter((id) => !started.some(({ broker }) => broker === id))
+  const idle = guide === null ? [] : idleBrokers(guide)
+  return down.map(({ id }) => id).filter((id) => !idle.includes(id) && !started.some(({ broker }) => broker === id))
 }
 
 /** What the steps say about one broker. `isUp`: it runs, so that no step about it is no news. */
@@ -86,7 +88,10 @@ export function brokerStepsText(advised: AdvisedSteps, broker: number, isUp: boo
   const own = advised.guide?.steps.filter((step) => step.broker === broker) ?? []
   const [first] = own
   const mayStart = own.some(({ kind, state }) => kind === 'start' && state === 'ready')
-  if (first === undefined) return isUp ? '' : `No step starts broker ${broker}.`
+  if (first === undefined) {
+    const isIdle = advised.guide !== null && idleBrokers(advised.guide).includes(broker)
+    return isUp ? '' : isIdle ? 'It holds no replica and can start at any time.' : `No step starts broker ${broker}.`
+  }
   const when = first.state === 'ready' ? 'now' : 'later'
   const hold = isUp || mayStart ? '' : `Do NOT start broker ${broker} yet. `
   return `${hold}Step ${stepNumber(advised, first)}, ${when}: ${first.title} ${first.reason}`

@@ -151,6 +151,8 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       .map((path): ChangedDisk => ({ path, disks: 'intact' })),
   ]
   const { led, electable } = effectsOf(world, broker)
+  const leads = new Set(led)
+
   return {
     action: {
       kind: 'start',
@@ -159,6 +161,7 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       isFenced: state === 'fenced',
       recovers: led.length,
       electable: electable.length,
+      mayCutSaved: world.cases.some((partition) => partition.secured.length > 0 && leads.has(partition.state)),
     },
     partitions: [...led, ...electable],
     accept: failedDirs.length > 0 ? ['repairDisk'] : [],

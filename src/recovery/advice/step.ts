@@ -66,6 +66,8 @@ export type Action =
       /** The number of partitions that may get a leader, and of those that get a replica to elect. */
       readonly recovers: number
       readonly electable: number
+      /** Whether it may lead a partition of which records were saved. */
+      readonly mayCutSaved: boolean
     }
   | { readonly kind: 'inspect'; readonly broker: number; readonly mounts: readonly string[] }
   | {

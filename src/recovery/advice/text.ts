@@ -147,7 +147,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
   }
 }
 
-function startWords({ broker, changed, isFenced, recovers, electable }: ActionOf<'start'>): Words {
+function startWords({ broker, changed, isFenced, recovers, electable, mayCutSaved }: ActionOf<'start'>): Words {
   const change = ({ path, disks }: ChangedDisk): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -166,7 +166,10 @@ function startWords({ broker, changed, isFenced, recovers, electable }: ActionOf
       isFenced && changed.length === 0
         ? `Reconnect broker ${broker} to the controller, or restart it.`
         : `Start broker ${broker} ${how}.`,
-    reason: gains.length === 0 ? 'It returns as a follower and copies what it lacks.' : sentence(gains.join(', and ')),
+    reason:
+      gains.length === 0
+        ? 'It returns as a follower and copies what it lacks.'
+        : `${sentence(gains.join(', and '))}${mayCutSaved ? ' Saved records that it lacks are cut.' : ''}`,
   }
 }
 

@@ -80,7 +80,7 @@ describe('without a terminal', () => {
     await expect(night.run('recover', '--skip')).rejects.toMatchObject({ exit: 2 })
     for (const id of ['save', 'elect']) await night.run('recover', '--step', id, '--yes')
     expect((await night.run('recover', '--step', 'produce', '--skip')).stdout).toMatch(
-      /Skipped: Produce [\s\S]*No step/,
+      /Skipped: Produce [\s\S]*No step[\s\S]*replace broker 3[\s\S]*Not produced again: 500 saved offsets/,
     )
     expect(night.writes).not.toContain('Produce')
   })
@@ -133,7 +133,7 @@ describe("a profile's commands", () => {
     await night.simulator.apply({ brokerDown: 1 })
     const { stdout, stderr } = await running
     expect(JSON.parse(stdout).stopped).toBe('byHand')
-    expect(unwrapped(stderr)).toContain('Repair or replace the failed disk first.')
+    expect(unwrapped(stderr)).toContain('Repair the failed disk first, and keep its data.')
     expect(await ran()).toBe('stop 1\n')
   })
 })

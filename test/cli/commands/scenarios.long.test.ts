@@ -8,14 +8,15 @@ ownFolder()
 
 /** What each demo has to show, in this order, to teach its lesson. */
 const LESSONS: Readonly<Record<string, RegExp>> = {
-  'night-shift': /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Produced [\d,]+ records again/,
+  'night-shift':
+    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*it lacks are cut.*Start broker 6.*30 offsets of internal topics/,
   'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
   'save-first': /Save .*Elect .*Produced 601 records again/,
   'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
-  'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1/,
+  'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,
   'failed-directory': /^(?!.*\] Elect).*Start broker 1 with \/data\/b repaired/,
-  'nobody-can-serve': /back EMPTY.*Produced [\d,]+ records again/,
+  'nobody-can-serve': /A later step saves what only broker 2 held.*back EMPTY.*Produced [\d,]+ records again/,
   'slow-and-silent': /Wait for broker 3 .*Elect broker 2 .* unread /,
   designated: /^(?!.*\] Stop).*Elect broker 2 .*ledger-0/,
 }

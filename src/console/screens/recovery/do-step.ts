@@ -55,7 +55,11 @@ export async function doStep(
 /** Leaves an optional step out for the rest of the incident. */
 export async function askToSkip(control: Control, services: ConsoleServices, { step, guide }: Advised): Promise<void> {
   if (services.runs.isBusy(control)) return
-  const body = [{ sentence: `${step.title} ${step.reason}` }, { sentence: 'It is not advised again in this incident.' }]
+  const later = step.kind === 'produce' ? ' Consumers miss these records until "salvage produce" is run.' : ''
+  const body = [
+    { sentence: `${step.title} ${step.reason}` },
+    { sentence: `A skipped step does not come back in this incident.${later}` },
+  ]
   if ((await control.ask({ label: 'Type: skip', expected: 'skip', body })) === null) return
   await runStep(control, services, step, async () => {
     await skipStep(guide, step, services.guidePorts)

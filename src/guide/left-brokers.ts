@@ -1,0 +1,36 @@
+import { disksIn } from '../recovery/incident/disks.js'
+import { declaredBrokers } from '../recovery/missing-brokers/declarations.js'
+import { brokerList, capitalized } from '../text/wording.js'
+import type { Guide } from './read-guide.js'
+
+/** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
+export function idleBrokers({ view, incident, steps }: Guide): number[] {
+  const { brokers, partitions, problems } = view.snapshot
+  if (!view.isLive || problems.some(({ code }) => code === 'hiddenTopics')) return []
+  const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
+  return brokers
+    .filter(
+      ({ id, state }) => state === 'down' && !withoutRecords.has(id) && steps.every(({ broker }) => broker !== id),
+    )
+    .map(({ id }) => id)
+    .filter((id) => !partitions.some(({ replicas }) => replicas.includes(id)))
+}
+
+/** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
+export function leftBrokersText(guide: Guide): string | null {
+  const { brokers, partitions } = guide.view.snapshot
+  const disks = disksIn(guide.incident)
+  const idle = idleBrokers(guide)
+  const gone = brokers
+    .filter(({ id, state }) => state === 'down' && !disks(id).returns)
+    .map(({ id }) => id)
+    .filter((id) => partitions.some(({ replicas }) => replicas.includes(id)))
+  const holds = idle.length === 1 ? 'holds' : 'hold'
+  const sentences = [
+    ...(idle.length === 0 ? [] : [`${capitalized(brokerList(idle))} ${holds} no replica and can start at any time.`]),
+    ...(gone.length === 0
+      ? []
+      : [`For full replication, replace ${brokerList(gone)} or use kafka-reassign-partitions.`]),
+  ]
+  return sentences.length === 0 ? null : sentences.join(' ')
+}
