@@ -1,7 +1,7 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { makeFolder } from '../../folders/make-folder.js'
-import { admittedPlan, missingAcknowledgements } from '../../recovery/confirm/election-policy.js'
+import { admittedPlan, missingAcknowledgements, withoutPendingMoves } from '../../recovery/confirm/election-policy.js'
 import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
 import { noteDisksOfRunbook } from '../../recovery/missing-brokers/unread-disks-memory.js'
 import type { RecoveryPlan } from '../../recovery/planning/plan.js'
@@ -36,8 +36,13 @@ export async function writeRunbook(
     )
   }
   await refuseElection(planned, { ...connected, readOnly: false }, options)
-  const plan = admittedPlan(planned.plan, terms, terms.isAccepted)
-  if (plan.partitions.length === 0) return output.note(`${folder}: not written: ${whyNothing(planned.plan, terms)}`)
+  const admitted = admittedPlan(planned.plan, terms, terms.isAccepted)
+  const plan = withoutPendingMoves(admitted)
+  if (plan.partitions.length === 0) {
+    const moving = 'its partitions are being reassigned: use kafka-recovery elect, which keeps their targets'
+    const why = admitted.partitions.length > 0 ? moving : whyNothing(planned.plan, terms)
+    return output.note(`${folder}: not written: ${why}`)
+  }
   const files = runbookFiles(plan, {
     connection: connected.tools,
     brokers: planned.snapshot.brokers,

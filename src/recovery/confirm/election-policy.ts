@@ -11,6 +11,7 @@ import {
   type RecoveryPlan,
   type SkippedPartition,
 } from '../planning/plan.js'
+import { plannedDuringMove } from '../planning/warnings.js'
 
 /**
  * What electing a plan wants before anything is sent. One policy for the console and the command line: each shows it in its own way, and neither adds to
@@ -178,6 +179,18 @@ export function admittedPlan(
     ...plan,
     partitions: plan.partitions.filter((planned) => !withheld.has(partitionName(planned))),
     skipped: [...plan.skipped, ...withheld.values()],
+  }
+}
+
+/** A runbook does not know the target of a pending reassignment, and its reordering would replace that. */
+export function withoutPendingMoves(plan: RecoveryPlan): RecoveryPlan {
+  const reason = 'a reassignment of it is in progress'
+  const next = 'use kafka-recovery elect, which keeps its target'
+  const withheld = plan.partitions.filter(plannedDuringMove)
+  return {
+    ...plan,
+    partitions: plan.partitions.filter((planned) => !plannedDuringMove(planned)),
+    skipped: [...plan.skipped, ...withheld.map((planned) => withhold(planned, 'reassigning', reason, next))],
   }
 }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -7,6 +7,8 @@ import { RECOVERY_DEFAULTS } from '../../../src/cli/options/recovery.js'
 import type { AcknowledgedCode } from '../../../src/recovery/planning/plan.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { runInProcess } from '../../cli/in-process.js'
+import { logsOf, simulated, T0 } from '../apply/simulated.js'
 import { scriptContext } from '../confirm/front-ends.js'
 
 // `plan --output-runbook` on the cluster of the demo, in this process.
@@ -38,4 +40,26 @@ it('says which acknowledgements a runbook needs, and is written with exactly tho
   expect(readFileSync(join(outputRunbook, 'runbook.sh'), 'utf8')).toContain(
     `salvage take --plan plan.json --output saved --bootstrap-server ${simulator.bootstrapServers}`,
   )
+})
+
+it.each([
+  { moved: [], elected: ['t\t0', 't\t1'] },
+  { moved: [0], elected: ['t\t1'] },
+  { moved: [0, 1], elected: [] },
+])('leaves out the partitions $moved, whose reassignment it would replace', async ({ moved, elected }) => {
+  const offline = { assignment: [1, 2, 3], leader: -1, isr: [1], logs: logsOf({ 1: 50, 2: 30, 3: 40 }) }
+  const { cluster, simulator } = await simulated([offline, offline], { down: [1] })
+  for (const partition of moved)
+    await cluster.reorder([{ ...T0, partition, replicas: [2, 3, 4], resizes: true }], 5_000)
+  const folder = mkdtempSync(join(tmpdir(), 'write-runbook-'))
+  vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, 'home'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    rmSync(folder, { recursive: true })
+  })
+  const options = ['--accept', 'betterMissing', '--output-runbook', join(folder, 'runbook')]
+  const server = ['--bootstrap-server', simulator.bootstrapServers]
+  await runInProcess(['kafka-recovery', 'plan', '--all-offline-partitions', ...options, ...server])
+  const listed = join(folder, 'runbook/batch-1/partitions.txt')
+  expect(existsSync(listed) ? readFileSync(listed, 'utf8').match(/^t\t\d/gm) : []).toEqual(elected)
 })
