@@ -1,7 +1,7 @@
 import { type GuideCluster, readGuide } from '../src/guide/read-guide.js'
 import { NO_PROGRESS } from '../src/recovery/incident/record.js'
 import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../src/recovery/missing-brokers/remembered.js'
-import { type ClusterStatus, statusOf } from '../src/recovery/use-cases/read-status.js'
+import { statusOf } from '../src/recovery/use-cases/read-status.js'
 import { memoryStore } from './memory-store.js'
 
 /** What `status` reads, with an incident record that lasts for this one reading. */
@@ -9,7 +9,7 @@ export async function readStatus(
   cluster: GuideCluster,
   durationMs: number,
   memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED),
-): Promise<ClusterStatus> {
+) {
   const ports = {
     memory,
     progress: memoryStore(NO_PROGRESS),
@@ -17,6 +17,6 @@ export async function readStatus(
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => false,
   }
-  const { view, situation } = await readGuide(cluster, ports, { durationMs })
-  return statusOf(view.snapshot, situation)
+  const { view, situation, steps } = await readGuide(cluster, ports, { durationMs })
+  return { ...statusOf(view.snapshot, situation), steps }
 }

@@ -102,7 +102,8 @@ test('status --json says to save an unread disk before its broker starts, and a 
     unreadDisks: [{ broker: 2, report: null, partitions }],
   })
 
-  const { start } = statusToJson(await readStatus(cluster, 10_000, memory), null, [])
+  const status = await readStatus(cluster, 10_000, memory)
+  const { start } = statusToJson(status, null, [], status.steps)
   expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])
   const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, { ...OPTIONS, memory })
   expect(plan.skipped).not.toEqual([])

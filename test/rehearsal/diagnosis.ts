@@ -25,5 +25,5 @@ export async function diagnosisOf(cluster: Cluster, durationMs: number) {
     { kind: 'allOffline' },
     { durationMs, strategy: 'rank', method: 'auto', accepted: new Set() },
   )
-  return { status: essenceOf(statusToJson(status, null, [])), plan: essenceOf(planToJson(plan)) }
+  return { status: essenceOf(statusToJson(status, null, [], status.steps)), plan: essenceOf(planToJson(plan)) }
 }

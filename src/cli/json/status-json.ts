@@ -11,7 +11,7 @@ export function statusToJson(
   status: ClusterStatus,
   name: string | null,
   seen: readonly SeenFailure[],
-  steps: readonly Step[] = [],
+  steps: readonly Step[],
 ) {
   const { snapshot } = status
   return {
