@@ -13,9 +13,8 @@ const RUN_BY_CI = [
   'npm run test:ssh',
   'npm run test:kafka',
   'npm run bench',
-    'bash .ci/run',
+  'bash .ci/run',
   'bash .ci/run full',
-
 ]
 
 it('every command that is no program of ours is run by the check itself', () => {

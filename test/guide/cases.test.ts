@@ -75,8 +75,11 @@ const CASES: Record<string, Case> = {
     steps: 'declare inspect save recreate produce',
   },
   'replicas move off brokers that are gone until min ISR holds': {
-    partitions: [[1, 2], [3, 2]],
- config: { 'min.insync.replicas': '2' },
+    partitions: [
+      [1, 2],
+      [3, 2],
+    ],
+    config: { 'min.insync.replicas': '2' },
     history: [write(5), kill(1), fate(1, 'gone')],
     steps: 'declare reassign',
   },
