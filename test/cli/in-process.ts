@@ -54,7 +54,9 @@ export function commandsOf(build: BuildProgram): Command[] {
 export function requiredWords({ registeredArguments, options }: Command, except = ''): string[] {
   return [
     ...registeredArguments.flatMap(({ required, argChoices }) => (required ? [argChoices?.[0] ?? '1'] : [])),
-    ...options.flatMap(({ mandatory, long = '' }) => (mandatory && long !== except ? [long, '1'] : [])),
+    ...options.flatMap(({ mandatory, long = '', argChoices }) =>
+      mandatory && long !== except ? [long, argChoices?.[0] ?? '1'] : [],
+    ),
   ]
 }
 
