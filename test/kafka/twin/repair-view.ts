@@ -63,6 +63,12 @@ export function readView(
   )
 }
 
+/** What is unsaved rests on high watermarks, and a killed Kafka broker returns with that of its last checkpoint. */
+function withoutUnsaved(gate: Repair['gate']): Repair['gate'] {
+  const blockers = gate.blockers.filter(({ code }) => code !== 'unsaved')
+  return { ...gate, blockers, open: blockers.length === 0 && gate.noGoAhead === null }
+}
+
 function viewOf(reading: Repair, topics: ReadonlySet<string>) {
   const own = <T extends TopicPartition>(list: readonly T[]) => list.filter(({ topic }) => topics.has(topic))
   const names = (list: readonly TopicPartition[]) => own(list).map(partitionName).sort()
@@ -71,6 +77,7 @@ function viewOf(reading: Repair, topics: ReadonlySet<string>) {
   const steps = (wanted: RepairMethod) =>
     repairSteps({
       ...reading,
+      starts: { intact: withoutUnsaved(reading.starts.intact), emptied: withoutUnsaved(reading.starts.emptied) },
       method: wanted,
       directoryOnline: reading.directory.standing.kind === 'online',
       clusterId: 'any',
