@@ -1,12 +1,12 @@
 import type { ActionContext } from './app/screen.js'
-import type { Action } from './keys/registry.js'
+import type { Action } from './engine/keys/registry.js'
 import type { Leaving } from './leaving.js'
 import type { ConsoleData } from './model/console-data.js'
 import type { ConsoleServices } from './model/services.js'
-import { forgetEarlier, takeUpEarlier } from './planning/draft-keeper.js'
-import { openSavedPlan } from './planning/open-saved-plan.js'
-import { waitOrStop } from './planning/waiting.js'
-import { openRestore } from './restoring/restore-state.js'
+import { forgetEarlier, takeUpEarlier } from './screens/plan/draft/draft-keeper.js'
+import { openSavedPlan } from './screens/plan/draft/open-saved-plan.js'
+import { waitOrStop } from './screens/plan/draft/waiting.js'
+import { openRestore } from './screens/restore/restore-state.js'
 
 /** What works on every screen of this console, beside what every console has. */
 export function appActions(services: ConsoleServices, leaving: Leaving): readonly Action<ActionContext<ConsoleData>>[] {

@@ -5,8 +5,8 @@ import type { ConsoleData, Place } from './model/console-data.js'
 import { withOffline } from './model/offline-history.js'
 import { SAVE_FIRST } from './model/saving-state.js'
 import type { LiveSteps } from './model/services.js'
-import { followPlan } from './planning/follow.js'
-import { followWaiting } from './planning/waiting.js'
+import { followPlan } from './screens/plan/draft/follow.js'
+import { followWaiting } from './screens/plan/draft/waiting.js'
 import { withAlarmsOf } from './screens/recovery/alarm-actions.js'
 
 /** Anyone who reads the cluster. */

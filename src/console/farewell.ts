@@ -1,12 +1,12 @@
 import { partitionName } from '../cluster/snapshot.js'
 import { countsInWords } from '../recovery/apply/report.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
-import { ageText, clockText, wholeNumber } from './layout/amounts.js'
+import { ageText, clockText, wholeNumber } from './engine/layout/amounts.js'
 import type { ConsoleData } from './model/console-data.js'
 import { isAsInFile, planToElect } from './model/opened-plan.js'
-import { electWords } from './planning/elect-line.js'
-import { evidenceTime, lossOf, lostText, partitionsText } from './planning/plan-words.js'
-import { salvageCommands } from './planning/salvage-words.js'
+import { electWords } from './screens/plan/draft/elect-line.js'
+import { evidenceTime, lossOf, lostText, partitionsText } from './screens/plan/draft/plan-words.js'
+import { salvageCommands } from './screens/plan/draft/salvage-words.js'
 
 /** A sentence; or the words of a command, to be copied as it stands: on one line, or continued with a backslash. */
 export type FarewellLine = string | { readonly command: readonly string[] }

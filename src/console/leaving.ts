@@ -1,9 +1,9 @@
 import type { ConsoleControl } from './app/screen.js'
+import type { EndSignal } from './engine/terminal/process-events.js'
 import type { CommandRun } from './model/command-run.js'
 import type { ConsoleData } from './model/console-data.js'
 import { isSaving } from './model/run-progress.js'
 import type { Runs } from './model/services.js'
-import type { EndSignal } from './terminal/process-events.js'
 
 type Control = ConsoleControl<ConsoleData>
 

@@ -1,8 +1,8 @@
 import { type ListColumn, listScreen } from '../../src/console/app/list-screen.js'
 import { runConsole } from '../../src/console/app/run-console.js'
-import { wholeNumber } from '../../src/console/layout/amounts.js'
-import { span } from '../../src/console/layout/line.js'
-import { openTerminal } from '../../src/console/terminal/terminal.js'
+import { wholeNumber } from '../../src/console/engine/layout/amounts.js'
+import { span } from '../../src/console/engine/layout/line.js'
+import { openTerminal } from '../../src/console/engine/terminal/terminal.js'
 
 // The program that console-paint.bench.ts measures: the console over a list of partitions. BENCH_ROWS; BENCH_SAME: ms between data that is new
 // but equal; BENCH_CHANGE: ms between data in which a hundred rows changed and one left.

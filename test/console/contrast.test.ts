@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { LOOKS, themeFor } from '../../src/console/terminal/theme.js'
+import { LOOKS, themeFor } from '../../src/console/engine/terminal/theme.js'
 import { COLOURS, type Colour } from '../../src/text/terminal-colours.js'
 
 // Computes how well each colour of the theme can be read, by WCAG 2.1 ("contrast ratio"), on the terminals that people have.

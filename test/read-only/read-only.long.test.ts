@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Election } from '../../src/cluster/cluster.js'
-import { createRuns, type RunServices } from '../../src/console/applying/runs.js'
+import { createRuns, type RunServices } from '../../src/console/screens/plan/run/runs.js'
 import { systemClock } from '../../src/lib/clock.js'
 import { STEP_CODES } from '../../src/recovery/advice/step.js'
 import { runPlan } from '../../src/recovery/apply/apply-plan.js'

@@ -114,7 +114,7 @@ function ownFolders(): ConsoleFolders {
 }
 
 async function terminalOf({ ascii }: ScreenOptions) {
-  const { openTerminal } = await import('../../console/terminal/terminal.js')
+  const { openTerminal } = await import('../../console/engine/terminal/terminal.js')
   const opened = openTerminal({ ascii: ascii === true })
   if (opened.kind === 'refused') throw new CliError(EXIT.usage, `${opened.reason}: the console needs one; see --help`)
   return opened.terminal

@@ -1,4 +1,4 @@
-import type { Action } from '../keys/registry.js'
+import type { Action } from '../engine/keys/registry.js'
 import { lineOf } from '../state/line-edit.js'
 import type { Overlay } from '../state/ui-state.js'
 import type { ActionContext, Screen } from './screen.js'

@@ -1,8 +1,8 @@
 import { displayWidth } from '../../text/display-width.js'
-import { keyLabel, type Registry } from '../keys/registry.js'
-import { pad } from '../layout/cut.js'
-import { type Line, span } from '../layout/line.js'
-import { wrapSentence } from '../layout/wrap.js'
+import { keyLabel, type Registry } from '../engine/keys/registry.js'
+import { pad } from '../engine/layout/cut.js'
+import { type Line, span } from '../engine/layout/line.js'
+import { wrapSentence } from '../engine/layout/wrap.js'
 import type { Screen } from './screen.js'
 import { type ActionContext, actionScopes } from './screen.js'
 

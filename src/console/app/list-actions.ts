@@ -1,4 +1,4 @@
-import type { Action } from '../keys/registry.js'
+import type { Action } from '../engine/keys/registry.js'
 import { type LineEdit, lineOf } from '../state/line-edit.js'
 import {
   endRange,

@@ -1,12 +1,12 @@
 import type { ReactElement } from 'react'
 import { Lines } from '../components/lines.js'
 import { listLines, positionLine } from '../components/list.js'
-import type { Action } from '../keys/registry.js'
-import { type ColumnSpec, columnWidths, rowSpans, titleSpans } from '../layout/columns.js'
-import { type Line, plainText, type Span } from '../layout/line.js'
+import type { Action } from '../engine/keys/registry.js'
+import { type ColumnSpec, columnWidths, rowSpans, titleSpans } from '../engine/layout/columns.js'
+import { type Line, plainText, type Span } from '../engine/layout/line.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
 import { cursorOf } from '../state/list-state.js'
 import { createRows, type RowKind, type Rows } from '../state/rows.js'
-import type { Glyphs } from '../terminal/glyphs.js'
 import type { ActionContext, AppView, Screen } from './screen.js'
 
 /** What a cell is drawn with. */

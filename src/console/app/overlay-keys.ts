@@ -1,6 +1,6 @@
 import { isTyped } from '../../text/wording.js'
-import type { InputEvent, KeyEvent } from '../keys/key-event.js'
-import { defaultMatch, type Registry } from '../keys/registry.js'
+import type { InputEvent, KeyEvent } from '../engine/keys/key-event.js'
+import { defaultMatch, type Registry } from '../engine/keys/registry.js'
 import { editKey, insertPaste, type LineEdit, textOf } from '../state/line-edit.js'
 import { filterList } from '../state/list-state.js'
 import { type Overlay, type UiState, withList } from '../state/ui-state.js'

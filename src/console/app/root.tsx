@@ -3,8 +3,8 @@ import { type ReactElement, useInsertionEffect, useSyncExternalStore } from 'rea
 import { Lines } from '../components/lines.js'
 import { type Look, LookProvider } from '../components/look.js'
 import { Panel } from '../components/panel.js'
+import type { Size } from '../engine/terminal/terminal.js'
 import type { Store } from '../state/store.js'
-import type { Size } from '../terminal/terminal.js'
 import type { Layout } from './layout.js'
 
 /** Below this nothing useful fits. */

@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react'
 import type { Look } from '../components/look.js'
-import type { Action } from '../keys/registry.js'
+import type { Action } from '../engine/keys/registry.js'
+import type { Size } from '../engine/terminal/terminal.js'
+import type { Token } from '../engine/terminal/theme.js'
 import type { ListState } from '../state/list-state.js'
 import type { ListRows } from '../state/rows.js'
 import type { Question, UiState, ViewEntry } from '../state/ui-state.js'
-import type { Size } from '../terminal/terminal.js'
-import type { Token } from '../terminal/theme.js'
 
 /**
  * Everything that a screen is a function of. `Data` is what the application knows (what was read, drafts, a run in progress): one immutable value

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react'
-import type { Line } from '../layout/line.js'
-import type { Size } from '../terminal/terminal.js'
+import type { Line } from '../engine/layout/line.js'
+import type { Size } from '../engine/terminal/terminal.js'
 import { Lines } from './lines.js'
 
 /** A screen's body from its lines; what does not fit is cut. */

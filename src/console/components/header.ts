@@ -1,11 +1,11 @@
 import { cutMiddle } from '../../text/cut-middle.js'
 import { displayWidth } from '../../text/display-width.js'
-import { ageText } from '../layout/amounts.js'
-import { type Line, lineWidth, type Span, span, withRight } from '../layout/line.js'
-import { sentenceLines } from '../layout/sentence.js'
-import { wrapSentence } from '../layout/wrap.js'
-import type { Glyphs } from '../terminal/glyphs.js'
-import type { Token } from '../terminal/theme.js'
+import { ageText } from '../engine/layout/amounts.js'
+import { type Line, lineWidth, type Span, span, withRight } from '../engine/layout/line.js'
+import { sentenceLines } from '../engine/layout/sentence.js'
+import { wrapSentence } from '../engine/layout/wrap.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
+import type { Token } from '../engine/terminal/theme.js'
 
 /** What is always in sight. */
 export interface HeaderFacts {

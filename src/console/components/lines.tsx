@@ -1,7 +1,7 @@
 import { Box, Text, Transform, useIsScreenReaderEnabled } from 'ink'
 import type { ReactElement } from 'react'
-import { drawLine, type Line, plainText } from '../layout/line.js'
-import { useLineMarks } from '../painter/line-marks.js'
+import { drawLine, type Line, plainText } from '../engine/layout/line.js'
+import { useLineMarks } from '../engine/painter/line-marks.js'
 import { useLook } from './look.js'
 
 /**

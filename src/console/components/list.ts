@@ -1,8 +1,8 @@
-import { wholeNumber } from '../layout/amounts.js'
-import { type Line, lineWidth, type Span, span, spansOf } from '../layout/line.js'
+import { wholeNumber } from '../engine/layout/amounts.js'
+import { type Line, lineWidth, type Span, span, spansOf } from '../engine/layout/line.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
 import { type Cursor, cursorOf, type ListState, type ListWindow } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
-import type { Glyphs } from '../terminal/glyphs.js'
 
 export interface ListWindowSpec<Row> {
   readonly rows: Rows<Row>

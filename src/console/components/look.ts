@@ -1,7 +1,7 @@
 import { createContext, useContext } from 'react'
-import { type Glyphs, glyphsFor } from '../terminal/glyphs.js'
-import type { TerminalProfile } from '../terminal/profile.js'
-import { type Theme, themeFor } from '../terminal/theme.js'
+import { type Glyphs, glyphsFor } from '../engine/terminal/glyphs.js'
+import type { TerminalProfile } from '../engine/terminal/profile.js'
+import { type Theme, themeFor } from '../engine/terminal/theme.js'
 
 /** How things look on this terminal. */
 export interface Look {

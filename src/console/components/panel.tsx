@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react'
-import { type Line, span } from '../layout/line.js'
-import type { Glyphs } from '../terminal/glyphs.js'
+import { type Line, span } from '../engine/layout/line.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
 import { Lines } from './lines.js'
 import { useLook } from './look.js'
 

@@ -1,8 +1,8 @@
-import { wholeNumber } from '../layout/amounts.js'
-import { type Line, span } from '../layout/line.js'
+import { wholeNumber } from '../engine/layout/amounts.js'
+import { type Line, span } from '../engine/layout/line.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
 import { cursorOf, type ListState } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
-import type { Glyphs } from '../terminal/glyphs.js'
 import { positionLine } from './list.js'
 
 /** A row of a list of partitions with lines of text below them: `text` is what a line of text is called. */

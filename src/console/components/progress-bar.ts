@@ -1,6 +1,6 @@
-import { durationText, wholeNumber } from '../layout/amounts.js'
-import { type Line, span } from '../layout/line.js'
-import type { Glyphs } from '../terminal/glyphs.js'
+import { durationText, wholeNumber } from '../engine/layout/amounts.js'
+import { type Line, span } from '../engine/layout/line.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
 
 export interface Progress {
   /** What is being done: "read logs", "elect". */

@@ -3,10 +3,10 @@ import type { Profile } from '../../config/profiles.js'
 import { type ListColumn, listScreen } from '../app/list-screen.js'
 import { type ConsoleEnd, runConsole } from '../app/run-console.js'
 import type { Screen } from '../app/screen.js'
-import { type Line, span } from '../layout/line.js'
-import { wrapSentence } from '../layout/wrap.js'
-import type { Terminal } from '../terminal/terminal.js'
-import { colourToken } from '../terminal/theme.js'
+import { type Line, span } from '../engine/layout/line.js'
+import { wrapSentence } from '../engine/layout/wrap.js'
+import type { Terminal } from '../engine/terminal/terminal.js'
+import { colourToken } from '../engine/terminal/theme.js'
 
 interface PickerData {
   readonly profiles: readonly Profile[]

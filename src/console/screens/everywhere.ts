@@ -1,13 +1,13 @@
 import type { ActionContext } from '../app/screen.js'
-import { EARLIER_SCREEN, openEarlierRuns } from '../applying/earlier-runs.js'
-import { REPORT_SCREEN } from '../applying/runs.js'
-import type { Action } from '../keys/registry.js'
+import type { Action } from '../engine/keys/registry.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
-import { PLAN_SCREEN } from '../planning/open-plan.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
 import { openCompare } from './compare/open-compare.js'
 import { GROUP_SCREEN } from './partitions/overview-screen.js'
+import { PLAN_SCREEN } from './plan/draft/open-plan.js'
+import { EARLIER_SCREEN, openEarlierRuns } from './plan/run/earlier-runs.js'
+import { REPORT_SCREEN } from './plan/run/runs.js'
 import { openRecovery, RECOVERY_SCREEN } from './recovery/alarm-actions.js'
 
 type Context = ActionContext<ConsoleData>

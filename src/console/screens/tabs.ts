@@ -1,6 +1,6 @@
 import { type Broker, partitionName } from '../../cluster/snapshot.js'
 import type { RecoveryReport } from '../../recovery/apply/outcome.js'
-import { wholeNumber } from '../layout/amounts.js'
+import { wholeNumber } from '../engine/layout/amounts.js'
 import type { ConsoleData } from '../model/console-data.js'
 import { planToElect } from '../model/opened-plan.js'
 import { left } from '../model/run-progress.js'

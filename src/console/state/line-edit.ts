@@ -1,6 +1,6 @@
 import { graphemes } from '../../text/display-width.js'
 import { terminalText } from '../../text/terminal-text.js'
-import type { KeyEvent } from '../keys/key-event.js'
+import type { KeyEvent } from '../engine/keys/key-event.js'
 
 /** Longer than any path or text that is asked for; what would be beyond is left out. */
 const MAX_CHARACTERS = 4_096

@@ -1,6 +1,6 @@
-import type { Line } from '../layout/line.js'
-import type { Sentence } from '../layout/sentence.js'
-import type { Token } from '../terminal/theme.js'
+import type { Line } from '../engine/layout/line.js'
+import type { Sentence } from '../engine/layout/sentence.js'
+import type { Token } from '../engine/terminal/theme.js'
 import type { LineEdit } from './line-edit.js'
 import { type ListState, newList } from './list-state.js'
 

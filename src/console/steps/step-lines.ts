@@ -1,12 +1,12 @@
 import { idleBrokers } from '../../guide/left-brokers.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { brokerList, counted } from '../../text/wording.js'
-import { cutEnd } from '../layout/cut.js'
-import { type Line, span } from '../layout/line.js'
-import { wrapSentence } from '../layout/wrap.js'
+import { cutEnd } from '../engine/layout/cut.js'
+import { type Line, span } from '../engine/layout/line.js'
+import { wrapSentence } from '../engine/layout/wrap.js'
+import type { Token } from '../engine/terminal/theme.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { AdvisedSteps } from '../model/steps-state.js'
-import type { Token } from '../terminal/theme.js'
 
 const LABEL_WIDTH = 9
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { plainText } from '../../../src/console/layout/line.js'
-import { blockLines } from '../../../src/console/layout/sentence.js'
+import { plainText } from '../../../src/console/engine/layout/line.js'
+import { blockLines } from '../../../src/console/engine/layout/sentence.js'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
 import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
 import { NightConsole } from '../app/night-console.js'

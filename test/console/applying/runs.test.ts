@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { createRuns, type RunServices } from '../../../src/console/applying/runs.js'
 import type { Runs } from '../../../src/console/model/services.js'
+import { createRuns, type RunServices } from '../../../src/console/screens/plan/run/runs.js'
 import { nodeSeenEmptyStorage } from '../../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import { ownFolder } from '../../cli/harness.js'
 import { FakeProcesses, MemoryStorage } from '../../recovery/journal/memory-storage.js'

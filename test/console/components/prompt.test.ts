@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
 import { promptLines } from '../../../src/console/components/prompt.js'
-import { plainText } from '../../../src/console/layout/line.js'
+import { plainText } from '../../../src/console/engine/layout/line.js'
 import { lineOf } from '../../../src/console/state/line-edit.js'
 
 // What has to be known before something is confirmed can be read whole, on the smallest screen.

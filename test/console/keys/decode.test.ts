@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createKeyDecoder, STATUS_OK } from '../../../src/console/keys/decode.js'
-import type { InputEvent } from '../../../src/console/keys/key-event.js'
+import { createKeyDecoder, STATUS_OK } from '../../../src/console/engine/keys/decode.js'
+import type { InputEvent } from '../../../src/console/engine/keys/key-event.js'
 
 // Proves what the bytes of terminals mean, however they are cut into reads.
 

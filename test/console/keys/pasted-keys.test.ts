@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { createKeyDecoder } from '../../../src/console/keys/decode.js'
-import { pastedKeys } from '../../../src/console/keys/pasted-keys.js'
+import { createKeyDecoder } from '../../../src/console/engine/keys/decode.js'
+import { pastedKeys } from '../../../src/console/engine/keys/pasted-keys.js'
 
 // Proves: what comes faster than anybody types is a paste, whether the terminal marks it or not, so none of it is a key or a confirmation.
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { createPainter } from '../../../src/console/painter/painter.js'
-import { spokenLines } from '../../../src/console/painter/spoken.js'
-import { updateBytes } from '../../../src/console/painter/update.js'
-import type { ScreenOutput } from '../../../src/console/terminal/screen-output.js'
+import { createPainter } from '../../../src/console/engine/painter/painter.js'
+import { spokenLines } from '../../../src/console/engine/painter/spoken.js'
+import { updateBytes } from '../../../src/console/engine/painter/update.js'
+import type { ScreenOutput } from '../../../src/console/engine/terminal/screen-output.js'
 
 // Proves when the painter draws: keys at once, data in its turn, never more than one update in progress, and nothing while it is held.
 

@@ -1,9 +1,9 @@
 import { createRequire } from 'node:module'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { frameLines } from '../../../src/console/painter/frame-lines.js'
-import { findScroll, scrolled } from '../../../src/console/painter/scroll.js'
-import { updateBytes } from '../../../src/console/painter/update.js'
+import { frameLines } from '../../../src/console/engine/painter/frame-lines.js'
+import { findScroll, scrolled } from '../../../src/console/engine/painter/scroll.js'
+import { updateBytes } from '../../../src/console/engine/painter/update.js'
 
 const { Terminal } = createRequire(import.meta.url)('@xterm/headless') as typeof import('@xterm/headless')
 

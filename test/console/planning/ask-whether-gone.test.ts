@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { brokersToWaitFor } from '../../../src/console/planning/ask-whether-gone.js'
+import { brokersToWaitFor } from '../../../src/console/screens/plan/draft/ask-whether-gone.js'
 import { WatchedNight } from '../../recovery/live/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
-import { followWaiting, waitingText, waitOrStop } from '../../../src/console/planning/waiting.js'
+import { followWaiting, waitingText, waitOrStop } from '../../../src/console/screens/plan/draft/waiting.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { dataOf } from '../screens/shown-scenario.js'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/layout/line.js'
+import { plainText } from '../../../src/console/engine/layout/line.js'
 import { kafkaText } from '../../../src/console/screens/compare/compare-lines.js'
 import { epochSigns } from '../../../src/console/screens/compare/epoch-signs.js'
 import { rulerLines } from '../../../src/console/screens/compare/ruler-lines.js'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterSnapshot } from '../../../src/cluster/snapshot.js'
-import { plainText } from '../../../src/console/layout/line.js'
+import { plainText } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { healthLines } from '../../../src/console/screens/partitions/health-lines.js'
 import { NOTHING_REMEMBERED, type Remembered } from '../../../src/recovery/missing-brokers/remembered.js'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/layout/line.js'
+import { plainText } from '../../../src/console/engine/layout/line.js'
 import { partitionsBar } from '../../../src/console/screens/partitions/partitions-bar.js'
 
 const look = (screenReader: boolean) =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { levelCell, sparkline } from '../../../src/console/components/levels.js'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/layout/line.js'
+import { plainText } from '../../../src/console/engine/layout/line.js'
 import { offlineOver, withOffline } from '../../../src/console/model/offline-history.js'
 import { offlineLines } from '../../../src/console/screens/activity/offline-line.js'
 import { type MappedBroker, rackMap } from '../../../src/console/screens/cluster/rack-map.js'

@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
-import { lineWidth } from '../../../src/console/layout/line.js'
+import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { readRecordTimes, shownLog } from '../../../src/console/screens/listing/record-times.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'

@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from 'vitest'
-import { lineWidth } from '../../../src/console/layout/line.js'
+import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { SeenPartition } from '../../../src/salvage/compare/diverging-records.js'
 import type { ShownEntry } from '../../../src/salvage/show/shown-record.js'

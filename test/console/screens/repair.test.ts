@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
-import { lineWidth } from '../../../src/console/layout/line.js'
+import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { CommandRun } from '../../../src/console/model/command-run.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
-import { alarmedDirectory } from '../../../src/console/repairing/alarm-repair.js'
-import { dirNotices } from '../../../src/console/repairing/dir-notices.js'
+import { alarmedDirectory } from '../../../src/console/screens/repair/alarm-repair.js'
+import { dirNotices } from '../../../src/console/screens/repair/dir-notices.js'
 import {
   REPAIR_COMMAND_SCREEN,
   REPAIR_GATE_SCREEN,
@@ -13,7 +13,7 @@ import {
   REPAIR_TEXT_SCREEN,
   repairKey,
   repairParams,
-} from '../../../src/console/repairing/repair-state.js'
+} from '../../../src/console/screens/repair/repair-state.js'
 import { nodeRunRecords } from '../../../src/repair/run-records.js'
 import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
 import { readRepairSteps, stepsOf } from '../../../src/repair/use-cases/read-repair-steps.js'

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/cluster/snapshot.js'
-import { lineWidth } from '../../../src/console/layout/line.js'
+import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { LED_GROUPS, ledParams } from '../../../src/console/screens/listing/led-lists.js'
 import { lossText } from '../../../src/console/screens/listing/partition-cells.js'

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createKeyDecoder } from '../../../src/console/keys/decode.js'
+import { createKeyDecoder } from '../../../src/console/engine/keys/decode.js'
 import { editKey, insertPaste, lineOf, textOf } from '../../../src/console/state/line-edit.js'
 
 // Proves what keys do to a line, and that nothing a terminal would act on gets into it.

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { createPace } from '../../../src/console/terminal/pace.js'
-import { SEQUENCES } from '../../../src/console/terminal/sequences.js'
+import { createPace } from '../../../src/console/engine/terminal/pace.js'
+import { SEQUENCES } from '../../../src/console/engine/terminal/sequences.js'
 
 // Proves when the terminal is asked whether it has read all, and that frames wait for its answer only while one may come.
 

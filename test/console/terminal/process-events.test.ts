@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { type EndSignal, listenForSignals } from '../../../src/console/terminal/process-events.js'
+import { type EndSignal, listenForSignals } from '../../../src/console/engine/terminal/process-events.js'
 
 // Proves: ctrl-c and ctrl-\ in another program that has the terminal never end the console, also where their signals are heard after that program's end; all other ends are.
 

@@ -1,9 +1,9 @@
-import { clockText } from '../../layout/amounts.js'
-import { cutEnd } from '../../layout/cut.js'
+import { clockText } from '../../engine/layout/amounts.js'
+import { cutEnd } from '../../engine/layout/cut.js'
+import type { Token } from '../../engine/terminal/theme.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import { createRows, type Rows } from '../../state/rows.js'
-import type { Token } from '../../terminal/theme.js'
 import { noticeSentence, noticeToken, noticeWithin } from './notice-sentence.js'
 
 export interface ActivityRow {

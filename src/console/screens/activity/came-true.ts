@@ -2,9 +2,9 @@ import { partitionName } from '../../../cluster/snapshot.js'
 import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
 import { CUT_SEGMENTS_SHORT } from '../../../recovery/missing-brokers/cut-segments.js'
 import { unavailable } from '../../../recovery/missing-brokers/led-to-read.js'
-import { clockText } from '../../layout/amounts.js'
+import { clockText } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { partitionsText } from '../../planning/plan-words.js'
+import { partitionsText } from '../plan/draft/plan-words.js'
 
 /**
  * What alarms warned of and has happened while this console is open, the newest first, one line for each broker: for as long as that broker

@@ -5,9 +5,9 @@ import { cutMiddle } from '../../../text/cut-middle.js'
 import { displayWidth } from '../../../text/display-width.js'
 import { terminalText } from '../../../text/terminal-text.js'
 import { brokerList } from '../../../text/wording.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { partitionsText } from '../../planning/plan-words.js'
-import type { Token } from '../../terminal/theme.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import type { Token } from '../../engine/terminal/theme.js'
+import { partitionsText } from '../plan/draft/plan-words.js'
 
 /** How many names a sentence lists; the others are counted. */
 const NAMES = 3

@@ -1,7 +1,7 @@
 import { sparkline } from '../../components/levels.js'
 import type { Look } from '../../components/look.js'
-import { clockText, wholeNumber } from '../../layout/amounts.js'
-import { type Line, lineWidth, span } from '../../layout/line.js'
+import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, lineWidth, span } from '../../engine/layout/line.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { offlineOver } from '../../model/offline-history.js'
 

@@ -2,11 +2,11 @@ import { leaderText, type PartitionState, partitionName, type TopicPartition } f
 import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { span } from '../../layout/line.js'
+import { span } from '../../engine/layout/line.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { repairKey } from '../../repairing/repair-state.js'
 import { openCompare } from '../compare/open-compare.js'
 import { openRow } from '../listing/open-row.js'
+import { repairKey } from '../repair/repair-state.js'
 import { DIR_SCREEN, dirRows } from './log-dirs-screen.js'
 
 interface OfflineThere extends TopicPartition {

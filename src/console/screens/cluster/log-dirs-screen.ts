@@ -4,13 +4,13 @@ import { offlineBecauseOf } from '../../../recovery/use-cases/offline-log-dirs.j
 import type { NotedDirectory } from '../../../repair/use-cases/note-directories.js'
 import { type ListColumn, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
-import { bytesText, clockText, wholeNumber } from '../../layout/amounts.js'
-import { span } from '../../layout/line.js'
-import { sentenceLines } from '../../layout/sentence.js'
+import { bytesText, clockText, wholeNumber } from '../../engine/layout/amounts.js'
+import { span } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
+import type { Token } from '../../engine/terminal/theme.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { openRepair, repairKey } from '../../repairing/repair-state.js'
-import type { Token } from '../../terminal/theme.js'
 import { openRow } from '../listing/open-row.js'
+import { openRepair, repairKey } from '../repair/repair-state.js'
 
 const LOG_DIRS_SCREEN = 'log-dirs'
 /** What is offline because of one of them. */

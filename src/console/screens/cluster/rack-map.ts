@@ -2,10 +2,10 @@ import type { BrokerState } from '../../../cluster/snapshot.js'
 import { groupBy } from '../../../lib/groups.js'
 import { counted } from '../../../text/wording.js'
 import type { Look } from '../../components/look.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { pad } from '../../layout/cut.js'
-import { type Line, lineWidth, type Span, span } from '../../layout/line.js'
-import { factLines } from '../../layout/sentence.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { pad } from '../../engine/layout/cut.js'
+import { type Line, lineWidth, type Span, span } from '../../engine/layout/line.js'
+import { factLines } from '../../engine/layout/sentence.js'
 
 /** A broker as the map shows it. */
 export interface MappedBroker {

@@ -1,7 +1,7 @@
 import { type ClusterSnapshot, leaderText, type PartitionState, partitionName } from '../../../cluster/snapshot.js'
 import { isUnderMinIsr } from '../../../recovery/diagnosis/in-sync.js'
-import type { Line } from '../../layout/line.js'
-import { sentenceLines } from '../../layout/sentence.js'
+import type { Line } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
 import { missingText } from '../listing/led-columns.js'
 
 /** A partition that has a leader: there is nothing to compare, but which replicas are missing. */

@@ -1,11 +1,11 @@
 import type { Comparison, Ruler } from '../../../recovery/comparison/comparison.js'
 import { columnScale, cutsOf, scaleSegments } from '../../../recovery/comparison/ruler.js'
 import type { Look } from '../../components/look.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { pad } from '../../layout/cut.js'
-import { type Line, type Span, span, withRight } from '../../layout/line.js'
-import { sentenceLines } from '../../layout/sentence.js'
-import { wrapSentence } from '../../layout/wrap.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { pad } from '../../engine/layout/cut.js'
+import { type Line, type Span, span, withRight } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
 import { epochSigns } from './epoch-signs.js'
 
 /** The logs drawn from where they part: one row for each replica, the same offset in the same column everywhere. */

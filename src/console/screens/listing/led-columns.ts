@@ -3,7 +3,7 @@ import { partitionName } from '../../../cluster/snapshot.js'
 import { addTo } from '../../../lib/groups.js'
 import { ledStanding } from '../../../recovery/diagnosis/in-sync.js'
 import type { ListColumn } from '../../app/list-screen.js'
-import { span } from '../../layout/line.js'
+import { span } from '../../engine/layout/line.js'
 import { STANDING_WORDS } from './led-lists.js'
 
 /** What a list of partitions that have a leader shows of each. */

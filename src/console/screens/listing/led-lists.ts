@@ -1,7 +1,7 @@
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../cluster/snapshot.js'
 import { groupBy } from '../../../lib/groups.js'
 import { isUnderMinIsr, type LedStanding, ledStanding } from '../../../recovery/diagnosis/in-sync.js'
-import { wholeNumber } from '../../layout/amounts.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import { createScopedRows, type Rows } from '../../state/rows.js'

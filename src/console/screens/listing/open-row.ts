@@ -1,5 +1,5 @@
 import type { ActionContext } from '../../app/screen.js'
-import type { Action } from '../../keys/registry.js'
+import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
 type Context = ActionContext<ConsoleData>

@@ -13,7 +13,7 @@ import { codeWords } from '../../../recovery/planning/code-words.js'
 import type { PlannedPartition } from '../../../recovery/planning/plan.js'
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
 import { lossText as shownLossText } from '../../../text/wording.js'
-import { clockText, wholeNumber } from '../../layout/amounts.js'
+import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
 
 /** The texts of one row of a list of partitions. */
 export interface PartitionCells {

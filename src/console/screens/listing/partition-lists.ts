@@ -3,7 +3,7 @@ import type { DiagnosedPartition, GroupId } from '../../../recovery/diagnosis/di
 import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
 import type { Draft } from '../../../recovery/drafts/draft.js'
 import { rollUpByTopic, type TopicRollUp } from '../../../recovery/drafts/topic-roll-up.js'
-import { wholeNumber } from '../../layout/amounts.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import { createScopedRows, type Rows, type SortOrder } from '../../state/rows.js'

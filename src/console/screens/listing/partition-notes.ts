@@ -7,7 +7,7 @@ import { ACCEPTABLE_CODES, type PlannedPartition } from '../../../recovery/plann
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
 import { capitalized } from '../../../text/wording.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { codeExplanation, type ToldIn } from '../../planning/group-words.js'
+import { codeExplanation, type ToldIn } from '../plan/draft/group-words.js'
 import { choiceText } from './partition-cells.js'
 
 /** Why a partition stands where it stands, what is warned of, and the next step: sentences, the weightiest first. */

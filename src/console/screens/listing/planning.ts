@@ -1,13 +1,13 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import type { ConsoleControl } from '../../app/screen.js'
-import { wholeNumber } from '../../layout/amounts.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { askWhetherGone, brokersToWaitFor, goneText } from '../../planning/ask-whether-gone.js'
-import { openPlan } from '../../planning/open-plan.js'
 import { cursorOf, type ListState } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
+import { askWhetherGone, brokersToWaitFor, goneText } from '../plan/draft/ask-whether-gone.js'
+import { openPlan } from '../plan/draft/open-plan.js'
 
 type Control = ConsoleControl<ConsoleData>
 

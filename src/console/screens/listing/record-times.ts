@@ -10,7 +10,7 @@ import {
 } from '../../../recovery/use-cases/last-record-time.js'
 import { brokerList, counted } from '../../../text/wording.js'
 import type { ConsoleControl } from '../../app/screen.js'
-import { clockText } from '../../layout/amounts.js'
+import { clockText } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 

@@ -1,6 +1,6 @@
 import type { Look } from '../../components/look.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { type Line, span } from '../../layout/line.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, span } from '../../engine/layout/line.js'
 
 /** Columns. */
 const BAR = 40

@@ -1,9 +1,9 @@
 import type { DiagnosisProgress } from '../../../recovery/diagnosis/diagnosis.js'
 import { barParts } from '../../components/progress-bar.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { type Line, lineWidth, span } from '../../layout/line.js'
-import { partitionsText } from '../../planning/plan-words.js'
-import type { Glyphs } from '../../terminal/glyphs.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, lineWidth, span } from '../../engine/layout/line.js'
+import type { Glyphs } from '../../engine/terminal/glyphs.js'
+import { partitionsText } from '../plan/draft/plan-words.js'
 
 /** Columns. */
 const BAR = 20

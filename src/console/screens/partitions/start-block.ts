@@ -1,6 +1,6 @@
 import type { AppView } from '../../app/screen.js'
 import { ruleLine } from '../../components/panel.js'
-import type { Line } from '../../layout/line.js'
+import type { Line } from '../../engine/layout/line.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { nextStepLines } from '../../steps/step-lines.js'
 import type { Level } from './overview-level.js'

@@ -3,9 +3,9 @@ import { type AfterElection, afterElection } from '../../../recovery/diagnosis/a
 import { brokerList } from '../../../text/wording.js'
 import type { AppView } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { type Line, type Span, span } from '../../layout/line.js'
-import { factLines } from '../../layout/sentence.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, type Span, span } from '../../engine/layout/line.js'
+import { factLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { FinishedRun } from '../../model/run-progress.js'
 

@@ -5,13 +5,13 @@ import { changeCaveats, changedText, changeSummary } from '../../../rehearsal/wh
 import { capitalized } from '../../../text/wording.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
-import { CHANGED_SCREEN } from '../../applying/what-if.js'
 import { ruleLine } from '../../components/panel.js'
-import { type Line, span } from '../../layout/line.js'
-import { headingLines, sentenceLines } from '../../layout/sentence.js'
+import { type Line, span } from '../../engine/layout/line.js'
+import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { WhatIfState } from '../../model/rehearsal-state.js'
-import { lostText } from '../../planning/plan-words.js'
+import { lostText } from './draft/plan-words.js'
+import { CHANGED_SCREEN } from './run/what-if.js'
 import { stateLines, undoAction } from './what-if-parts.js'
 
 interface ChangedRow {

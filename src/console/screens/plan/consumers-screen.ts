@@ -5,7 +5,7 @@ import { readConsumers } from '../../../recovery/use-cases/read-consumer-impact.
 import { errorText } from '../../../text/error-text.js'
 import { textScreen } from '../../app/list-screen.js'
 import type { ConsoleControl, Screen } from '../../app/screen.js'
-import { sentenceLines } from '../../layout/sentence.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { planToElect } from '../../model/opened-plan.js'
 import type { ConsoleServices } from '../../model/services.js'

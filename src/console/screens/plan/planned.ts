@@ -1,8 +1,8 @@
 import { textScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import type { PlanRow } from '../../planning/plan-rows.js'
-import { rowDetails } from '../../planning/row-details.js'
+import type { PlanRow } from './draft/plan-rows.js'
+import { rowDetails } from './draft/row-details.js'
 import { PLANNED_SCREEN } from './plan-actions.js'
 
 /** All that is said of one partition of the plan, in whole sentences. */

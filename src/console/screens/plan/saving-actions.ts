@@ -1,11 +1,11 @@
 import type { ActionContext } from '../../app/screen.js'
-import { saveOnly } from '../../applying/save-only.js'
-import type { Action } from '../../keys/registry.js'
+import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { SavingState } from '../../model/saving-state.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { absolutePath } from '../../planning/export-plan.js'
-import { PLAN_SCREEN } from '../../planning/open-plan.js'
+import { absolutePath } from './draft/export-plan.js'
+import { PLAN_SCREEN } from './draft/open-plan.js'
+import { saveOnly } from './run/save-only.js'
 
 type Context = ActionContext<ConsoleData>
 

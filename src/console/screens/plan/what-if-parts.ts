@@ -1,13 +1,13 @@
 import type { ChangeResult } from '../../../rehearsal/what-if/apply-change.js'
 import { changeText } from '../../../rehearsal/what-if/change.js'
 import type { ActionContext } from '../../app/screen.js'
-import { undoChange } from '../../applying/what-if.js'
-import type { Action } from '../../keys/registry.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import type { Line } from '../../layout/line.js'
-import { sentenceLines } from '../../layout/sentence.js'
+import type { Action } from '../../engine/keys/registry.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import type { Line } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { WhatIfState } from '../../model/rehearsal-state.js'
+import { undoChange } from './run/what-if.js'
 
 type Context = ActionContext<ConsoleData>
 

@@ -4,13 +4,13 @@ import type { Alarm } from '../../../recovery/missing-brokers/alarm.js'
 import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
 import { errorText } from '../../../text/error-text.js'
 import type { ActionContext, ConsoleControl } from '../../app/screen.js'
-import type { Action } from '../../keys/registry.js'
-import { wholeNumber } from '../../layout/amounts.js'
+import type { Action } from '../../engine/keys/registry.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { openPlan } from '../../planning/open-plan.js'
-import { alarmedDirectory } from '../../repairing/alarm-repair.js'
-import { openRepair } from '../../repairing/repair-state.js'
+import { openPlan } from '../plan/draft/open-plan.js'
+import { alarmedDirectory } from '../repair/alarm-repair.js'
+import { openRepair } from '../repair/repair-state.js'
 
 type Context = ActionContext<ConsoleData>
 

@@ -3,12 +3,12 @@ import { commandText } from '../../../text/command-text.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { ruleLine } from '../../components/panel.js'
-import { bytesText, durationText, wholeNumber } from '../../layout/amounts.js'
-import { type Line, span } from '../../layout/line.js'
-import { wrapSentence } from '../../layout/wrap.js'
+import { bytesText, durationText, wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, span } from '../../engine/layout/line.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { CommandRun } from '../../model/command-run.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { REPAIR_COMMAND_SCREEN } from '../../repairing/repair-state.js'
+import { REPAIR_COMMAND_SCREEN } from './repair-state.js'
 
 /** A command of a repair that runs: its output as it comes, the newest last; then how it ended. It goes on when the screen is left. */
 export function commandScreen(): Screen<ConsoleData> {

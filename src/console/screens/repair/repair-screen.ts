@@ -6,15 +6,18 @@ import type { RepairStep } from '../../../repair/repair-step.js'
 import { nextStep } from '../../../repair/steps.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
-import { ageText, clockText } from '../../layout/amounts.js'
-import { cutEnd } from '../../layout/cut.js'
-import { type Line, lineWidth, span, spansOf, withRight } from '../../layout/line.js'
-import { cursorLine } from '../../layout/sentence.js'
-import { wrapSentence } from '../../layout/wrap.js'
+import { ageText, clockText } from '../../engine/layout/amounts.js'
+import { cutEnd } from '../../engine/layout/cut.js'
+import { type Line, lineWidth, span, spansOf, withRight } from '../../engine/layout/line.js'
+import { cursorLine } from '../../engine/layout/sentence.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { chooseNextMethod } from '../../repairing/choose-method.js'
-import { planForGate } from '../../repairing/repair-elect.js'
+import { cursorOf, type ListWindow } from '../../state/list-state.js'
+import type { ListRows } from '../../state/rows.js'
+import { chooseNextMethod } from './choose-method.js'
+import { planForGate } from './repair-elect.js'
+import { type RepairRow, repairRows } from './repair-rows.js'
 import {
   REPAIR_COMMAND_SCREEN,
   REPAIR_GATE_SCREEN,
@@ -23,12 +26,9 @@ import {
   REPAIR_TEXT_SCREEN,
   repairOf,
   repairParams,
-} from '../../repairing/repair-state.js'
-import { confirmAndRun } from '../../repairing/run-step.js'
-import { mayTick, tickStep } from '../../repairing/tick-step.js'
-import { cursorOf, type ListWindow } from '../../state/list-state.js'
-import type { ListRows } from '../../state/rows.js'
-import { type RepairRow, repairRows } from './repair-rows.js'
+} from './repair-state.js'
+import { confirmAndRun } from './run-step.js'
+import { mayTick, tickStep } from './tick-step.js'
 
 type Context = ActionContext<ConsoleData>
 

@@ -1,9 +1,9 @@
 import { textScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { sentenceLines } from '../../layout/sentence.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { REPAIR_TEXT_SCREEN, repairOf } from '../../repairing/repair-state.js'
 import { repairRows } from './repair-rows.js'
+import { REPAIR_TEXT_SCREEN, repairOf } from './repair-state.js'
 
 /** All that is said of one row of a repair, line by line: every partition by its name. */
 export function repairTextScreen(): Screen<ConsoleData> {

@@ -4,12 +4,12 @@ import type { RepairStep, StepAction } from '../../../repair/repair-step.js'
 import { endText } from '../../../repair/run-command.js'
 import type { RunRecord } from '../../../repair/run-records.js'
 import { commandText } from '../../../text/command-text.js'
-import { ageText, clockText } from '../../layout/amounts.js'
-import { type Line, span } from '../../layout/line.js'
-import { wrapSentence } from '../../layout/wrap.js'
+import { ageText, clockText } from '../../engine/layout/amounts.js'
+import { type Line, span } from '../../engine/layout/line.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
+import type { Token } from '../../engine/terminal/theme.js'
 import type { Place } from '../../model/console-data.js'
-import { mayTick } from '../../repairing/tick-step.js'
-import type { Token } from '../../terminal/theme.js'
+import { mayTick } from './tick-step.js'
 
 /** What is said of one step: why, what to do, how to check it, what is seen of it now, and the last run of its command. */
 export function stepLines(step: RepairStep, { reading, runs }: Repair, place: Place, width: number, now: Date): Line[] {

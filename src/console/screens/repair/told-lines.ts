@@ -1,8 +1,8 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import type { RepairLine } from '../../../repair/repair-line.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { type Line, span } from '../../layout/line.js'
-import { wrapSentence } from '../../layout/wrap.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, span } from '../../engine/layout/line.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
 
 /** Names that stand behind a line where the screen has no room for all. */
 const EXAMPLES = 3

@@ -7,13 +7,13 @@ import { restoreWaitText } from '../../../recovery/restore/wait-text.js'
 import { capitalized } from '../../../text/wording.js'
 import { textScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
-import { wholeNumber } from '../../layout/amounts.js'
-import { type Line, span } from '../../layout/line.js'
-import { wrapSentence } from '../../layout/wrap.js'
+import { wholeNumber } from '../../engine/layout/amounts.js'
+import { type Line, span } from '../../engine/layout/line.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
+import type { Token } from '../../engine/terminal/theme.js'
 import type { ConsoleData, RestoreState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { confirmRestore, openRestore, RESTORE_SCREEN } from '../../restoring/restore-state.js'
-import type { Token } from '../../terminal/theme.js'
+import { confirmRestore, openRestore, RESTORE_SCREEN } from './restore-state.js'
 
 /** What an interrupted run has left re-ordered: what would be restored, the confirmation, and what became of it. */
 export function restoreScreen(services: ConsoleServices): Screen<ConsoleData> {

@@ -1,0 +1,23 @@
+import { displayWidth, headWithin } from '../../../text/display-width.js'
+import { terminalText } from '../../../text/terminal-text.js'
+
+export type Align = 'left' | 'right'
+
+/** Outside text cut at its end to `width` columns. Never longer than `width`; control characters are escaped before it is measured. */
+export function cutEnd(text: string, width: number, ellipsis: string): string {
+  const safe = terminalText(text)
+  if (displayWidth(safe) <= width) return safe
+  const mark = displayWidth(ellipsis) < width ? ellipsis : ''
+  return headWithin(safe, width - displayWidth(mark)) + mark
+}
+
+/** Exactly `width` columns: cut at the end or filled with blanks. */
+export function sized(text: string, width: number, align: Align, ellipsis: string): string {
+  return pad(cutEnd(text, width, ellipsis), width, align)
+}
+
+/** Filled with blanks to `width` columns; longer text stays as it is. */
+export function pad(text: string, width: number, align: Align): string {
+  const blanks = ' '.repeat(Math.max(0, width - displayWidth(text)))
+  return align === 'right' ? blanks + text : text + blanks
+}

@@ -1,0 +1,94 @@
+import type { ProfileColour } from '../../../config/profile-schema.js'
+import { type Colour, colourSequences, type Sgr } from '../../../text/terminal-colours.js'
+import { glyphsFor } from './glyphs.js'
+import type { TerminalProfile } from './profile.js'
+
+/** What a text means. How that looks is decided here alone; a word or a glyph must carry the meaning as well. */
+export type Token =
+  | 'plain'
+  | 'title'
+  | 'muted'
+  | 'selected'
+  | 'marked'
+  | 'offline'
+  | 'danger'
+  | 'warning'
+  | 'ok'
+  | 'unknown'
+  | 'key'
+  | 'input'
+  | 'caret'
+  | 'simulated'
+  | LabelToken
+
+/** The name of a saved cluster in the colour that its owner gave it: a help to the eye, the name itself says which it is. */
+export type LabelToken = `label.${ProfileColour}`
+
+export function colourToken(colour: ProfileColour): LabelToken {
+  return `label.${colour}`
+}
+
+export interface Theme {
+  /** The text with the sequences for its meaning around it. The text must be safe already (layout/line.ts sees to that). */
+  style(token: Token, text: string): string
+  readonly ellipsis: string
+}
+
+const BOLD: Sgr = ['1', 22]
+const DIM: Sgr = ['2', 22]
+const UNDERLINE: Sgr = ['4', 24]
+const INVERSE: Sgr = ['7', 27]
+
+/** How a meaning looks: in this colour where colours may be used, with these attributes where those may. */
+interface TokenLook {
+  readonly colour: Colour | null
+  readonly attributes: readonly Sgr[]
+}
+
+export const LOOKS: Readonly<Record<Token, TokenLook>> = {
+  plain: { colour: null, attributes: [] },
+  title: { colour: null, attributes: [BOLD] },
+  muted: { colour: null, attributes: [DIM] },
+  selected: { colour: null, attributes: [INVERSE] },
+  marked: { colour: 'blue', attributes: [] },
+  offline: { colour: 'red', attributes: [] },
+  danger: { colour: 'red', attributes: [BOLD] },
+  warning: { colour: 'magenta', attributes: [] },
+  ok: { colour: 'green', attributes: [] },
+  unknown: { colour: 'magenta', attributes: [] },
+  key: { colour: 'blue', attributes: [] },
+  input: { colour: null, attributes: [UNDERLINE] },
+  caret: { colour: null, attributes: [INVERSE] },
+  simulated: { colour: 'violet', attributes: [BOLD] },
+  'label.red': { colour: 'whiteOnRed', attributes: [BOLD] },
+  'label.yellow': { colour: 'blackOnYellow', attributes: [BOLD] },
+  'label.green': { colour: 'whiteOnGreen', attributes: [BOLD] },
+  'label.cyan': { colour: 'blackOnCyan', attributes: [BOLD] },
+  'label.blue': { colour: 'whiteOnBlue', attributes: [BOLD] },
+  'label.magenta': { colour: 'whiteOnMagenta', attributes: [BOLD] },
+  'label.gray': { colour: 'whiteOnGray', attributes: [BOLD] },
+}
+
+export function themeFor(profile: TerminalProfile): Theme {
+  const around = new Map<Token, readonly [string, string]>()
+  for (const [token, { colour, attributes }] of Object.entries(LOOKS) as [Token, TokenLook][]) {
+    const codes = [
+      ...(profile.attributes ? attributes : []),
+      ...(profile.colours && colour !== null ? colourSequences(colour) : []),
+    ]
+    around.set(token, [
+      codes.map(([set]) => `\x1b[${set}m`).join(''),
+      codes
+        .map(([, reset]) => `\x1b[${reset}m`)
+        .reverse()
+        .join(''),
+    ])
+  }
+  return {
+    ellipsis: glyphsFor(profile).ellipsis,
+    style(token, text) {
+      const [set, reset] = around.get(token) ?? ['', '']
+      return text === '' ? '' : set + text + reset
+    },
+  }
+}

@@ -1,0 +1,42 @@
+import { counted } from '../../../../text/wording.js'
+import { wholeNumber } from '../../../engine/layout/amounts.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import { isSaving, phaseText } from '../../../model/run-progress.js'
+
+/** What this console has sent, in one sentence that every view may show, also while it is sending. */
+export function sentSoFar({
+  run,
+  restore,
+  requestsSent,
+  stepsSent,
+}: Pick<ConsoleData, 'run' | 'restore' | 'requestsSent' | 'stepsSent'>): string {
+  if (run !== null && isSaving(run)) return 'Saving what is lost: nothing was elected yet.'
+  if (run !== null) return `Electing now: ${phaseText(run)}; ${requestsText(requestsSent)} sent so far.`
+  if (restore?.kind === 'running') return 'Restoring assignments now.'
+  const sent = [
+    ...(requestsSent === 0 ? [] : [requestsText(requestsSent)]),
+    ...(stepsSent === 0 ? [] : [`the writes of ${counted(stepsSent, 'step')}`]),
+  ]
+  return sent.length === 0 ? 'Nothing has been sent.' : `Sent by this console: ${sent.join(' and ')}.`
+}
+
+/** The same of one plan alone: earlier requests of this console belong to others. */
+export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finished'>, planId: string): string {
+  if (run?.plan.planId === planId && isSaving(run)) return 'What this plan loses is being saved.'
+  if (run?.plan.planId === planId) return `This plan is being applied: ${phaseText(run)}.`
+  if (finished?.plan.planId === planId && finished.report.requests) {
+    return `This plan was applied: ${requestsText(finished.report.requests)} sent, see its report.`
+  }
+  return 'Nothing of this plan has been sent.'
+}
+
+function requestsText(number: number): string {
+  return `${wholeNumber(number)} ${number === 1 ? 'request' : 'requests'}`
+}
+
+/** What writes or runs now, so that nothing else may begin: "stop of broker 1 runs". */
+export function underWayText({ command, restore, run }: Pick<ConsoleData, 'command' | 'restore' | 'run'>): string {
+  if (command !== null && command.result === null) return `${command.name} of broker ${command.broker} runs`
+  if (run !== null && isSaving(run)) return 'what is lost is being saved'
+  return restore?.kind === 'running' ? 'assignments are being restored' : 'a recovery is running'
+}

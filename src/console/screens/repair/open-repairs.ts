@@ -1,0 +1,35 @@
+import type { Cluster } from '../../../cluster/cluster.js'
+import type { Watcher } from '../../../cluster/watcher.js'
+import type { GuidePorts } from '../../../guide/read-guide.js'
+import { monotonicTimers } from '../../../lib/clock.js'
+import { nodeSeenPlacementsStorage } from '../../../repair/node-seen-placements-storage.js'
+import { nodeRunRecords, type RunRecords } from '../../../repair/run-records.js'
+import { type DirectoryNotes, noteDirectories } from '../../../repair/use-cases/note-directories.js'
+import type { RepairKeeper } from '../../model/services.js'
+import { createRepairKeeper } from './repair-keeper.js'
+
+export interface OpenedRepairs {
+  readonly keeper: RepairKeeper
+  readonly records: RunRecords
+  /** Runs as long as the console does: whatever fails, it is known what was in it. */
+  readonly notes: DirectoryNotes
+}
+
+/** What repairs of this console are made of. */
+export function openRepairs(
+  cluster: Cluster,
+  watcher: Watcher,
+  options: {
+    readonly guidePorts: GuidePorts
+    /** Where what was seen is kept from run to run. */
+    readonly seenFolder: string
+    readonly requestTimeoutMs: number
+    readonly refreshMs: number
+  },
+): OpenedRepairs {
+  const placements = nodeSeenPlacementsStorage(options.seenFolder)
+  const records = nodeRunRecords(options.seenFolder)
+  const { guidePorts: ports, requestTimeoutMs, refreshMs } = options
+  const keeper = createRepairKeeper({ cluster, placements, records, ports, requestTimeoutMs, refreshMs })
+  return { keeper, records, notes: noteDirectories(cluster, watcher, placements, monotonicTimers) }
+}

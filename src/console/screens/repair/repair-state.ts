@@ -1,0 +1,74 @@
+import type { RepairTarget } from '../../../repair/reading.js'
+import { startedLast } from '../../../repair/use-cases/read-repair-steps.js'
+import type { ConsoleControl } from '../../app/screen.js'
+import type { ConsoleData, RepairState } from '../../model/console-data.js'
+
+/** Ids of the screens of a repair. */
+export const REPAIR_SCREEN = 'repair'
+export const REPAIR_TEXT_SCREEN = 'repair-text'
+export const REPAIR_GATE_SCREEN = 'repair-gate'
+export const REPAIR_RETURN_SCREEN = 'repair-return'
+export const REPAIR_COMMAND_SCREEN = 'repair-command'
+
+/** A directory's name in maps and rows: "1 /data/b". */
+export function repairKey({ broker, path }: RepairTarget): string {
+  return `${broker} ${path}`
+}
+
+/** Which directory a view of a repair is about; null: it is none. */
+export function repairTarget({ params }: { readonly params: Readonly<Record<string, string>> }): RepairTarget | null {
+  const { broker, logDir } = params
+  return broker === undefined || logDir === undefined ? null : { broker: Number(broker), path: logDir }
+}
+
+/** The repair that a view is about; null: none, or it was never opened. */
+export function repairOf(
+  data: ConsoleData,
+  view: { readonly params: Readonly<Record<string, string>> },
+): RepairState | null {
+  const target = repairTarget(view)
+  return target === null ? null : (data.repairs.get(repairKey(target)) ?? null)
+}
+
+/** Whether the broker was started since it was seen down, as far as this console or the records of commands know. */
+export function wasStarted({ seenDown, repair }: Pick<RepairState, 'seenDown' | 'repair'>): boolean {
+  return seenDown === true || startedLast(repair?.runs ?? [])
+}
+
+/** What a view of this repair is named by. */
+export function repairParams({ broker, path }: RepairTarget): Readonly<Record<string, string>> {
+  return { broker: String(broker), logDir: path }
+}
+
+/** Opens the Repair screen of a directory; it is read from then on as long as it shows. */
+export function openRepair(control: ConsoleControl<ConsoleData>, target: RepairTarget): void {
+  const { broker, path } = target
+  control.update((data) => {
+    if (data.repairs.has(repairKey(target))) return data
+    const opened: RepairState = {
+      broker,
+      path,
+      method: null,
+      oldDiskBack: false,
+      writtenOff: new Set(),
+      repair: null,
+      reading: false,
+      failure: null,
+    }
+    return { ...data, repairs: new Map(data.repairs).set(repairKey(target), opened) }
+  }, 'now')
+  control.open(REPAIR_SCREEN, repairParams(target))
+}
+
+export function changeRepair(
+  control: ConsoleControl<ConsoleData>,
+  target: RepairTarget,
+  change: (state: RepairState) => RepairState,
+  when: 'now' | 'soon' = 'now',
+): void {
+  control.update((data) => {
+    const state = data.repairs.get(repairKey(target))
+    if (state === undefined) return data
+    return { ...data, repairs: new Map(data.repairs).set(repairKey(target), change(state)) }
+  }, when)
+}

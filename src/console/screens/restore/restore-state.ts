@@ -1,0 +1,108 @@
+import { systemClock } from '../../../lib/clock.js'
+import { planRestore } from '../../../recovery/restore/plan-restore.js'
+import { RESTORE_DEFAULTS, type RestoreOptions, restoreOrders } from '../../../recovery/restore/restore.js'
+import { restoreRefusal } from '../../../recovery/restore/restore-refusal.js'
+import { errorText } from '../../../text/error-text.js'
+import { counted } from '../../../text/wording.js'
+import type { ConsoleControl } from '../../app/screen.js'
+import { span } from '../../engine/layout/line.js'
+import type { RestoreState } from '../../model/console-data.js'
+import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
+import type { ConsoleServices } from '../../model/services.js'
+import { findLeftOrders } from './left-orders.js'
+
+/** Id of the Restore screen. */
+export const RESTORE_SCREEN = 'restore'
+type Control = ConsoleControl<ConsoleData>
+
+/** Opens the preview: what would be restored, by what the cluster shows now; while that is being done, its progress. Sends nothing that writes. */
+export async function openRestore(control: Control, services: ConsoleServices): Promise<void> {
+  if (control.data.restore?.kind === 'running') return control.open(RESTORE_SCREEN)
+  const reading: RestoreState = { kind: 'reading' }
+  set(control, reading)
+  control.open(RESTORE_SCREEN)
+  const preview = await readPreview(control, services).catch(
+    (error: unknown): RestoreState => ({ kind: 'failed', text: errorText(error) }),
+  )
+  // Opened twice, the first preview may be confirmed before the second is read.
+  control.update((data) => (data.restore === reading ? { ...data, restore: preview } : data), 'now')
+}
+
+async function readPreview(control: Control, services: ConsoleServices): Promise<RestoreState> {
+  await findLeftOrders(control, services)
+  const options = optionsFor(control, services)
+  if (options === null) return { kind: 'failed', text: 'nothing was read of the cluster yet' }
+  const { unfinished } = control.data
+  const preview = await planRestore(services.cluster, unfinished, systemClock, options)
+  return { kind: 'preview', preview, journals: unfinished.length }
+}
+
+/** Puts the orders back, after the text was typed; where nothing is to be sent the journals are only closed, and nothing is asked. */
+export async function confirmRestore(control: Control, services: ConsoleServices): Promise<void> {
+  const { restore, place, unfinished } = control.data
+  if (restore?.kind !== 'preview') return
+  const number = restore.preview.toRestore.length
+  const unknown = { mayElect: null }
+  // A cluster that cannot be asked may allow it: the request will tell. Where nothing is to be sent it need not be asked.
+  const asked = number === 0 || place.readOnly ? unknown : await services.cluster.capabilities().catch(() => unknown)
+  const refusal = restoreRefusal(asked, place)
+  if (refusal !== null) return control.notice(refusal, 'danger')
+  if (number > 0) {
+    const text = `restore ${number} ${confirmedIn(control.data)}`
+    const typed = await control.ask({
+      label: `Type: ${text}`,
+      expected: text,
+      body: [
+        [
+          span(
+            'warning',
+            `This restores ${counted(number, 'assignment')}. ${number === 1 ? 'It' : 'Each'} is checked again first.`,
+          ),
+        ],
+      ],
+    })
+    if (typed === null) return
+  }
+  const options = optionsFor(control, services)
+  if (options === null) return
+  await services.runs.hold(control, async (over) => {
+    set(control, { kind: 'running', waiting: null })
+    try {
+      const report = await restoreOrders(
+        services.cluster,
+        unfinished,
+        { journals: services.journals, clock: systemClock },
+        { ...options, onWait: (waiting) => set(control, { kind: 'running', waiting }) },
+      )
+      over()
+      set(control, { kind: 'done', report })
+      const text = `Restored ${counted(report.restored.length, 'assignment')} that an earlier run had left re-ordered; ${report.left.length} left, ${report.unknown.length} unknown.`
+      control.update((data) => ({
+        ...data,
+        requestsSent: data.requestsSent + report.requests,
+        sent: report.requests === 0 ? data.sent : [...data.sent, { at: new Date(), text }],
+      }))
+    } catch (error) {
+      over()
+      set(control, { kind: 'failed', text: errorText(error) })
+    }
+  })
+  await findLeftOrders(control, services)
+  await services.live.readNow()
+}
+
+function optionsFor({ data }: Control, { requestTimeoutMs, readOnly }: ConsoleServices): RestoreOptions | null {
+  const { diagnosis } = data
+  if (diagnosis === null) return null
+  return {
+    clusterId: diagnosis.clusterId,
+    readOnly,
+    requestTimeoutMs,
+    ...RESTORE_DEFAULTS,
+    topicConfigs: diagnosis.context.topicConfigs,
+  }
+}
+
+function set(control: Control, restore: RestoreState): void {
+  control.update((data) => ({ ...data, restore }), 'now')
+}
