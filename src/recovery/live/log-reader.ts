@@ -52,7 +52,7 @@ export async function readLogs(
     options.capabilities ? orProblem('what the brokers offer', cluster.capabilities()) : null,
   ])
   if (evidences === null) return { evidences, reassigning, capabilities, problems }
-  const overtaken = await findOvertaken(cluster, evidences)
+  const { overtaken } = await findOvertaken(cluster, evidences)
   const valid = evidences.flatMap((evidence) => {
     const now = overtaken.get(evidence)
     return now === undefined ? evidence : (proofOfWipe(evidence, now) ?? [])

@@ -5,8 +5,12 @@ import type { PartitionState } from '../../cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { hasOlderThan, leaderLog } from '../missing-brokers/held-logs.js'
 
-/** Logs whose partition changed its leader or epoch during the read, each with the partition's new state. */
-export type OvertakenLogs = ReadonlyMap<PartitionEvidence, PartitionState>
+export interface Recheck {
+  /** Logs whose partition changed its leader or epoch during the read, each with the partition's new state. */
+  readonly overtaken: ReadonlyMap<PartitionEvidence, PartitionState>
+  /** The brokers that the controller counts on now. Null: it was not asked, or did not answer. */
+  readonly brokersUp: ReadonlySet<number> | null
+}
 
 /**
  * Checks leaders and epochs again after logs were read, with one Metadata request. Followers truncate as soon as a
@@ -16,9 +20,9 @@ export type OvertakenLogs = ReadonlyMap<PartitionEvidence, PartitionState>
 export async function findOvertaken(
   cluster: Pick<Cluster, 'readPartitions'>,
   evidences: readonly PartitionEvidence[],
-): Promise<OvertakenLogs> {
+): Promise<Recheck> {
   const overtaken = new Map<PartitionEvidence, PartitionState>()
-  if (evidences.length === 0) return overtaken
+  if (evidences.length === 0) return { overtaken, brokersUp: null }
   const asked = evidences.map(({ state }) => state)
   const read = await cluster.readPartitions(asked, { elr: false }).catch(() => null)
   const states = new PartitionMap<PartitionState>()
@@ -28,7 +32,7 @@ export async function findOvertaken(
     const now = states.get(state) ?? state
     if (now.leader !== state.leader || now.leaderEpoch !== state.leaderEpoch) overtaken.set(evidence, now)
   })
-  return overtaken
+  return { overtaken, brokersUp: read?.brokersUp ?? null }
 }
 
 /**

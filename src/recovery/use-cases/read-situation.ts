@@ -85,14 +85,15 @@ export async function readConsistently(
       readLedLogs(cluster, snapshot, before, durationMs),
     ])
     const all = [...known.filter(({ state }) => state.leader === null), ...read]
-    const overtaken = await findOvertaken(cluster, all)
+    const { overtaken, brokersUp } = await findOvertaken(cluster, all)
     const proofs = [...overtaken].flatMap(([evidence, now]) =>
       evidence.state.leader === null ? (proofOfWipe(evidence, now) ?? []) : [],
     )
     if (proofs.length > 0) {
       before = await remember(memory, before, { alarms: [], doubtful: [] }, snapshot, logsOf(proofs, NO_LED))
     }
-    const again = reads < MAX_READS && (overtaken.size > 0 || hasUnlistedLeader(snapshot))
+    const again =
+      reads < MAX_READS && (overtaken.size > 0 || hasUnlistedLeader(snapshot) || hasLostBroker(snapshot, brokersUp))
     const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null).catch(() => null) : null
     if (next !== null) {
       known = all.filter(
@@ -120,6 +121,11 @@ export async function readConsistently(
 function hasUnlistedLeader(snapshot: ClusterSnapshot): boolean {
   const { brokers } = situationContext(snapshot)
   return snapshot.partitions.some(({ leader }) => typeof leader === 'number' && !isCountedOn(brokers.get(leader)))
+}
+
+/** Whether a broker died during the read: the partitions that it led are offline, whether or not their logs were read. */
+function hasLostBroker({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet<number> | null): boolean {
+  return brokersUp !== null && brokers.some(({ id, state }) => state === 'up' && !brokersUp.has(id))
 }
 
 function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapshot): boolean {
