@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { documents } from '../docs/documents.js'
 import { RETIRED, RETIRED_IN_COMMENTS, RETIRED_IN_PRINT, retiredIn } from './glossary.js'
 import { type SourceText, textsBelow, textsOf } from './source-texts.js'
 
@@ -31,19 +31,14 @@ describe('the words of this project', () => {
   })
 
   it('are used in the documents', () => {
-    // It lists the retired words themselves.
-    const left = ['words.md']
-    const documents = [
-      ...['README.md', 'CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md'],
-      ...readdirSync('docs')
-        .filter((name) => !left.includes(name))
-        .map((name) => join('docs', name)),
-    ]
-    const lines = documents.flatMap((path) =>
-      readFileSync(path, 'utf8')
-        .split('\n')
-        .map((text, line) => ({ at: `${path}:${line + 1}`, text })),
-    )
+    // docs/words.md lists the retired words themselves.
+    const lines = documents
+      .filter((path) => path !== 'docs/words.md')
+      .flatMap((path) =>
+        readFileSync(path, 'utf8')
+          .split('\n')
+          .map((text, line) => ({ at: `${path}:${line + 1}`, text })),
+      )
     expect(found(lines, [...RETIRED, ...RETIRED_IN_PRINT])).toEqual([])
   })
 })
