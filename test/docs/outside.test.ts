@@ -6,7 +6,7 @@ const ROOMS = ['src', 'test', 'docs', 'build', 'bin', '.ci', '.github']
 const files = [
   ...ROOMS.flatMap((room) => readdirSync(room, { recursive: true }).map((name) => join(room, String(name)))),
   ...readdirSync('.').filter((name) => /\.(md|json|ts)$/.test(name) && name !== 'package-lock.json'),
-].filter((path) => /\.(tsx?|m?js|md|sh)$|run$/.test(path) && !path.startsWith('test/cases/'))
+].filter((path) => /\.(tsx?|m?js|md|sh)$|^\.ci\/run$/.test(path) && !path.startsWith('test/cases/'))
 
 const EXEMPT = ['test/docs/outside.test.ts']
 /** Code of node-forge, and the file of librdkafka that a list was taken from. */

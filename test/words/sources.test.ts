@@ -36,6 +36,8 @@ describe('the words of this project', () => {
       .filter((path) => path !== 'docs/words.md')
       .flatMap((path) =>
         readFileSync(path, 'utf8')
+          // The values of JSON formats stay as they are.
+          .replace(/^```ts\n[^`]*/gm, (shape) => shape.replace(/"[^"]*"/g, ''))
           .split('\n')
           .map((text, line) => ({ at: `${path}:${line + 1}`, text })),
       )

@@ -7,7 +7,7 @@ import { allCommands } from '../../../src/cli/programs/program.js'
 import { code, fenced, table } from './markdown.js'
 
 const help = new Command().createHelp()
-const connection = withConnection(new Command()).options
+const connection = withConnection(new Command()).options.filter(({ hidden }) => !hidden)
 
 /** Every command and option of both programs, in the words of `--help`. */
 export function optionsReference(): string {
