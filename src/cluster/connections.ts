@@ -26,6 +26,11 @@ export class NoBrokerReachableError extends Error {
     const what = attempts.some(({ answered }) => !answered) || attempts.length === 0 ? 'reached' : 'read'
     super(`no broker could be ${what}: ${attempts.map(({ reason }) => reason).join('; ')}`)
   }
+
+  /** False if some broker runs and refused the connection, so that no advice to start one applies. */
+  get isEveryBrokerDown(): boolean {
+    return this.attempts.every(({ isDown }) => isDown)
+  }
 }
 
 /** Every broker of the cluster by id. Addresses come from the metadata, unless an endpoint was given for the broker. */

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { STEP_CODES, type StepCode } from '../../recovery/advice/step.js'
 import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
+import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable } from '../options/values.js'
@@ -41,7 +42,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option('--time-limit-ms <n>', "time limit of a profile's command, and with --yes of a wait")
           .argParser(milliseconds)
-          .default(300_000),
+          .default(COMMAND_TIME_LIMIT_MS),
       ),
     async () => (await import('../commands/recover.js')).recover,
   )

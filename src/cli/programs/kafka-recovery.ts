@@ -1,5 +1,6 @@
 import { Argument, Command } from 'commander'
 import { packageVersion } from '../../folders/package-version.js'
+import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
 import type { ConsoleOptions } from '../commands/console.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
@@ -157,7 +158,9 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(option('--dry-run', 'with --run: show what would be done'))
       .addOption(option('--yes', 'do not ask for confirmation'))
       .addOption(
-        option('--time-limit-ms <n>', 'with --run: time limit of the step').argParser(milliseconds).default(300_000),
+        option('--time-limit-ms <n>', 'with --run: time limit of the step')
+          .argParser(milliseconds)
+          .default(COMMAND_TIME_LIMIT_MS),
       ),
     async () => (await import('../commands/repair.js')).repair,
   )

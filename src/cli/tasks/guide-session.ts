@@ -96,9 +96,8 @@ export async function withGuide<T>(
   }
 }
 
-/** A broker that refuses the login is up, and no advice to start one applies. */
 function onlyIfAllDown(error: unknown): NoBrokerReachableError {
-  if (error instanceof NoBrokerReachableError && error.attempts.every(({ isDown }) => isDown)) return error
+  if (error instanceof NoBrokerReachableError && error.isEveryBrokerDown) return error
   throw error
 }
 

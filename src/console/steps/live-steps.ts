@@ -174,7 +174,7 @@ class FollowedSteps implements LiveSteps {
     return readGuide(cluster, this.#ports, { durationMs, ...known }).catch(async (error: unknown) => {
       const clusterId = live.current()?.clusterId
       // A step may have stopped the last broker that was up.
-      const isAllDown = error instanceof NoBrokerReachableError && error.attempts.every(({ isDown }) => isDown)
+      const isAllDown = error instanceof NoBrokerReachableError && error.isEveryBrokerDown
       const guide =
         isAllDown && clusterId !== undefined ? await rememberedGuide(this.#ports, clusterId, new Date()) : null
       if (guide === null) throw error
