@@ -7,7 +7,7 @@ import type { WantedRecords } from '../recovery/advice/step.js'
 import { partitionsText } from '../recovery/advice/text.js'
 import { findPartition } from '../recovery/diagnosis/diagnosis.js'
 import type { ElectedPartition } from '../recovery/files/report-file.js'
-import type { DiskLog, IncidentEvent } from '../recovery/incident/event.js'
+import type { DiskLog, IncidentEvent, PartitionRanges } from '../recovery/incident/event.js'
 import { missingFrom, rangesOf } from '../recovery/incident/observe-partitions.js'
 import { readLog } from '../recovery/missing-brokers/held-logs.js'
 import { distinctOffsets } from '../recovery/planning/loss.js'
@@ -61,9 +61,7 @@ export async function save({ guide, action }: Job<'save'>, performer: Performer)
   const manifest = await readManifest(folder)
   await rememberSalvage(folders.salvageIndex, clusterId, folder)
   const held = new Map(rangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
-  const lacking = rangesByPartition(
-    action.records.flatMap((records) => records.replicas.map(({ ranges }) => ({ ...records, ranges }))),
-  )
+  const lacking = wantedRanges(action)
     .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
     .filter(({ ranges }) => ranges.length > 0)
   const isGivenUp = lacking.length > 0 && accepted.has('salvageIncomplete') && !stop.aborted
@@ -84,6 +82,11 @@ export async function save({ guide, action }: Job<'save'>, performer: Performer)
     ),
     events,
   }
+}
+
+/** The offsets that a save is for, over all replicas of each partition. */
+export function wantedRanges({ records }: Job<'save'>['action']): PartitionRanges[] {
+  return rangesByPartition(records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))))
 }
 
 function lossOfWanted({ replicas }: WantedRecords): Loss {

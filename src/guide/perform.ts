@@ -3,6 +3,7 @@ import type { Action, Step } from '../recovery/advice/step.js'
 import { moveReplicas } from '../recovery/apply/move-replicas.js'
 import { recreateEmpty } from '../recovery/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../recovery/apply/unclean-setting.js'
+import type { IncidentEvent } from '../recovery/incident/event.js'
 import { acknowledgeWiped } from '../recovery/missing-brokers/remembered.js'
 import { RefusedError } from '../recovery/refused.js'
 import { errorText } from '../text/error-text.js'
@@ -10,7 +11,7 @@ import { count, counted, readOnlyText } from '../text/wording.js'
 import { type IncidentStores, record } from './incident-stores.js'
 import { elect, restoreAssignments } from './perform-elect.js'
 import { produce } from './perform-produce.js'
-import { inspect, save } from './perform-save.js'
+import { inspect, save, wantedRanges } from './perform-save.js'
 import type { Job, Performer, StepOutcome } from './performing.js'
 import type { Guide, LiveGuide } from './read-guide.js'
 
@@ -102,8 +103,24 @@ export async function giveUpDisk({ view }: Guide, step: Step, stores: IncidentSt
 export async function skipStep({ view }: Guide, step: Step, stores: IncidentStores): Promise<void> {
   if (!step.isOptional)
     throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)
-  const text = `Skipped: ${step.title}`
-  await record(stores, view.snapshot.clusterId, { type: 'step', step, result: 'skipped', text, at: new Date() })
+  const { action } = step
+  const { clusterId } = view.snapshot
+  const skipped = { type: 'step', step, result: 'skipped', text: `Skipped: ${step.title}`, at: new Date() } as const
+  // A skipped id drops every later step of its kind. Later saves are still needed, so only these records are given up.
+  const events: IncidentEvent[] =
+    action.kind === 'save'
+      ? [
+          { type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at },
+          { ...skipped, step: { ...step, id: 'skipped-save' } },
+        ]
+      : [skipped]
+  await record(stores, clusterId, ...events)
+}
+
+/** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
+export function skipCost({ kind }: Step): string | null {
+  if (kind === 'save') return 'Skipping gives these records up: a later step may cut them unsaved.'
+  return kind === 'produce' ? 'Consumers miss these records until they are produced.' : null
 }
 
 async function run(guide: LiveGuide, step: Step, performer: Performer): Promise<StepOutcome> {

@@ -1,5 +1,6 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
-import { planOfStep } from '../../guide/perform-elect.js'
+import { skipCost } from '../../guide/perform.js'
+import { previewOfElection } from '../../guide/perform-elect.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { CODE_MEANINGS } from '../../recovery/advice/text.js'
@@ -24,6 +25,7 @@ export function previewLines(step: Step, guide: Guide, options: PreviewOptions):
     ...detailLines(step, guide, options),
     ...laterLines(step, guide),
     ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
+    ...(step.kind === 'save' && step.isOptional ? labelled('', skipCost(step) ?? '', 2, options.width) : []),
   ]
 }
 
@@ -40,10 +42,10 @@ function laterLines({ kind, partitions }: Step, { steps, incident }: Guide): str
   return kind === 'recreate' && isSaved ? ['  A later step produces their saved records again.'] : []
 }
 
-function detailLines({ action, partitions, state }: Step, { view }: Guide, options: PreviewOptions): string[] {
+function detailLines({ action, partitions, state }: Step, guide: Guide, options: PreviewOptions): string[] {
   switch (action.kind) {
     case 'elect': {
-      const planned = state === 'ready' ? [...planOfStep(view, action).partitions] : []
+      const planned = state === 'ready' ? previewOfElection(guide, action) : []
       planned.sort((a, b) => b.loss.atLeast - a.loss.atLeast)
       const lines = table(
         planned,
@@ -59,7 +61,7 @@ function detailLines({ action, partitions, state }: Step, { view }: Guide, optio
     case 'reassign':
       return [
         ...table(action.moves, ['REPLICAS NOW', 'NEW REPLICAS'], ({ from, to }) => [ids(from), ids(to)], options),
-        ...(action.moves.some((move) => view.moveTargets.has(partitionName(move)))
+        ...(action.moves.some((move) => guide.view.moveTargets.has(partitionName(move)))
           ? ['  Their pending reassignments are replaced.']
           : []),
       ]

@@ -174,3 +174,11 @@ test.each([
   await expect(night.run('declare', ...args)).rejects.toThrow(message)
   expect(await stepsOf(night)).toContainEqual(expect.objectContaining({ kind: 'declare', state: 'blocked' }))
 })
+
+test("the preview of an election counts what was read on a dead broker's disk", async () => {
+  const night = await played(loadNamedScenario('failing-directory'))
+  await night.simulator.apply({ failLogDir: { broker: 1, path: '/data/b' } })
+  const said = unwrapped(await night.walk(async ({ kind }) => kind !== 'start'))
+  expect(said).toMatch(/Read the logs on the disk of broker 1.* clicks-0 broker 2 1,000 (?!\+)/)
+  expect(said).not.toContain('? is what unavailable replicas may hold')
+})
