@@ -231,6 +231,16 @@ describe('named scenarios', () => {
     expect(offline || fails).toBe(true)
   })
 
+  test('no timer acts behind the reader: only a failure that the lesson announces is timed', () => {
+    const timed = listNamedScenarios().flatMap(({ name, teaches }) =>
+      (loadNamedScenario(name).events ?? []).map(({ afterMs }) => [
+        name,
+        teaches.includes(`after ${afterMs / 1000} s`),
+      ]),
+    )
+    expect(timed).toEqual([['failing-directory', true]])
+  })
+
   test('an unknown name lists the known ones', () => {
     expect(() => loadNamedScenario('nope')).toThrow(/there is no scenario named "nope"; there are night-shift/)
   })

@@ -30,6 +30,8 @@ export interface WalkOptions extends PerformOptions {
   readonly timeLimitMs: number
   /** Between two readings while waiting. ms */
   readonly pollMs: number
+  /** No blank line between steps: nobody stops at one. */
+  readonly isCompact?: boolean
 }
 
 /** next: read again and go on. */
@@ -107,7 +109,8 @@ export class Walk {
     this.#shown = { step, sinceMs: performance.now() }
     const number = guide.done.length + guide.steps.indexOf(step) + 1
     const title = labelled('', `[${number}/${guide.done.length + guide.steps.length}] ${step.title}`, 0, this.#width)
-    this.say('', ...(step.isUrgent ? title.map((text): TextLine => ({ text, look: 'alarm' })) : title))
+    if (this.options.isCompact !== true) this.say('')
+    this.say(...(step.isUrgent ? title.map((text): TextLine => ({ text, look: 'alarm' })) : title))
     this.#tell(step.reason)
     if (step.args === null && step.isOptional && step.kind !== 'stop' && this.operator.deliberates) {
       this.#tell(`To go on without it, press Ctrl-C and run recover --step ${step.id} --skip.`)

@@ -122,8 +122,6 @@ export const emptiedLeader: NamedScenario = {
       ],
     },
   ],
-  // Anyone who starts another broker sets it off.
-  events: [{ afterMs: 300_000, brokerUp: 4 }],
 }
 
 export const failedDirectory: NamedScenario = {
@@ -214,7 +212,6 @@ export const waitForTheReturn: NamedScenario = {
       ],
     },
   ],
-  events: [{ afterMs: 30_000, brokerUp: 1 }],
 }
 
 export const nobodyCanServe: NamedScenario = {

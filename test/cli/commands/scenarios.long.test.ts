@@ -21,12 +21,19 @@ const LESSONS: Readonly<Record<string, RegExp>> = {
   designated: /^(?!.*\] Stop).*Elect broker 2 .*ledger-0/,
 }
 
+function expectShort(printed: string): void {
+  const lines = printed.trimEnd().split('\n')
+  expect(lines.length).toBeLessThanOrEqual(80)
+  expect(lines.filter(({ length }) => length > 80)).toEqual([])
+}
+
 describe.each(listNamedScenarios().map(({ name }) => name))('%s', (name) => {
   test('the demo teaches its lesson, and ends with every partition led', async () => {
     const ran = await recovery('demo', '--scenario', name, '--json')
     expect(documentOf(ran).statusAfter.offlinePartitions, ran.stderr).toEqual([])
     expect(unwrapped(ran.stderr)).toMatch(LESSONS[name] ?? /a lesson for this scenario/)
     expect(ran.exit).toBe(0)
+    expectShort(ran.stderr)
   })
 
   test('status fits one screen at every step', () =>
@@ -39,4 +46,5 @@ test('the default demo takes one command and under 800 words to a healthy cluste
   expect(stdout).toMatch(/^SIMULATED-night-shift/)
   expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
   expect(`${stdout} ${stderr}`.trim().split(/\s+/).length).toBeLessThan(800)
+  expectShort(`${stdout}${stderr}`)
 })
