@@ -1,10 +1,12 @@
 import { posix, resolve } from 'node:path'
 import type { ClusterSnapshot } from '../cluster/snapshot.js'
 import { InputFileError } from '../lib/input-file-error.js'
+import type { Action, Question } from '../recovery/advice/step.js'
+import { ANSWERS } from '../recovery/advice/text.js'
 import { type BrokerDisks, disksIn } from '../recovery/incident/disks.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
 import { ledLastBy } from '../recovery/incident/observe-brokers.js'
-import type { Declaration, DiskState } from '../recovery/missing-brokers/declarations.js'
+import { type Declaration, DISK_STATES, type DiskState } from '../recovery/missing-brokers/declarations.js'
 import { RefusedError } from '../recovery/refused.js'
 import { errorText } from '../text/error-text.js'
 import { type IncidentStores, record } from './incident-stores.js'
@@ -18,6 +20,58 @@ export interface Statement {
   readonly logDirs: readonly string[]
   /** The broker's original disks are back in place, although it was seen with empty logs. */
   readonly isOldDiskBack: boolean
+}
+
+/** Puts the questions of a `declare` step to the operator. Each resolves with null if the operator cancels. */
+export interface Answerer {
+  state(question: Exclude<Question, 'mount'>): Promise<DiskState | null>
+  /** The paths at which this machine reads the broker's disks. `disks`: their state, as declared. */
+  mounts(disks: DiskState): Promise<readonly string[] | null>
+  /** The directories that were emptied, as the broker spells them. Empty: all. */
+  emptiedDirs(): Promise<readonly string[] | null>
+}
+
+/** Asks what the step needs to know, and makes a statement of the answers. Null: the operator has cancelled. */
+export async function askStatement(
+  { broker, question, logDir }: Action & { readonly kind: 'declare' },
+  { incident }: Pick<Guide, 'incident'>,
+  answerer: Answerer,
+): Promise<Statement | null> {
+  const disks =
+    question === 'mount'
+      ? (disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact')
+      : await answerer.state(question)
+  if (disks === null) return null
+  // A broker that starts truncates before its log can be read, so an intact disk is worth reading too.
+  const mayBeRead = question === 'mount' || disks === 'readable' || (disks === 'intact' && question !== 'returned')
+  const paths = mayBeRead
+    ? await answerer.mounts(disks)
+    : question === 'down' && disks === 'emptied'
+      ? await answerer.emptiedDirs()
+      : []
+  const failed = logDir === null || question === 'mount' ? [] : [logDir]
+  return paths && { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }
+}
+
+/** Why and how to make a broker's disk readable on this machine. */
+export function mountAdvice(broker: number | null, disks: DiskState): string {
+  const how = 'mount or copy the disk here, read-only'
+  return disks === 'intact'
+    ? `If you can, ${how}. Then nothing on it is cut unsaved when broker ${broker} starts.`
+    : `Keep broker ${broker} stopped, and ${how}.`
+}
+
+/** The state that a typed word names. Null: the word is no answer to this question. */
+export function typedState(question: Exclude<Question, 'mount'>, word: string): DiskState | null {
+  return DISK_STATES.find((state) => state === word.trim() && state in ANSWERS[question]) ?? null
+}
+
+/** The paths of a typed list with commas. */
+export function typedPaths(list: string): string[] {
+  return list
+    .split(',')
+    .map((path) => path.trim())
+    .filter((path) => path !== '')
 }
 
 export interface DeclarePorts extends IncidentStores {

@@ -1,4 +1,6 @@
 import { partitionName } from '../cluster/snapshot.js'
+import { runInSlices, sharedSlices } from '../lib/slices.js'
+import { advising } from '../recovery/advice/advise.js'
 import { toProduce } from '../recovery/advice/rules.js'
 import { hangingTransactions } from '../recovery/consumers/hanging-transactions.js'
 import { rememberedSalvages, rememberSalvage } from '../salvage/produce/known-salvages.js'
@@ -6,6 +8,16 @@ import { findingsIn, produceSaved } from '../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../salvage/produce/produce-plan.js'
 import { counted } from '../text/wording.js'
 import type { Job, Performer, StepOutcome } from './performing.js'
+import type { Guide } from './read-guide.js'
+
+/** The steps as they would be if producing had never been skipped: the operator may change their mind. */
+export async function withProduceOffered<Read extends Guide>(guide: Read): Promise<Read> {
+  const { remembered, progress } = guide.incident
+  const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
+  if (timeline.length === progress.timeline.length) return guide
+  const unskipped = { remembered, progress: { ...progress, timeline } }
+  return { ...guide, ...(await runInSlices(advising(guide.view, unskipped), sharedSlices)) }
+}
 
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
 export function planOfProduce(

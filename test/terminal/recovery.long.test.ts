@@ -1,9 +1,11 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { execa } from 'execa'
 import { afterEach, expect, inject, it } from 'vitest'
+import { nodeProgressStore } from '../../src/recovery/incident/store.js'
+import { startControl } from '../../src/simulator/control/control-server.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { type ScreenProgram, startProgram } from './harness/screen-program.js'
+import { pressOn } from './harness/played-demo.js'
+import type { ScreenProgram } from './harness/screen-program.js'
 import { type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // The Recovery screen in a pty: Enter and the typed texts alone finish a recovery, and nothing is sent without them.
@@ -27,41 +29,32 @@ async function take(screen: ScreenProgram, title: string): Promise<void> {
   screen.send('\r')
 }
 
-it("finishes the default demo with Enter, the typed texts and the profile's commands", async () => {
-  const { home } = await night('emptied-leader')
+it("finishes a recovery with Enter, the typed texts and the profile's commands", async () => {
+  const { home, simulator, open } = await night('emptied-leader')
+  const control = await startControl(simulator, 0)
+  ends.push(() => control.close())
   const bin = join(inject('packageRoot'), 'bin/kafka-recovery.js')
-  const program = [bin, 'demo', '--refresh-ms', '300']
-  const screen = startProgram(process.execPath, program, { env: { KAFKA_RECOVERY_HOME: home } })
-  ends.push(() => screen.dispose())
-  await screen.waitFor('DO NOW')
-  screen.send(':recovery\r')
-  const next = (lines: readonly string[]) => /^> +(\d+ +ready .*|No step is left)/m.exec(lines.join('\n'))?.[1] ?? null
-  const asked = (lines: readonly string[]) => /^Type(: .*| one of)/m.exec(lines.join('\n'))?.[1]?.trim() ?? null
-  const typed: string[] = []
-  for (let step = next(await screen.waitFor((lines) => next(lines) !== null)); step !== 'No step is left'; ) {
-    expect(typed.length, typed.join()).toBeLessThan(25)
-    const taken = step
-    screen.send('\r')
-    for (let last: string | null = null; step === taken; ) {
-      const lines = await screen.waitFor((now) =>
-        asked(now) === null ? ![null, taken].includes(next(now)) : asked(now) !== last,
-      )
-      last = asked(lines)
-      if (last === null) step = next(lines)
-      else {
-        typed.push(last === 'one of' ? 'intact' : last.slice(2))
-        // The repair on the host, which no command of the profile does.
-        if (typed.at(-1) === 'start broker 3') {
-          const [, control = ''] = /--control (\S+)/.exec(flat(lines)) ?? []
-          await execa(process.execPath, [bin, 'simulate-control', '--control', control, 'repair-dir', '3', '/data/b'])
-        }
-        screen.send(`${typed.at(-1)}\r`)
-      }
-    }
-  }
-  expect(typed.join()).toMatch(/^stop broker 6,.*intact,.*elect 1 demo,.*start broker 6,.*produce \d+ demo/)
-  await screen.waitFor('No step is left.')
-  await screen.waitFor('[1]Partitions 0')
+  const tell = (word: string) => [
+    process.execPath,
+    bin,
+    'simulate-control',
+    '--control',
+    control.address,
+    word,
+    '{broker}',
+  ]
+  const repair = { commands: { stop: tell('stop-broker'), start: tell('start-broker') } }
+  const profiles = { night: { bootstrapServers: simulator.bootstrapServers, repair } }
+  writeFileSync(join(home, 'profiles.json'), JSON.stringify({ profiles }), { mode: 0o600 })
+  const screen = await open({ args: ['--profile', 'night'] })
+  screen.send('!')
+  const progress = () => nodeProgressStore(join(home, 'seen')).load(simulator.clusterId)
+  const { confirmations } = await pressOn(screen, progress, { declared: 'intact' })
+  expect(confirmations.join()).toMatch(/^stop broker 1,.*elect \d night,.*start broker 1/)
+  expect((await progress()).timeline.map(({ text }) => text)).toContain(
+    "Running the profile's stop command for broker 1.",
+  )
+  expect(simulator.inspect().partition('ledger', 0)?.logs.get(1)?.logEndOffset).toBe(8000)
 })
 
 it('says what to do on the host, and sends nothing that is unconfirmed or outdated', async () => {

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { type Profile, Profiles } from '../../config/profiles.js'
 import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import type { Place } from '../../console/model/console-data.js'
+import type { DemoHands } from '../../console/model/services.js'
 import { commandLines } from '../../text/command-text.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recovery.js'
@@ -51,6 +52,7 @@ export async function consoleOn(
   options: ScreenOptions & Pick<ConsoleOptions, 'electionMethod'>,
   place: Place,
   folders: ConsoleFolders = ownFolders(),
+  demo: DemoHands | null = null,
 ): Promise<number> {
   const { cluster, journals, memory, requestTimeoutMs } = connected
   const [terminal, { openConsole }] = await Promise.all([terminalOf(options), import('../../console/open-console.js')])
@@ -67,11 +69,12 @@ export async function consoleOn(
     memory,
     guidePorts: guidePortsOf(connected),
     stepTools: stepToolsFor(
-      { ...connected, repairCommands: place.repairCommands },
+      connected,
       {
         ...folders,
         salvageIndex: place.filesKept ? inStateFolder('salvage-index') : join(folders.seen, 'salvage-index'),
       },
+      demo,
     ),
     seenFolder: folders.seen,
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,

@@ -20,14 +20,9 @@ import { endLines, offlineIn } from '../text/recover-text.js'
 import { factLines } from '../text/status-screen.js'
 import { labelled, screenWidth } from '../text/steps-text.js'
 
-/** In place of the default 10 s, which every reading would wait for a broker that never answers. ms */
-const SILENT_TIMEOUT_MS = 5_000
-
 /** `recover` on a simulated cluster, with an operator who plays the part. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {
-  const hasSilence = stage.scenario.faults?.some(({ silent }) => silent === true) === true
-  const options = hasSilence ? { ...connection, requestTimeoutMs: SILENT_TIMEOUT_MS } : connection
-  return withGuide(context, options, (session) => play(context, session, stage), stage.folder)
+  return withGuide(context, connection, (session) => play(context, session, stage), stage.folder)
 }
 
 async function play(context: CommandContext, session: GuideSession, stage: Stage): Promise<number> {
@@ -44,7 +39,8 @@ async function play(context: CommandContext, session: GuideSession, stage: Stage
   }
   const first = await session.read()
   const before = liveGuideOf(first)
-  walk.say(...factLines(statusOf(before.view.snapshot, before.situation), before, width))
+  walk.say(...factLines(statusOf(before.view.snapshot, before.situation), before, width), '')
+
   const { reading, turn } = await walk.toEnd(first)
   const after = liveGuideOf(reading)
   // The salvages are removed with the demo's folder.
@@ -62,6 +58,7 @@ function walkOptions(folder: string): WalkOptions {
     all: false,
     timeLimitMs: 60_000,
     pollMs: 200,
+    isCompact: true,
     maxBytesPerSecond: null,
     folders: {
       salvages: join(folder, 'salvages'),

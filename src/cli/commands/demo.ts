@@ -11,9 +11,9 @@ import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
+import { demoHands } from '../tasks/demo-operator.js'
 import { scenarioNamed } from '../tasks/scenario-file.js'
 import { columns } from '../text/columns.js'
-import { startedAs } from '../text/command-line.js'
 import { consoleOn, linesToCopy, type ScreenOptions } from './console.js'
 import { playRecovery } from './demo-walk.js'
 
@@ -21,6 +21,9 @@ export interface DemoOptions extends JsonOption, ScreenOptions {
   readonly scenario?: string
   readonly list?: boolean
 }
+
+/** In place of the default 10 s, which every reading would wait for a broker that never answers. ms */
+const SILENT_TIMEOUT_MS = 5_000
 
 export const demo: CommandHandler<DemoOptions> = async (context, options) => {
   if (options.list === true) return list(context)
@@ -35,8 +38,14 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
   // Of its own: a demo that was killed must not stop the next one, nor a real recovery.
   const folder = await mkdtemp(join(tmpdir(), 'kafka-recovery-demo-'))
   try {
-    const connection = { bootstrapServer: simulator.bootstrapServers, ...(await kip1275Config(simulator, folder)) }
-    if (isPlayed) return await playRecovery(context, connection, { simulator, scenario, folder })
+    const stage = { simulator, scenario, folder }
+    const hasSilence = scenario.faults?.some(({ silent }) => silent === true) === true
+    const connection = {
+      bootstrapServer: simulator.bootstrapServers,
+      ...(await kip1275Config(simulator, folder)),
+      ...(hasSilence ? { requestTimeoutMs: SILENT_TIMEOUT_MS } : {}),
+    }
+    if (isPlayed) return await playRecovery(context, connection, stage)
     return await withCluster(
       context,
       connection,
@@ -44,7 +53,8 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
         const control = await startControl(simulator, 0)
         const place = demoPlace(scenario, connection, control.address)
         const folders = { drafts: folder, reports: folder, salvages: join(folder, 'salvages'), seen: folder }
-        const exit = await consoleOn(context, connected, options, place, folders).finally(() => control.close())
+        const opened = consoleOn(context, connected, options, place, folders, demoHands(stage))
+        const exit = await opened.finally(() => control.close())
         context.output.text(['the simulated cluster has stopped; its report and choices are discarded'])
         return exit
       },
@@ -72,7 +82,7 @@ async function kip1275Config(
   return { commandConfig }
 }
 
-/** A command that runs on a broker's host elsewhere is sent to the simulated cluster here. */
+/** The Repair screen's commands, which elsewhere run on a broker's host, go to the simulated cluster. */
 function demoCommands(control: string): RepairCommands {
   const tell = (...words: readonly string[]) => [
     // A single executable is both.
@@ -85,13 +95,7 @@ function demoCommands(control: string): RepairCommands {
   return { stop: tell('stop-broker', '{broker}'), start: tell('start-broker', '{broker}') }
 }
 
-function demoPlace({ teaches, events = [] }: Scenario, connection: DemoConnection, control: string): Place {
-  const fails = events.find(({ failLogDir }) => failLogDir !== undefined)?.failLogDir
-  // No program can change a disk: in a demo another shell is the hand that does it.
-  const byHand =
-    fails === undefined
-      ? ''
-      : `. The new disk, from another shell: "${startedAs('kafka-recovery').join(' ')} simulate-control --control ${control} replace-dir ${fails.broker} ${fails.path}"`
+function demoPlace({ teaches }: Scenario, connection: DemoConnection, control: string): Place {
   return {
     name: 'demo',
     savedAs: 'demo',
@@ -99,7 +103,7 @@ function demoPlace({ teaches, events = [] }: Scenario, connection: DemoConnectio
     colour: null,
     ...linesToCopy(connection),
     filesKept: false,
-    lesson: teaches === undefined ? null : `${teaches}${byHand}`,
+    lesson: teaches ?? null,
     repairCommands: demoCommands(control),
   }
 }

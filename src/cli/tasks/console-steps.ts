@@ -1,4 +1,4 @@
-import type { StepTools } from '../../console/model/services.js'
+import type { DemoHands, StepTools } from '../../console/model/services.js'
 import { planOfProduce } from '../../guide/perform-produce.js'
 import { systemClock } from '../../lib/clock.js'
 import { plannedText } from '../text/produce-text.js'
@@ -11,9 +11,14 @@ import { hostCommandOf } from './host-command.js'
 const LISTED = 2_000
 
 /** The previews and host commands of `recover`, for the console's Recovery screen. */
-export function stepToolsFor(connected: Connected, folders: StepTools['folders']): StepTools {
+export function stepToolsFor(
+  connected: Connected,
+  folders: StepTools['folders'],
+  demo: DemoHands | null = null,
+): StepTools {
   return {
     folders,
+    demo,
     hostAdvice,
     hostCommand: (step, guide) => hostCommandOf(step, guide, { ...connected, connect: async () => connected }),
     async preview(step, guide, width) {

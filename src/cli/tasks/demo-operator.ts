@@ -2,7 +2,8 @@ import { mkdtemp } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { reportedLog } from '../../cluster/replica-log.js'
 import { partitionName } from '../../cluster/snapshot.js'
-import type { Statement } from '../../guide/declare.js'
+import type { DemoHands } from '../../console/model/services.js'
+import { type Answerer, askStatement } from '../../guide/declare.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
 import type { DiskState } from '../../recovery/missing-brokers/declarations.js'
@@ -21,33 +22,56 @@ export interface Stage {
 
 /** Plays the operator of a scenario: answers as its `disks` say, confirms everything, and works on the simulated hosts. */
 export function demoOperator(stage: Stage): Operator {
+  const hands = demoHands(stage)
   return {
     isPresent: true,
     deliberates: false,
-    answer: (step, guide) => answer(stage, step, guide),
+    async answer(step, guide) {
+      const { action } = step
+      if (action.kind !== 'declare') return null
+      const truth = hands.answerer(step, action, guide)
+      // The printed demo stays short: it mounts an intact disk only when a step asks for that disk.
+      const mounts: Answerer['mounts'] = async (disks) =>
+        disks === 'intact' && action.question !== 'mount' ? [] : truth.mounts(disks)
+      return askStatement(action, guide, { ...truth, mounts })
+    },
     confirm: async () => 'yes',
-    onHost: (step) => onHost(stage, step),
+    onHost: hands.onHost,
   }
 }
+
+/** What only a person at the brokers' hosts could know and do, done on the simulated ones. */
+export function demoHands(stage: Stage): DemoHands {
+  return {
+    answerer: (step, action, guide) => answerer(stage, step, action, guide),
+    onHost: (step) => onHost(stage, step),
+    repairDisk: (directory, method) => stage.simulator.apply({ [DISK_EVENTS[method]]: directory }),
+  }
+}
+
+const DISK_EVENTS = { keep: 'repairLogDir', replace: 'replaceLogDir', remove: 'removeLogDir' } as const
 
 function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-async function answer(stage: Stage, step: Step, guide: Guide): Promise<Statement | null> {
-  const { action } = step
-  if (action.kind !== 'declare') return null
+function answerer(stage: Stage, step: Step, action: Action & { readonly kind: 'declare' }, guide: Guide): Answerer {
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
-  const disks = stateOf(host, action, step, guide)
-  const isMounted = disks === 'readable' || (question === 'mount' && disks === 'intact')
-  const mounts: string[] = []
-  for (const path of isMounted ? (logDir === null ? host.logDirs : [logDir]) : []) {
-    const into = await mkdtemp(join(stage.folder, `${basename(path)}-`))
-    await stage.simulator.writeDisk(broker, path, into)
-    mounts.push(into)
+  return {
+    state: async () => stateOf(host, action, step, guide),
+    emptiedDirs: async () => [],
+    async mounts() {
+      const isReadable = question !== 'mount' || ['intact', 'readable'].includes(host.disks ?? 'intact')
+      const mounts: string[] = []
+      for (const path of isReadable ? (logDir === null ? host.logDirs : [logDir]) : []) {
+        const into = await mkdtemp(join(stage.folder, `${basename(path)}-`))
+        await stage.simulator.writeDisk(broker, path, into)
+        mounts.push(into)
+      }
+      return mounts
+    },
   }
-  return { broker, disks, logDirs: [...(logDir === null ? [] : [logDir]), ...mounts], isOldDiskBack: false }
 }
 
 function stateOf(

@@ -1,9 +1,14 @@
-import type { Statement } from '../../guide/declare.js'
+import {
+  type Answerer,
+  askStatement,
+  mountAdvice,
+  type Statement,
+  typedPaths,
+  typedState,
+} from '../../guide/declare.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step, StepCode } from '../../recovery/advice/step.js'
 import { ANSWERS } from '../../recovery/advice/text.js'
-import { disksIn } from '../../recovery/incident/disks.js'
-import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
 import { terminalText } from '../../text/terminal-text.js'
 import { isTyped } from '../../text/wording.js'
 import { ask } from '../process/confirm.js'
@@ -50,44 +55,28 @@ export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCo
       output.note('The text did not match. Try again, or press Enter to stop here.')
     }
   }
-  const paths = async (question: string): Promise<string[]> =>
-    (await line(question))
-      .split(',')
-      .map((path) => path.trim())
-      .filter((path) => path !== '')
-  const mounts = (): Promise<string[]> =>
-    paths('Paths of its log directories on this machine, with commas (Enter: none): ')
-  return {
-    isPresent: true,
-    deliberates: true,
-    async answer(step, { incident }) {
-      const { action } = step
-      if (action.kind !== 'declare') return null
-      const { broker, question, logDir } = action
-      if (question === 'mount') {
-        output.note(`Mount or copy the disk here, read-only, and keep broker ${broker} stopped.`)
-        const disks = disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact'
-        return { broker, disks, logDirs: await mounts(), isOldDiskBack: false }
-      }
+  const paths = async (question: string): Promise<string[]> => typedPaths(await line(question))
+  const answerer = (step: Step): Answerer => ({
+    async state(question) {
       for (const text of answerLines(step)) output.note(text)
       for (;;) {
         const answer = await line('Answer (? if you are not sure): ')
-        if (answer === '') return null
-        const disks = DISK_STATES.find((state) => state === answer && state in ANSWERS[question])
-        if (disks === undefined) {
-          output.note(answer === '?' ? HOW_TO_CHECK : `Answer ${Object.keys(ANSWERS[question]).join(', ')} or ?.`)
-          continue
-        }
-        const isPartial = disks === 'emptied' && question === 'down'
-        const more =
-          disks === 'readable'
-            ? await mounts()
-            : isPartial
-              ? await paths('The emptied directories, with commas (Enter: all): ')
-              : []
-        return { broker, disks, logDirs: [...(logDir === null ? [] : [logDir]), ...more], isOldDiskBack: false }
+        const disks = typedState(question, answer)
+        if (answer === '' || disks !== null) return disks
+        output.note(answer === '?' ? HOW_TO_CHECK : `Answer ${Object.keys(ANSWERS[question]).join(', ')} or ?.`)
       }
     },
+    mounts(disks) {
+      output.note(mountAdvice(step.broker, disks))
+      return paths('Paths of its log directories on this machine, with commas (Enter: none): ')
+    },
+    emptiedDirs: () => paths('The emptied directories, with commas (Enter: all): '),
+  })
+  return {
+    isPresent: true,
+    deliberates: true,
+    answer: async (step, guide) =>
+      step.action.kind === 'declare' ? askStatement(step.action, guide, answerer(step)) : null,
     async confirm({ accept, isOptional }, phrase) {
       const missing = accept.filter((code) => !accepted.has(code))
       const acknowledged = missing.length === 0 ? 'yes' : await typed(`accept ${missing.join(' ')}`, isOptional)

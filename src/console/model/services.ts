@@ -1,9 +1,9 @@
 import type { Capabilities } from '../../cluster/cluster.js'
 import type { Watcher } from '../../cluster/watcher.js'
-import type { DeclarePorts } from '../../guide/declare.js'
+import type { Answerer, DeclarePorts } from '../../guide/declare.js'
 import type { Performer } from '../../guide/performing.js'
 import type { Guide, GuidePorts, LiveGuide } from '../../guide/read-guide.js'
-import type { Step } from '../../recovery/advice/step.js'
+import type { Action, Step } from '../../recovery/advice/step.js'
 import type { DraftStorage } from '../../recovery/drafts/draft.js'
 import type { JournalPlace } from '../../recovery/journal/journal.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
@@ -12,6 +12,7 @@ import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import type { PlanningContext } from '../../recovery/planning/planning-context.js'
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
 import type { Repair, RepairTarget } from '../../repair/reading.js'
+import type { RepairMethod } from '../../repair/repair-step.js'
 import type { RunRecords } from '../../repair/run-records.js'
 import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -65,12 +66,24 @@ export interface LiveSteps {
 /** What the console has from `recover`, so that both show and run the same for a step. */
 export interface StepTools {
   readonly folders: Performer['folders']
+  /** Null: the cluster is not a demo's. */
+  readonly demo: DemoHands | null
   /** What the step changes, and what its codes mean. Sends nothing that writes. */
   preview(step: Step, guide: Guide | LiveGuide, width: number): Promise<readonly string[]>
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
   hostAdvice(step: Step, guide: Guide): string
   /** The profile's command for it. A string: why that cannot be used. Null: there is none. */
   hostCommand(step: Step, guide: Guide): HostCommand | string | null
+}
+
+/** In a demo the simulator stands in for the person at the brokers' hosts. */
+export interface DemoHands {
+  /** The true answers to a step's questions. A disk that is asked for is mounted. */
+  answerer(step: Step, action: Action & { readonly kind: 'declare' }, guide: Guide): Answerer
+  /** Stops or starts the step's broker, after any work on its disks that the step names. */
+  onHost(step: Step): Promise<void>
+  /** Does the work on the disk of a stopped broker. */
+  repairDisk(directory: RepairTarget, method: RepairMethod): Promise<void>
 }
 
 export interface RunOrder {

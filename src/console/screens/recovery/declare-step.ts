@@ -1,10 +1,17 @@
-import { declarationText, declare, type Statement } from '../../../guide/declare.js'
+import {
+  type Answerer,
+  askStatement,
+  declarationText,
+  declare,
+  mountAdvice,
+  typedPaths,
+  typedState,
+} from '../../../guide/declare.js'
 import type { Guide } from '../../../guide/read-guide.js'
 import type { Action, Step } from '../../../recovery/advice/step.js'
 import { ANSWERS } from '../../../recovery/advice/text.js'
-import { disksIn } from '../../../recovery/incident/disks.js'
-import { DISK_STATES } from '../../../recovery/missing-brokers/declarations.js'
 import type { ConsoleControl } from '../../app/screen.js'
+import type { Sentence } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { runStep } from './run-step.js'
@@ -18,7 +25,8 @@ export async function declareStep(
   services: ConsoleServices,
   { step, action, guide }: { readonly step: Step; readonly action: Declare; readonly guide: Guide },
 ): Promise<void> {
-  const statement = await askStatement(control, step, action, guide)
+  const demo = services.stepTools.demo?.answerer(step, action, guide) ?? null
+  const statement = await askStatement(action, guide, dialogs(control, step, demo))
   if (statement === null) return
   await runStep(control, services, step, async () => {
     await declare(await services.steps.readNow(), statement, services.guidePorts)
@@ -26,47 +34,48 @@ export async function declareStep(
   })
 }
 
-async function askStatement(
-  control: Control,
-  { title, reason }: Step,
-  { broker, question, logDir }: Declare,
-  { incident }: Guide,
-): Promise<Statement | null> {
-  const paths = async (label: string, sentence: string): Promise<string[] | null> => {
-    const answer = await control.ask({ label, body: [{ sentence }] })
-    return answer?.split(',').flatMap((path) => (path.trim() === '' ? [] : [path.trim()])) ?? null
-  }
-  const mounts = (): Promise<string[] | null> =>
-    paths(
-      'Paths of its log directories on this machine, with commas (enter: none):',
-      `Mount or copy the disk here, read-only, and keep broker ${broker} stopped.`,
-    )
-  if (question === 'mount') {
-    const disks = disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact'
-    const logDirs = await mounts()
-    return logDirs && { broker, disks, logDirs, isOldDiskBack: false }
-  }
-  const answers = Object.entries(ANSWERS[question])
-  const words = answers.map(([state]) => state).join(', ')
-  const answer = await control.ask({
-    label: `Type one of: ${words}`,
-    body: [
-      { sentence: `${title} ${reason}` },
-      ...answers.map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`),
-      { sentence: 'An original disk has partition folders from before the outage ("ls -l").', token: 'muted' },
-    ],
+/** `demo`: its answers stand in the line. On a real cluster nothing does, so that Enter alone declares no state. */
+function dialogs(control: Control, { title, reason, broker }: Step, demo: Answerer | null): Answerer {
+  const heading: Sentence[] = [{ sentence: title, token: 'title' }, { sentence: reason }]
+  const note = (sentence: string, inDemo: string): Sentence => ({
+    sentence: demo === null ? sentence : inDemo,
+    token: 'muted',
   })
-  if (answer === null) return null
-  const disks = DISK_STATES.find((state) => state === answer.trim() && state in ANSWERS[question])
-  if (disks === undefined) {
-    control.notice(`Nothing was recorded. The answers are: ${words}.`, 'warning')
-    return null
+  const paths = async (label: string, hint: Sentence, initial: readonly string[] = []): Promise<string[] | null> => {
+    const answer = await control.ask({ label, body: [...heading, hint], initial: initial.join(',') })
+    return answer === null ? null : typedPaths(answer)
   }
-  const more =
-    disks === 'readable'
-      ? await mounts()
-      : disks === 'emptied' && question === 'down'
-        ? await paths('The emptied directories, with commas (enter: all):', `Broker ${broker} has emptied disks.`)
-        : []
-  return more && { broker, disks, logDirs: [...(logDir === null ? [] : [logDir]), ...more], isOldDiskBack: false }
+  return {
+    async state(question) {
+      const answers = Object.entries(ANSWERS[question])
+      const words = answers.map(([state]) => state).join(', ')
+      const answer = await control.ask({
+        label: `Type one of: ${words}`,
+        initial: (await demo?.state(question)) ?? '',
+        body: [
+          ...heading,
+          ...answers.map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`),
+          note(
+            'Not sure? On the host, "ls -l" of an original disk shows partition folders from before the outage.',
+            'The demo has looked at the host, and filled in the answer.',
+          ),
+        ],
+      })
+      if (answer === null) return null
+      const disks = typedState(question, answer)
+      if (disks === null) control.notice(`Nothing was recorded. The answers are: ${words}.`, 'warning')
+      return disks
+    },
+    mounts: async (disks) =>
+      paths(
+        `Paths of the log directories of broker ${broker} on this machine, with commas (empty: none):`,
+        note(mountAdvice(broker, disks), 'The demo has mounted what can be read, and filled in the paths.'),
+        (await demo?.mounts(disks)) ?? [],
+      ),
+    emptiedDirs: () =>
+      paths(`Paths of the emptied directories on broker ${broker}, with commas (empty: all):`, {
+        sentence: 'Spell each as in log.dirs.',
+        token: 'muted',
+      }),
+  }
 }

@@ -1,18 +1,25 @@
-import { giveUpDisk, performStep, phraseOf, skipStep, stillAdvised, writesToCluster } from '../../../guide/perform.js'
-import type { StepEvent } from '../../../guide/performing.js'
+import {
+  giveUpDisk,
+  performStep,
+  phraseOf,
+  skipCost,
+  skipStep,
+  stillAdvised,
+  writesToCluster,
+} from '../../../guide/perform.js'
 import type { Guide, LiveGuide } from '../../../guide/read-guide.js'
 import { systemClock } from '../../../lib/clock.js'
 import type { Step } from '../../../recovery/advice/step.js'
+import { COMMAND_TIME_LIMIT_MS } from '../../../repair/repair-commands.js'
 import { runHostStep } from '../../../repair/use-cases/run-host-step.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
-import { commandText } from '../../../text/command-text.js'
-import { count, counted, readOnlyText } from '../../../text/wording.js'
-import { QUESTION_SHOWS } from '../../app/layout.js'
+import { counted, readOnlyText } from '../../../text/wording.js'
 import type { ConsoleControl } from '../../app/screen.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
 import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Question } from '../../state/ui-state.js'
+import { shownCommand } from '../../steps/shown-command.js'
+import { followProgress } from '../../steps/step-progress.js'
 import { declareStep } from './declare-step.js'
 import { type RunningStep, runStep, type StepResult } from './run-step.js'
 
@@ -22,12 +29,10 @@ type Control = ConsoleControl<ConsoleData>
 export interface Advised {
   readonly step: Step
   readonly guide: Guide | LiveGuide
+  /** Makes of a fresh reading the steps that `guide` has. Absent: they are the reading's own. */
+  readonly readvise?: (fresh: Guide | LiveGuide) => Promise<Guide | LiveGuide>
 }
 
-/** Of a profile's command, as `recover` has it by default. ms */
-const TIME_LIMIT_MS = 300_000
-/** Columns of a question on the narrowest screen. */
-const NARROWEST = 58
 /** Lines of a command's output that are kept. */
 const OUTPUT_LINES = 3
 
@@ -46,19 +51,24 @@ export async function doStep(
   if (writesToCluster(step) && services.readOnly) return control.notice(readOnlyText('nothing is changed'), 'danger')
   const phrase = phraseOf(step, confirmedIn(control.data))
   const preview = await services.stepTools.preview(step, guide, width)
-  if (!(await confirm(control, step, phrase, [{ sentence: step.title, token: 'title' }, ...preview]))) return
+  if (!(await confirm(control, step, phrase, [...heading(step), ...preview]))) return
   await runStep(control, services, step, (running) =>
-    ifStillAdvised(services, step, running, (fresh) => perform(control, services, fresh, running)),
+    ifStillAdvised(services, shown, running, (fresh) => perform(control, services, fresh, running)),
   )
 }
 
 /** Leaves an optional step out for the rest of the incident. */
 export async function askToSkip(control: Control, services: ConsoleServices, { step, guide }: Advised): Promise<void> {
   if (services.runs.isBusy(control)) return
-  const later = step.kind === 'produce' ? ' Consumers miss these records until "salvage produce" is run.' : ''
-  const body = [
-    { sentence: `${step.title} ${step.reason}` },
-    { sentence: `A skipped step does not come back in this incident.${later}` },
+  const cost = skipCost(step)
+  const later =
+    step.kind === 'produce'
+      ? 'You can still produce them from the Saved records tab.'
+      : 'This step does not come back in this incident.'
+  const body: Question['body'] = [
+    ...heading(step),
+    ...(cost === null ? [] : [{ sentence: cost, token: 'danger' as const }]),
+    { sentence: later },
   ]
   if ((await control.ask({ label: 'Type: skip', expected: 'skip', body })) === null) return
   await runStep(control, services, step, async () => {
@@ -83,12 +93,13 @@ async function confirm(
 
 async function ifStillAdvised(
   { steps }: ConsoleServices,
-  confirmed: Step,
+  { step: confirmed, readvise }: Advised,
   { stop, show }: RunningStep,
   work: (fresh: Advised) => Promise<StepResult>,
 ): Promise<StepResult> {
   show(() => ({ text: 'Reading the cluster again.' }))
-  const guide = await steps.readNow()
+  const fresh = await steps.readNow()
+  const guide = (await readvise?.(fresh)) ?? fresh
   if (stop.aborted) return { isDone: false, text: 'Stopped, and nothing was sent.' }
   const step = stillAdvised(confirmed, guide)
   if (step === null) return { isDone: false, text: 'The cluster has changed since the preview, and nothing was sent.' }
@@ -96,43 +107,66 @@ async function ifStillAdvised(
   return work({ step, guide })
 }
 
-async function onHost(
-  control: Control,
-  services: ConsoleServices,
-  { step, guide }: Advised,
-  width: number,
-): Promise<void> {
-  const { stepTools, guidePorts } = services
-  const command = stepTools.hostCommand(step, guide)
-  const advice = stepTools.hostAdvice(step, guide)
-  if (command === null || typeof command === 'string') {
-    const why = command === null ? '' : ` ${command}.`
-    const text = step.kind === 'wait' ? 'This step ends by itself.' : `Do this yourself now. ${advice}${why}`
-    return control.notice(text.trim(), 'warning')
-  }
-  const { name, argv } = command
-  const line = commandText(argv)
-  if (wrapSentence(line, NARROWEST, '  ').length > QUESTION_SHOWS) {
-    return control.notice(`repair.commands.${name} is too long to be shown whole: run it by hand.`, 'danger')
-  }
+/** A step that someone does on a broker's host: the profile's command, the demo, or the operator. */
+async function onHost(control: Control, services: ConsoleServices, shown: Advised, width: number): Promise<void> {
+  const { step, guide } = shown
+  const { stepTools } = services
+  if (step.kind === 'wait') return control.notice('This step ends by itself.', 'muted')
   const offline = step.action.kind === 'stop' ? step.action.goOffline : 0
-  const body: Question['body'] = [
-    // First: what follows may have to be scrolled to.
-    { sentence: line, token: 'input', hanging: '  ' },
-    { sentence: `${step.title} This command is run on this machine, without a shell.` },
+  const effects: Question['body'] = [
+    ...heading(step),
     ...(offline === 0 ? [] : [{ sentence: `${counted(offline, 'more partition')} will be offline until it returns.` }]),
     ...(await stepTools.preview(step, guide, width)),
   ]
-  if (!(await confirm(control, step, `${name} broker ${step.broker}`, body))) return
-  await runStep(control, services, step, (running) =>
-    ifStillAdvised(services, step, running, async () => {
-      const onLine = (text: string): void =>
-        running.show(({ lines }) => ({ lines: [...lines, text].slice(-OUTPUT_LINES) }))
-      const options = { timeLimitMs: TIME_LIMIT_MS, signal: running.stop, onLine }
+  const work = hostWork(services, shown)
+  if (typeof work === 'string') {
+    // A repair takes a running broker down, so its code is acknowledged before the operator is sent to do that.
+    if (step.kind === 'stop' && step.isOptional && !(await confirm(control, step, null, effects))) return
+    return control.notice(`Do this yourself now. ${stepTools.hostAdvice(step, guide)} ${work}`.trim(), 'warning')
+  }
+  if (!(await confirm(control, step, work.phrase, [...work.first, ...effects]))) return
+  await runStep(control, services, step, (running) => ifStillAdvised(services, shown, running, () => work.run(running)))
+}
+
+interface HostWork {
+  /** What confirms it. */
+  readonly phrase: string
+  /** What is run. It stands first, because what follows may have to be scrolled to. */
+  readonly first: Question['body']
+  run(running: RunningStep): Promise<StepResult>
+}
+
+/** A string: the operator has to do the step, and this says why if the profile has a command for it. */
+function hostWork({ stepTools, guidePorts }: ConsoleServices, { step, guide }: Advised): HostWork | string {
+  const { demo } = stepTools
+  const isBrokerStep = step.kind === 'stop' || step.kind === 'start'
+  if (demo !== null && (isBrokerStep || step.kind === 'restoreQuorum')) {
+    return {
+      phrase: isBrokerStep ? `${step.kind} broker ${step.broker}` : 'start controllers',
+      first: [
+        { sentence: "The demo does this on the simulated host, in place of a profile's command.", token: 'muted' },
+      ],
+      run: () => demo.onHost(step).then(() => ({ isDone: true, text: `Done: ${step.title}` })),
+    }
+  }
+  const command = stepTools.hostCommand(step, guide)
+  if (command === null || typeof command === 'string') return command === null ? '' : `${command}.`
+  const line = shownCommand(command.argv)
+  if (line === null) return `repair.commands.${command.name} is too long to be shown whole.`
+  return {
+    phrase: `${command.name} broker ${step.broker}`,
+    first: [line, { sentence: 'This command runs on this machine, without a shell.', token: 'muted' }],
+    async run({ stop, show }) {
+      const onLine = (text: string): void => show(({ lines }) => ({ lines: [...lines, text].slice(-OUTPUT_LINES) }))
+      const options = { timeLimitMs: COMMAND_TIME_LIMIT_MS, signal: stop, onLine }
       const ran = await runHostStep({ step, guide }, command, guidePorts, options)
       return ran.isDone ? { ...ran, text: `${ran.text} The step is done when the cluster shows it.` } : ran
-    }),
-  )
+    },
+  }
+}
+
+function heading({ title, reason }: Step): Question['body'] {
+  return [{ sentence: title, token: 'title' }, { sentence: reason }]
 }
 
 async function perform(
@@ -159,7 +193,7 @@ async function perform(
       maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND,
       accepted: new Set(step.accept),
       stop,
-      onEvent: (event) => show(({ text }) => ({ text: progressText(event) ?? text })),
+      onEvent: followProgress((progress) => show(() => progress)),
     })
   } finally {
     // The leaders that the next reading shows are the work of this step, and did not come back by themselves.
@@ -171,14 +205,4 @@ async function perform(
 async function withoutBrokers({ guidePorts }: ConsoleServices, { step, guide }: Advised): Promise<StepResult> {
   if (step.kind === 'giveUp') return giveUpDisk(guide, step, guidePorts)
   return { isDone: false, text: 'No broker answers, and nothing was sent.' }
-}
-
-function progressText(happened: StepEvent): string | null {
-  if (happened.type === 'count') return `${count(happened.done)} of ${counted(happened.total, happened.unit)}.`
-  if (happened.type === 'salvage') {
-    const { event } = happened
-    return event.type === 'progress' ? `${counted(event.partitions, 'partition')} saved.` : null
-  }
-  const { event } = happened
-  return event.type === 'phase' ? `Batch ${event.batch} of ${event.batches}.` : null
 }

@@ -5,6 +5,10 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { StepRun } from '../../model/steps-state.js'
 
+import { newList } from '../../state/list-state.js'
+import { topView } from '../../state/ui-state.js'
+import { RECOVERY_SCREEN } from './alarm-actions.js'
+
 export interface StepResult {
   readonly isDone: boolean
   readonly text: string
@@ -30,7 +34,13 @@ export async function runStep(
   await runs.hold(
     control,
     async (over) => {
-      control.update((data) => ({ ...data, stepRun: { title, state: 'running', text: '', lines: [] } }), 'now')
+      // The cursor of a new list begins at the next step, and stays on whichever step is next.
+      control.changeList(newList, { screen: RECOVERY_SCREEN, params: {} })
+      if (topView(control.ui).screen !== RECOVERY_SCREEN) control.switchTo(RECOVERY_SCREEN)
+      control.update(
+        (data) => ({ ...data, stepRun: { title, state: 'running', text: '', share: null, lines: [] } }),
+        'now',
+      )
       const { isDone, text, notes } = await work({ stop: abort.signal, show }).catch(
         (error: unknown): StepResult => ({ isDone: false, text: errorText(error) }),
       )
@@ -40,7 +50,13 @@ export async function runStep(
         (data) => ({
           ...data,
           steps: steps.current(),
-          stepRun: { title, state: isDone ? 'done' : 'failed', text, lines: notes ?? data.stepRun?.lines ?? [] },
+          stepRun: {
+            title,
+            state: isDone ? 'done' : 'failed',
+            text,
+            share: null,
+            lines: notes ?? data.stepRun?.lines ?? [],
+          },
           ran: [...data.ran, ...[`${title} ${text}`, ...(notes ?? [])].map((line) => ({ at: new Date(), text: line }))],
         }),
         'now',

@@ -1,26 +1,19 @@
 import type { Repair } from '../../../repair/reading.js'
-import { fillCommand, type RepairCommandName } from '../../../repair/repair-commands.js'
+import { COMMAND_TIME_LIMIT_MS, fillCommand, type RepairCommandName } from '../../../repair/repair-commands.js'
 import { endText, succeeded } from '../../../repair/run-command.js'
 import { runCondition, runConfirmation, runRefusal } from '../../../repair/run-refusal.js'
 import { runRepairCommand } from '../../../repair/use-cases/run-repair-command.js'
 import { commandText } from '../../../text/command-text.js'
-import { QUESTION_SHOWS } from '../../app/layout.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { Sentence } from '../../engine/layout/sentence.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
 import { type CommandRun, withLines } from '../../model/command-run.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { topView } from '../../state/ui-state.js'
+import { shownCommand } from '../../steps/shown-command.js'
 import { REPAIR_COMMAND_SCREEN, repairKey, repairParams, repairTarget } from './repair-state.js'
 
 type Control = ConsoleControl<ConsoleData>
-
-/** As `repair --run` has it by default. ms */
-const TIME_LIMIT_MS = 300_000
-
-/** Columns of a question on the narrowest screen: what fits there is shown whole on every one. */
-const NARROWEST = 58
 
 /**
  * Runs one of the profile's commands for this repair: refused where things do not stand so, shown whole, confirmed by its own text, refused again if
@@ -43,22 +36,24 @@ export async function confirmAndRun(
   if (filled.kind === 'impossible') return control.notice(`${filled.reason}; nothing was run`, 'danger')
   const refusal = refusalOf(control.data, repair, name, state.oldDiskBack)
   if (refusal !== null) return control.notice(`${refusal}; nothing was run`, 'danger')
-  const command = commandText(filled.argv)
-  if (wrapSentence(command, NARROWEST, '  ').length > QUESTION_SHOWS) {
+  const command = shownCommand(filled.argv)
+  if (command === null) {
     return control.notice(
       `repair.commands.${name} is too long to be shown whole before it is confirmed: run it by hand; nothing was run`,
       'danger',
     )
   }
   const text = runConfirmation(name, broker, repair.method)
+  const demo = name === 'start' && repair.reading.brokerState === 'down' ? services.stepTools.demo : null
   const typed = await control.ask({
     label: `Type: ${text}`,
     expected: text,
     body: [
       // First: what follows may have to be scrolled to.
-      { sentence: command, token: 'input', hanging: '  ' },
-      sentence(`It is run on this machine, without a shell, for at most ${TIME_LIMIT_MS / 1000} s.`),
+      command,
+      sentence(`It is run on this machine, without a shell, for at most ${COMMAND_TIME_LIMIT_MS / 1000} s.`),
       sentence(runCondition(name, repair) ?? ''),
+      ...(demo === null ? [] : [sentence(`The demo first does the work on ${path} for you.`)]),
     ],
   })
   if (typed === null) return
@@ -77,13 +72,14 @@ export async function confirmAndRun(
     }
     latest = fresh
   }
+  await demo?.repairDisk({ broker, path }, latest.method)
   const run: CommandRun = {
     broker,
     path,
     name,
     argv: filled.argv,
     startedAt: new Date(),
-    timeLimitMs: TIME_LIMIT_MS,
+    timeLimitMs: COMMAND_TIME_LIMIT_MS,
     lines: [],
     before: 0,
     stopping: null,
@@ -148,8 +144,10 @@ async function carryOut(
     stop,
   )
   // What it did the cluster shows: read at once, whatever is on the screen.
-  void services.live.readNow().catch(() => {})
-  if (repairTarget(topView(control.ui)) !== null) void services.repairs.keeper.readNow(control, run)
+  await Promise.all([
+    services.live.readNow().catch(() => {}),
+    repairTarget(topView(control.ui)) === null ? null : services.repairs.keeper.readNow(control, run),
+  ])
 }
 
 function change(control: Control, to: (run: CommandRun) => CommandRun, when: 'now' | 'soon'): void {

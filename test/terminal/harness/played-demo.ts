@@ -1,0 +1,163 @@
+import { mkdtemp, readdir, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, inject, onTestFinished } from 'vitest'
+import { connectCluster } from '../../../src/cluster/connect.js'
+import { reportedLog } from '../../../src/cluster/replica-log.js'
+import { partitionName } from '../../../src/cluster/snapshot.js'
+import { NO_PROGRESS, type Progress } from '../../../src/recovery/incident/record.js'
+import { nodeProgressStore } from '../../../src/recovery/incident/store.js'
+import { readManifest } from '../../../src/salvage/manifest-file.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { startSimulator } from '../../../src/simulator/simulator.js'
+import { type ScreenProgram, startProgram } from './screen-program.js'
+
+/** What an operator has pressed. `keys`: all but the typed confirmations. */
+export interface Pressed {
+  readonly keys: number
+  readonly confirmations: readonly string[]
+}
+
+const textOf = (lines: readonly string[]): string => lines.join(' ').replace(/[│|\s]+/g, ' ')
+
+/** The label of the question on the screen. Null: there is none. */
+function questionOn(lines: readonly string[]): string | null {
+  return /(Type: |Type one of|Paths of )[^│|\n]*/.exec(lines.join('\n'))?.[0].trim() ?? null
+}
+
+const offersStep = (lines: readonly string[]): boolean => /enter\W+do this step/.test(textOf(lines))
+
+/**
+ * Presses Enter, and types what a confirmation asks for, until no step is left or the step of kind `until` is done.
+ * `progress` reads the incident record: it shows that a step is over, whatever the screen looks like.
+ */
+export async function pressOn(
+  screen: ScreenProgram,
+  progress: () => Promise<Progress>,
+  { until, declared = '' }: { readonly until?: string; readonly declared?: string } = {},
+): Promise<Pressed> {
+  const confirmations: string[] = []
+  let keys = 0
+  const doneKinds = async (): Promise<string[]> =>
+    (await progress()).timeline.flatMap(({ step }) => (step?.result === 'done' ? [step.kind] : []))
+  const wait = (holds: () => Promise<boolean>): Promise<void> =>
+    expect
+      .poll(async () => (await holds()) || screen.text(), { timeout: 80_000, interval: 100 })
+      .toBe(true) as Promise<void>
+  const isOver = async (): Promise<boolean> =>
+    until === undefined ? (await progress()).finishedAt !== null : (await doneKinds()).includes(until)
+  for (;;) {
+    await wait(async () => (await isOver()) || offersStep(screen.lines()) || questionOn(screen.lines()) !== null)
+    if (await isOver()) return { keys, confirmations }
+    expect(keys + confirmations.length, confirmations.join()).toBeLessThan(80)
+    const question = questionOn(screen.lines())
+    const before = (await doneKinds()).length
+    const phrase = question?.startsWith('Type: ') === true ? question.slice('Type: '.length) : null
+
+    screen.send(`${phrase ?? (question?.startsWith('Type one of') === true ? declared : '')}\r`)
+    const refusal = (): string | undefined =>
+      question === null ? /not current|ends by itself/.exec(textOf(screen.lines()))?.[0] : undefined
+    await wait(async () => {
+      const now = questionOn(screen.lines())
+      return refusal() !== undefined || (now === null ? (await doneKinds()).length > before : now !== question)
+    })
+    if (phrase !== null) confirmations.push(phrase)
+    // A key that came while the steps were being updated is this robot's haste, and no key that the recovery needs.
+    else if (refusal() === undefined) keys += 1
+    else if (refusal() === 'ends by itself') await wait(async () => (await doneKinds()).length > before)
+  }
+}
+
+/** A built-in demo in a pty. */
+export interface RunningDemo {
+  readonly screen: ScreenProgram
+  progress(): Promise<Progress>
+  /** What the demo's simulator and salvages hold now, compared with the scenario's beginning. */
+  outcome(): Promise<DemoOutcome>
+}
+
+interface DemoOutcome {
+  readonly offline: readonly string[]
+  readonly failedDirs: readonly string[]
+  /** `partition on broker: offsets` that a replica held at first, and that neither the leader nor a salvage holds. */
+  readonly lostUnsaved: readonly string[]
+}
+
+export async function startDemo(name: string): Promise<RunningDemo> {
+  const home = await mkdtemp(join(tmpdir(), 'kafka-recovery-played-'))
+  const program = [join(inject('packageRoot'), 'bin/kafka-recovery.js'), 'demo', '--scenario', name]
+  const screen = startProgram(process.execPath, [...program, '--refresh-ms', '300'], {
+    env: { KAFKA_RECOVERY_HOME: join(home, 'home'), TMPDIR: home },
+  })
+  onTestFinished(async () => {
+    await screen.dispose()
+    await rm(home, { recursive: true, force: true })
+  })
+  const folder = async (): Promise<string | null> => {
+    const found = (await readdir(home)).find((entry) => entry.startsWith('kafka-recovery-demo-'))
+    return found === undefined ? null : join(home, found)
+  }
+  const progress = async (): Promise<Progress> => {
+    const path = await folder()
+    return path === null ? NO_PROGRESS : nodeProgressStore(path).load(`SIMULATED-${name}`)
+  }
+  return { screen, progress, outcome: async () => outcomeOf(name, await progress(), (await folder()) ?? '') }
+}
+
+interface Log {
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+  readonly epochs: readonly (readonly [epoch: number, startOffset: number])[]
+}
+
+/** The leader epoch of the record at an offset, which identifies the record. Undefined: the log has none there. */
+function epochAt({ logStartOffset, logEndOffset, epochs }: Log, offset: number): number | undefined {
+  return offset < logStartOffset || offset >= logEndOffset
+    ? undefined
+    : epochs.findLast(([, start]) => start <= offset)?.[0]
+}
+
+/** The simulator runs inside the demo's process, so it is asked over its ports, like any cluster. */
+async function outcomeOf(name: string, { brokers }: Progress, folder: string): Promise<DemoOutcome> {
+  const cluster = await connectCluster({
+    bootstrapServers: brokers.flatMap(({ host, port, state }) =>
+      state === 'up' && host && port ? [{ host, port }] : [],
+    ),
+    endpoints: new Map(),
+    transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
+    requestTimeoutMs: 5_000,
+    replicaLogInfoApiKey: 93,
+  })
+  onTestFinished(() => cluster.close())
+  const snapshot = await cluster.snapshot({ logDirs: true, elr: false, configs: false, quorum: false })
+  const read = await cluster.readReplicaLogs(snapshot.partitions, {
+    durationMs: 10_000,
+    history: true,
+    placements: false,
+  })
+  const salvages = await readdir(join(folder, 'salvages')).catch(() => [])
+  const manifests = await Promise.all(salvages.map((salvage) => readManifest(join(folder, 'salvages', salvage))))
+  const twin = await startSimulator({ ...loadNamedScenario(name), events: [] })
+  onTestFinished(() => twin.stop())
+  const lostUnsaved = read.flatMap(({ state, replicas }) => {
+    const led = reportedLog(replicas.find(({ broker }) => broker === state.leader))
+    const leader = led && { ...led, epochs: led.epochs.map(({ epoch, startOffset }) => [epoch, startOffset] as const) }
+    const saved = manifests
+      .flatMap(({ files }) => files)
+      .flatMap((file) => (partitionName(file) === partitionName(state) ? file.ranges : []))
+    return [...(twin.inspect().partition(state.topic, state.partition)?.logs ?? [])].flatMap(([broker, log]) => {
+      let lost = 0
+      for (let offset = log.logStartOffset; offset < log.logEndOffset; offset += 1) {
+        const epoch = epochAt(log, offset)
+        if (leader !== undefined && epochAt(leader, offset) === epoch) continue
+        if (!saved.some((range) => range.epoch === epoch && range.from <= offset && offset <= range.to)) lost += 1
+      }
+      return lost === 0 ? [] : [`${partitionName(state)} on ${broker}: ${lost}`]
+    })
+  })
+  return {
+    offline: snapshot.partitions.filter(({ leader }) => leader === null).map(partitionName),
+    failedDirs: (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline').map(({ path }) => path),
+    lostUnsaved,
+  }
+}
