@@ -1,4 +1,6 @@
-import { cp, mkdtemp, rm, symlink } from 'node:fs/promises'
+import { createHash } from 'node:crypto'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { cp, mkdir, mkdtemp, rename, rm, symlink, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -13,21 +15,55 @@ declare module 'vitest' {
 }
 
 const root = fileURLToPath(new URL('..', import.meta.url))
+const BUILDS = join(root, '.cache/test-builds')
+const INPUTS = ['src', 'build', 'package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json']
+const KEPT_BUILDS = 3
 
 /**
  * Tests run the real executables, built from the sources as they are now, in a folder of this run's own: two runs side by side
  * must not change each other's program. Types are checked by `npm run types`, so a type error does not end a test run here.
  */
 export default async function setup({ provide }: TestProject): Promise<() => Promise<void>> {
+  const dist = join(await currentBuild(), 'dist')
   const packageRoot = await mkdtemp(join(tmpdir(), 'kafka-recovery-built-'))
-  await execa(
-    process.execPath,
-    [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'tsconfig.build.json', '--outDir', join(packageRoot, 'dist')],
-    { cwd: root, reject: false },
-  )
+  await cp(dist, join(packageRoot, 'dist'), { recursive: true })
   for (const name of ['bin', 'package.json']) await cp(join(root, name), join(packageRoot, name), { recursive: true })
   await symlink(join(root, 'node_modules'), join(packageRoot, 'node_modules'))
-  await execa(process.execPath, [join(root, 'build/bundle.mjs'), join(packageRoot, 'dist')], { cwd: root })
   provide('packageRoot', packageRoot)
   return () => rm(packageRoot, { recursive: true, force: true })
+}
+
+/** The folder of the build of these inputs. It is made if no earlier run has, and appears whole or not at all. */
+async function currentBuild(): Promise<string> {
+  const folder = join(BUILDS, hashOfInputs())
+  if (!existsSync(folder)) {
+    await mkdir(BUILDS, { recursive: true })
+    const unfinished = await mkdtemp(`${folder}-`)
+    const dist = join(unfinished, 'dist')
+    const tsc = join(root, 'node_modules/typescript/bin/tsc')
+    await execa(process.execPath, [tsc, '-p', 'tsconfig.build.json', '--outDir', dist], { cwd: root, reject: false })
+    await execa(process.execPath, [join(root, 'build/bundle.mjs'), dist], { cwd: root })
+    await rename(unfinished, folder).catch((error: unknown) => {
+      // Another run was faster, and its build is as good.
+      if (!existsSync(folder)) throw error
+    })
+  }
+  await utimes(folder, new Date(), new Date())
+  const builds = readdirSync(BUILDS).map((name) => join(BUILDS, name))
+  const usedAt = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  for (const old of builds.sort((a, b) => usedAt(b) - usedAt(a)).slice(KEPT_BUILDS)) {
+    await rm(old, { recursive: true, force: true })
+  }
+  return folder
+}
+
+function hashOfInputs(): string {
+  const hash = createHash('sha256')
+  const add = (path: string): void => {
+    const whole = join(root, path)
+    if (statSync(whole).isDirectory()) for (const name of readdirSync(whole).sort()) add(join(path, name))
+    else hash.update(`\0${path}\0`).update(readFileSync(whole))
+  }
+  INPUTS.forEach(add)
+  return hash.digest('hex').slice(0, 16)
 }
