@@ -14,6 +14,9 @@ const expect = { poll: { timeout: 30_000 } }
 /** Of what was compared a message shows so many characters: the check keeps the messages alone. */
 const chaiConfig = { truncateThreshold: 1_500 }
 
+/** Against real brokers, servers and packages, command cases start the executable. Elsewhere they run in process. */
+const EXECUTABLES = { TEST_EXECUTABLES: '1' }
+
 /** These take minutes each. On a clean checkout Vitest knows no times, and the one that came last kept a single worker busy for six minutes. */
 const LONGEST = ['crash/kill', 'faults/campaign', 'secrets/secrets', 'terminal/fuzz', 'guide/robot']
 
@@ -111,6 +114,7 @@ export default defineConfig({
           name: 'kafka',
           expect,
           chaiConfig,
+          env: EXECUTABLES,
           globalSetup: ['test/build.ts', 'test/kafka/harness/class-archive.ts'],
           include: ['test/kafka/**/*.test.ts'],
           testTimeout: 900_000,
@@ -125,7 +129,7 @@ export default defineConfig({
           name: 'kafka-all',
           expect,
           chaiConfig,
-          env: { KAFKA_LINES: process.env.KAFKA_LINES ?? 'all' },
+          env: { ...EXECUTABLES, KAFKA_LINES: process.env.KAFKA_LINES ?? 'all' },
           globalSetup: ['test/build.ts', 'test/kafka/harness/class-archive.ts'],
           // Some lines that were asked for by name renew their rows alone.
           include: [
@@ -143,6 +147,7 @@ export default defineConfig({
           name: 'ssh',
           expect,
           chaiConfig,
+          env: EXECUTABLES,
           globalSetup: ['test/build.ts'],
           include: ['test/ssh/**/*.test.ts'],
           testTimeout: 120_000,
@@ -154,6 +159,7 @@ export default defineConfig({
           name: 'packages',
           expect,
           chaiConfig,
+          env: EXECUTABLES,
           globalSetup: ['test/packages/make.ts'],
           include: ['test/packages/*.test.ts'],
           testTimeout: 300_000,
@@ -189,6 +195,7 @@ export default defineConfig({
           name: 'bench-kafka',
           expect,
           chaiConfig,
+          env: EXECUTABLES,
           globalSetup: ['test/build.ts'],
           include: ['test/bench/kafka/*.bench.ts'],
         },

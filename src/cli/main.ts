@@ -1,6 +1,8 @@
 import type { BuildProgram } from './process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from './process/exit.js'
+import type { Interruption } from './process/interruption.js'
 import { leaveProcess } from './process/leave.js'
+import type { OutputStreams } from './process/output.js'
 
 const PROGRAMS: Readonly<Record<string, () => Promise<BuildProgram>>> = {
   'kafka-recovery': async () => (await import('./programs/kafka-recovery.js')).kafkaRecovery,
@@ -25,14 +27,23 @@ export async function main(
     process.stdout.write(`${packageVersion()}\n`)
     return
   }
-  const [{ processOutput }, { listenForSignals }, { keepMemoryLow }] = await Promise.all([
-    import('./process/output.js'),
+  const [{ listenForSignals }, { keepMemoryLow }] = await Promise.all([
     import('./process/interruption.js'),
     import('./tasks/memory.js'),
   ])
   keepMemoryLow()
-  const output = processOutput(asksForJson(argv))
-  const interruption = listenForSignals()
+  // Not left to the event loop: a connection to a broker that never answers must not keep the command alive.
+  leaveProcess(await runCommandLine(program, argv, process, listenForSignals()))
+}
+
+/** Runs a command line, reports what ends it early, and returns the exit code once all output has left. */
+export async function runCommandLine(
+  program: string,
+  argv: readonly string[],
+  streams: OutputStreams,
+  interruption: Interruption,
+): Promise<number> {
+  const output = (await import('./process/output.js')).processOutput(asksForJson(argv), streams)
   let exit: number
   try {
     const build = await PROGRAMS[program]?.()
@@ -59,8 +70,7 @@ export async function main(
     output.note(`${program}: stdout cannot be written (${output.failure})`)
     exit ||= EXIT.failed
   }
-  // Not left to the event loop: a connection to a broker that never answers must not keep the command alive.
-  leaveProcess(exit)
+  return exit
 }
 
 /** Looked for before parsing: a usage error is reported as JSON too. */

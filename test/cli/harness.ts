@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { afterAll, afterEach, beforeAll, expect, inject, onTestFinished } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
 import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
 import { checkScenario, parseScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
+import { bin, type Program, type Ran, runMain, type Surroundings } from './run-main.js'
 
-export const bin = (program: string) => join(inject('packageRoot'), 'bin', `${program}.js`)
+export { bin }
 export const caseFile = (path: string) => fileURLToPath(new URL(`../cases/${path}`, import.meta.url))
 
 /** A folder of this test file's own, with the state folder of the programs in it. */
@@ -75,28 +76,47 @@ export function contentsOf(simulator: RunningSimulator) {
   }))
 }
 
-export interface Ran {
-  readonly exit: number
-  readonly stdout: string
-  readonly stderr: string
-}
+export type { Ran }
 
 /** Runs one of the real executables without a terminal. */
-export function start(program: 'kafka-recovery' | 'kafka-unclean-recovery', args: readonly string[]) {
+export function start(program: Program, args: readonly string[]) {
   return execa(process.execPath, [bin(program), ...args], { reject: false, stdin: 'ignore' })
 }
 
-async function run(program: 'kafka-recovery' | 'kafka-unclean-recovery', args: readonly string[]): Promise<Ran> {
-  const { exitCode, stdout, stderr } = await start(program, args)
+export interface CommandOptions extends Surroundings {
+  /** The program reads descriptor 0 itself, so a case with input starts the executable. */
+  readonly stdin?: string | Uint8Array
+  /** For a case about the process itself. TEST_EXECUTABLES=1 sets it for every case. */
+  readonly executable?: boolean
+}
+
+/** Runs a command line without a terminal, in this process unless the options need another. */
+export async function command(program: Program, args: readonly string[], options: CommandOptions = {}): Promise<Ran> {
+  const { stdin, executable = process.env.TEST_EXECUTABLES === '1' } = options
+  const ran = await (executable || stdin !== undefined ? runExecutable : runMain)(program, args, options)
   // Whatever happens: no stack trace, and no control character from anywhere.
-  expect(stderr).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m)
+  expect(ran.stderr).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m)
   // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what is looked for
-  expect(stdout + stderr).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/)
+  expect(ran.stdout + ran.stderr).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/)
+  return ran
+}
+
+async function runExecutable(
+  program: Program,
+  args: readonly string[],
+  { env = {}, cwd = process.cwd(), stdin: input }: CommandOptions,
+): Promise<Ran> {
+  const { exitCode, stdout, stderr } = await execa(process.execPath, [bin(program), ...args], {
+    reject: false,
+    env,
+    cwd,
+    ...(input === undefined ? { stdin: 'ignore' } : { input }),
+  })
   return { exit: exitCode ?? -1, stdout, stderr }
 }
 
-export const recovery = (...args: readonly string[]) => run('kafka-recovery', args)
-export const unclean = (...args: readonly string[]) => run('kafka-unclean-recovery', args)
+export const recovery = (...args: readonly string[]) => command('kafka-recovery', args)
+export const unclean = (...args: readonly string[]) => command('kafka-unclean-recovery', args)
 
 /** stdout as the one JSON document that it has to be. */
 export function documentOf({ stdout }: Ran) {

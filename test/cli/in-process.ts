@@ -5,6 +5,7 @@ import { kafkaRecovery } from '../../src/cli/programs/kafka-recovery.js'
 import { kafkaUncleanRecovery } from '../../src/cli/programs/kafka-unclean-recovery.js'
 import { allCommands, runProgram } from '../../src/cli/programs/program.js'
 import { terminalJson } from '../../src/text/terminal-text.js'
+import { uninterrupted } from './run-main.js'
 
 // Command lines run in the test's own process. The first word of each names the executable.
 
@@ -16,13 +17,7 @@ export const PROGRAMS: Readonly<Record<string, BuildProgram>> = {
 export function contextOf(program: string, json: boolean, stdout: string[], stderr: string[]): CommandContext {
   return {
     program,
-    interruption: {
-      signal: new AbortController().signal,
-      exit: null,
-      whileReading: (work) => work,
-      deferTo() {},
-      dispose() {},
-    },
+    interruption: uninterrupted(),
     output: {
       json,
       columns: null,

@@ -1,6 +1,6 @@
 import { expect, onTestFinished } from 'vitest'
 import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
-import { recovery } from '../cli/harness.js'
+import { command } from '../cli/harness.js'
 import {
   type Behaviour,
   drip,
@@ -62,13 +62,9 @@ export const BEHAVIOURS: readonly (readonly [string, Behaviour])[] = [
 export async function expectEndsSoon(behaviour: Behaviour): Promise<void> {
   const broker = await started(behaviour)
   const startedAt = performance.now()
-  const { exit, stdout, stderr } = await recovery(
-    'status',
-    '--bootstrap-server',
-    `127.0.0.1:${broker.port}`,
-    '--request-timeout-ms',
-    '700',
-  )
+  const args = ['status', '--bootstrap-server', `127.0.0.1:${broker.port}`, '--request-timeout-ms', '700']
+  // The process itself has to end, whatever connection is still open.
+  const { exit, stdout, stderr } = await command('kafka-recovery', args, { executable: true })
   expect(exit).toBe(3)
   expect(stdout).toBe('')
   expect(stderr.trim().split('\n')).toHaveLength(1)

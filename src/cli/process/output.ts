@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream'
 import { terminalJson, terminalText } from '../../text/terminal-text.js'
 import { exitOfError, messageOf } from './exit.js'
 import { isCommand, lookOf, plainText, type TextLine } from './lines.js'
@@ -36,11 +37,17 @@ export interface Output {
   flushed(): Promise<void>
 }
 
+type OutputStream = Writable & { readonly isTTY?: boolean; readonly columns?: number }
+
+export interface OutputStreams {
+  readonly stdout: OutputStream
+  readonly stderr: OutputStream
+}
+
 /** Written at once, of a long document. */
 const BLOCK_CHARACTERS = 64 * 1024
 
-export function processOutput(json: boolean): Output {
-  const { stdout, stderr, stdin } = process
+export function processOutput(json: boolean, { stdout, stderr }: OutputStreams): Output {
   let closed = false
   let hasDocument = false
   let failure: string | null = null
@@ -60,7 +67,7 @@ export function processOutput(json: boolean): Output {
     return wrapLine(safe, width, isCommand(line) ? ' \\' : '').map((part) => set + part + reset)
   }
   // A terminal that does not report its size has 0 columns.
-  const widthOf = (stream: NodeJS.WriteStream) => (stream.isTTY ? stream.columns || 80 : null)
+  const widthOf = (stream: OutputStream) => (stream.isTTY ? stream.columns || 80 : null)
   return {
     json,
     // Looked up each time: a terminal may be resized while a status is watched.
@@ -70,7 +77,7 @@ export function processOutput(json: boolean): Output {
     get stderrColumns() {
       return widthOf(stderr)
     },
-    canAsk: stdin.isTTY === true && stderr.isTTY === true,
+    canAsk: process.stdin.isTTY === true && stderr.isTTY === true,
     text(lines) {
       let block = ''
       const width = widthOf(stdout)
@@ -131,7 +138,7 @@ export function processOutput(json: boolean): Output {
 }
 
 /** Resolves when the stream takes more, or nothing can be written any longer. */
-function drained(stream: NodeJS.WriteStream): Promise<void> {
+function drained(stream: OutputStream): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {
       stream.off('drain', done).off('error', done)
