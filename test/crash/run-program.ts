@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { inject } from 'vitest'
+import { bin, command } from '../cli/harness.js'
 
 const POWER = fileURLToPath(new URL('power.mjs', import.meta.url))
 
@@ -56,17 +56,23 @@ export class Home {
     return join(this.path, 'journal')
   }
 
-  /** Starts kafka-recovery without a terminal; `power` null: nothing is loaded into it. */
+  /** Runs kafka-recovery without a terminal. Only a run with `power` needs a process of its own. */
   async run(args: readonly string[], power: Power | null = null): Promise<ProgramRun> {
+    if (power === null) {
+      const ran = await command('kafka-recovery', [...args, ...this.server], {
+        env: { KAFKA_RECOVERY_HOME: this.path },
+      })
+      return { ...ran, signal: null, steps: [] }
+    }
     this.#runs += 1
     const log = join(this.path, `steps-${this.#runs}`)
-    const started = await this.start(args, power === null ? null : { ...power, log })
-    return { ...started, steps: power === null ? [] : stepsIn(log) }
+    const started = await this.start(args, { ...power, log })
+    return { ...started, steps: stepsIn(log) }
   }
 
-  /** The same, not waited for. */
+  /** Starts the executable, and does not wait for it. */
   start(args: readonly string[], power: (Power & { readonly log?: string }) | null = null) {
-    const program = join(inject('packageRoot'), 'bin/kafka-recovery.js')
+    const program = bin('kafka-recovery')
     const loaded = power === null ? [] : ['--import', POWER]
     const child = execa(process.execPath, [...loaded, program, ...args, ...this.server], {
       reject: false,

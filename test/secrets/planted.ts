@@ -5,9 +5,10 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { inject, onTestFinished } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
+import { bin, command } from '../cli/harness.js'
 import { STORES } from '../config/command-configs.js'
 import { type Canary, canary, filesBelow, found } from './canaries.js'
 import { type LoginFront, loginFront } from './login-front.js'
@@ -127,6 +128,8 @@ export async function planted(front: Parameters<typeof loginFront>[1]): Promise<
   const env = { KAFKA_RECOVERY_HOME: path('home'), CANARY: SECRETS.environment }
   const kept: [string, string][] = []
   let runs = 0
+  let isNewConnection = false
+  const started = new Set<string>()
   return {
     simulator,
     requests,
@@ -139,20 +142,32 @@ export async function planted(front: Parameters<typeof loginFront>[1]): Promise<
       const file = path(`conf/${name}.properties`)
       await writeFile(file, `${lines.join('\n')}\n`)
       await chmod(file, 0o600)
+      isNewConnection = true
       // Only the brokers that are up have a server, in the order of their ids.
       const endpoints = ids.flatMap((id, at) => ['--broker-endpoint', `${id}=127.0.0.1:${fronts[at]?.port ?? 1}`])
       const servers = fronts.map(({ port }) => `127.0.0.1:${port}`).join(',')
       return ['--command-config', file, '--bootstrap-server', servers, ...endpoints]
     },
     async run(program, args, { env: more = {}, killWhen } = {}) {
-      const child = execa(process.execPath, [join(inject('packageRoot'), 'bin', `${program}.js`), ...args], {
+      const what = `${++runs}: ${program} ${args.slice(0, 3).join(' ')}`
+      const called = `${program} ${args[0]}`
+      // A process has more ways to leak: its command line, its title, a library's own output. So each new set of
+      // properties and each command gets one once, and so does a run that is killed or has a script loaded into it.
+      const needsProcess = isNewConnection || !started.has(called) || killWhen !== undefined || 'NODE_OPTIONS' in more
+      if (!needsProcess) {
+        const ran = await command(program, args, { env: { ...env, ...more }, cwd: path('work') })
+        kept.push([`${what}: stdout`, ran.stdout], [`${what}: stderr`, ran.stderr])
+        return ran
+      }
+      isNewConnection = false
+      started.add(called)
+      const child = execa(process.execPath, [bin(program), ...args], {
         reject: false,
         stdin: 'ignore',
         cwd: path('work'),
         env: { ...env, ...more },
         timeout: 60_000,
       })
-      const what = `${++runs}: ${program} ${args.slice(0, 3).join(' ')}`
       const look = setInterval(() => {
         // The title stands in its command line and in its status, too.
         for (const name of ['cmdline', 'comm', 'status']) {
@@ -178,7 +193,10 @@ export async function planted(front: Parameters<typeof loginFront>[1]): Promise<
         }
       })
       return [
-        ...kept.flatMap(([what, text]) => found(what, text, CANARIES)),
+        // Most looks at a running process saw the same text.
+        ...[...new Map(kept.map(([what, text]) => [text, what]))].flatMap(([text, what]) =>
+          found(what, text, CANARIES),
+        ),
         ...files.flatMap((file) => found(file.path, `${file.path} ${file.text}`, CANARIES)),
         ...files.flatMap(({ path: name, mode, folder }) =>
           mode === (folder ? 0o700 : 0o600) ? [] : [`${name} has mode ${mode.toString(8)}`],
