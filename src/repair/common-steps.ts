@@ -37,7 +37,7 @@ export function lookingSteps(input: StepsInput): StepDraft[] {
       id: 'note',
       title: 'Record the affected partitions',
       why: 'Once the broker is stopped, which partitions were in the directory can no longer be determined.',
-      how: [{ kind: 'words', text: 'this program does it by itself whenever it looks at the directory' }],
+      how: [{ kind: 'words', text: 'nothing: this program records them whenever it reads the directory' }],
       check: 'they are listed above',
       seen:
         held.source === 'unknown'
@@ -100,7 +100,7 @@ export function stopStep(input: StepsInput): StepDraft {
       ? `Stop broker ${broker} AT ONCE, and whatever restarts it`
       : `Stop broker ${broker}, and whatever restarts it`,
     why: urgent
-      ? 'It is up with emptied replicas that Kafka may make leader at any moment, which wipes the good ones. Start no other broker before it is stopped.'
+      ? `Kafka may make the empty logs of broker ${broker} leader at any moment, which wipes the good copies. Start no other broker until it is stopped.`
       : 'The directory comes back only with a restart; and the steps after this one are safe only while the broker is down.',
     how: [
       ...impact.uncleanFirst.map((text) => ({ kind: 'words', text }) as const),
@@ -158,7 +158,7 @@ export function startStep(input: StepsInput): StepDraft {
   return {
     id: 'start',
     title: `Start broker ${broker}`,
-    why: 'It returns as a follower, and rebuilds the lost replicas from their leaders.',
+    why: 'The broker returns as a follower, and rebuilds the lost replicas from their leaders.',
     how: [{ kind: 'onHost', words: ['kafka-server-start.sh', '-daemon', 'SERVER.PROPERTIES'] }],
     check: `broker ${broker} is up and unfenced`,
     seen: [`broker ${broker} is ${brokerState}`, ...(isReady ? [] : gateLines(gate, broker))].join('; '),

@@ -25,7 +25,7 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
   steps.push({
     id: 'elect',
     title: 'Elect the best of the others, for exactly these partitions',
-    why: `broker ${broker} led them last. Started with an empty directory it would lead them again, with nothing, and every other replica would be cut to nothing (measured).`,
+    why: `Broker ${broker} led these partitions last. If it starts with an empty directory, it leads them again, and the other brokers delete their copies.`,
     how:
       elect.length === 0
         ? [{ kind: 'words', text: 'nothing to elect' }]
@@ -59,7 +59,7 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
   steps.push(...saveSteps(input), {
     id: 'gate',
     title: `Gate: ${passGate ? 'safe' : 'not safe'} to start broker ${broker} with an empty ${path}`,
-    why: `Do not start broker ${broker} with an empty directory until what it led last has another leader, and what a start cuts is saved.`,
+    why: `Do not start broker ${broker} with an empty directory until the partitions that it led last have another leader, and the records that its start would cut are saved.`,
     how: gate.holds.some(({ otherCopies }) => otherCopies === 'no')
       ? [
           {

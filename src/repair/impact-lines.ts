@@ -11,10 +11,10 @@ export function impactLines(impact: RestartImpact): RepairLine[] {
   const stopping = away
     ? []
     : [
-        ...group('go offline, since only its good directories hold them in sync', impact.goesOffline, {
+        ...group('go offline, since no other broker is in sync', impact.goesOffline, {
           tone: 'warning',
         }),
-        ...group('have their only complete copy that is alive on it', impact.onlyCopy, { tone: 'warning' }),
+        ...group('have no complete copy on another running broker', impact.onlyCopy, { tone: 'warning' }),
         ...group('come under min ISR', impact.underMinIsr, { tone: 'warning' }),
         ...group('may come under min ISR (configuration not read)', impact.minIsrUnknown),
         ...group('change their leader', impact.changesLeader),
@@ -25,7 +25,7 @@ export function impactLines(impact: RestartImpact): RepairLine[] {
       : [
           line(`Stopping broker ${broker}:`),
           ...(stopping.length === 0
-            ? [line('takes no leader and brings nothing under min ISR', { indent: 1 })]
+            ? [line('no partition loses its leader or falls under min ISR', { indent: 1 })]
             : stopping),
         ]),
     ...impact.uncleanFirst.map((text) => line(text, { indent: 1, tone: 'danger' })),
@@ -37,7 +37,7 @@ export function impactLines(impact: RestartImpact): RepairLine[] {
       ? []
       : [
           line(
-            `DANGER: started with this directory empty or missing, broker ${broker} would become leader of ${counted(emptiedLeads.length, 'partition')} with NOTHING, and the others would be cut to nothing:`,
+            `DANGER: if broker ${broker} starts with this directory empty or missing, it leads ${counted(emptiedLeads.length, 'partition')} with an empty log, and the other brokers delete their copies:`,
             {
               tone: 'danger',
               each: emptiedLeads.map((one) => `${partitionName(one)}: ${lossText(one.outcome.lost)}`),
@@ -62,7 +62,7 @@ function quorumLines(quorum: RestartImpact['quorum'], broker: number): RepairLin
     case 'member':
       return [
         line(
-          `it is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them caught up, ${quorum.needed} needed: the quorum ${quorum.falls ? 'FALLS' : 'holds'} without it`,
+          `broker ${broker} is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them caught up, ${quorum.needed} needed: the quorum ${quorum.falls ? 'FALLS' : 'holds'} without it`,
           { indent: 1, tone: quorum.falls ? 'danger' : 'plain' },
         ),
       ]

@@ -98,15 +98,14 @@ export function takeMethod(chosen: RepairMethod | null, before: TakenMethod | nu
 export function methodReasonText({ reason }: TakenMethod, at: string | null): string {
   return {
     operator: 'your choice',
-    gone: 'it is out of log.dirs already',
+    gone: 'the directory is out of log.dirs already',
     emptied: `its log was seen empty${at === null ? '' : ` at ${at}`}: that is not the old disk`,
-    onlyCopies: 'no other replica has a copy of some of it',
+    onlyCopies: 'this disk has the only copy of some partitions',
     ledLast: 'try to fix this disk before replacing it: it may hold the newest records',
-    unread:
-      'its log was not read when other replicas were elected: only the old disk may hold some of it, so keep that as it is',
-    full: 'it was nearly full when it was seen last, so the disk may be good',
-    notSeenToFail: 'it was not seen to fail; its broker is down',
-    failed: 'it failed, and nothing is known to be on it alone',
-    returned: 'it was not seen how it came back',
+    unread: 'keep the old disk unchanged: an election left it unread, so it may hold records that no other replica has',
+    full: 'the directory was nearly full when last seen, so the disk may be good',
+    notSeenToFail: 'the directory was not seen to fail; its broker is down',
+    failed: 'the disk failed, and is not known to hold the only copy of anything',
+    returned: 'how the directory came back is unknown',
   }[reason]
 }

@@ -1,6 +1,6 @@
 import { partitionName } from '../cluster/snapshot.js'
 import { addTo } from '../lib/groups.js'
-import { capitalized, count, counted } from '../text/wording.js'
+import { brokerList, capitalized, count, counted } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import { standingText } from './diagnosis.js'
 import { gateLines } from './gate.js'
@@ -39,12 +39,12 @@ export function diagnosisLines(reading: RepairReading, timeText: (at: Date) => s
       ? []
       : [
           line(
-            `Its log was seen EMPTY at ${timeText(seenEmptiedAt)}: an emptied log is not the old disk. Start broker ${broker} only through the gate.`,
+            `The directory was seen EMPTY at ${timeText(seenEmptiedAt)}: this is not the old disk. Start broker ${broker} only through the gate.`,
             { tone: 'danger' },
           ),
         ]),
     ...(phase === 'away' && seenEmptiedAt === null && (held.source === 'seen' || held.source === 'unknown')
-      ? [line(`It was NOT seen to fail: broker ${broker} is down.`, { tone: 'warning' })]
+      ? [line(`The directory was NOT seen to fail: broker ${broker} is down.`, { tone: 'warning' })]
       : []),
     ...others.map((other) => line(`Another directory of broker ${broker}: ${standingText(other)}.`)),
     ...rebuiltLines(reading),
@@ -110,17 +110,22 @@ function heldLines(
   const many = counted(partitions.length, 'partition')
   const time = at === null ? '' : ` at ${timeText(at)}`
   const how = {
-    told: `It holds ${many}, as broker ${broker} reports.`,
-    derived: `It held ${many}: those that broker ${broker} has on no good directory. Noted.`,
-    noted: `It held ${many}, as noted${time}.`,
-    seen: `It held ${many} when it was last seen as good${time}; that may have changed since.`,
-    unknown: `Which partitions it held is NOT known: no one read it before broker ${broker} went down. Every partition of it without a leader is counted.`,
+    told: `The directory holds ${many}, as broker ${broker} reports.`,
+    derived: `The directory held ${many}: those that no good directory of broker ${broker} has.`,
+    noted: `The directory held ${many}, as noted${time}.`,
+    seen: `The directory held ${many} when it was last seen as good${time}; that may have changed since.`,
+    unknown: `Which partitions the directory held is NOT known: it was not read before broker ${broker} went down. Every offline partition of this broker is counted.`,
   }[source]
   return [
     line(how, { tone: source === 'unknown' ? 'warning' : 'plain' }),
     ...(exact || source === 'unknown'
       ? []
-      : [line('Several directories of it failed: some of these may have been in another one.', { tone: 'warning' })]),
+      : [
+          line(
+            `Several directories of broker ${broker} failed: some of these partitions may have been in another one.`,
+            { tone: 'warning' },
+          ),
+        ]),
     ...about('Deleted or moved since', gone),
   ]
 }
@@ -168,8 +173,8 @@ function copyText({ state, bestOther, unread, namedIn, otherCopies }: AffectedPa
     bestOther === null
       ? ''
       : `; the furthest other log ends at ${count(bestOther.logEndOffset)} (broker ${bestOther.broker})`
-  const named = namedIn.length === 0 ? 'names this broker in no list' : `names this broker in ${namedIn.join(' and ')}`
-  const missing = unread.length === 0 ? '' : `; not read: broker ${unread.join(', ')}`
+  const named = namedIn.length === 0 ? 'this broker is not in ISR or ELR' : `this broker is in ${namedIn.join(' and ')}`
+  const missing = unread.length === 0 ? '' : `; not read: ${brokerList([...unread].sort((a, b) => a - b))}`
   return `${partitionName(state)}: ${named}${otherCopies === 'no' ? '; no other copy' : best}${missing}`
 }
 

@@ -1,4 +1,4 @@
-import { brokerList, count } from '../text/wording.js'
+import { brokerList } from '../text/wording.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import { costText, isRegistering, lookingSteps, saveSteps, startStep, watchStep } from './common-steps.js'
 import { emptyingSteps } from './emptying-steps.js'
@@ -114,7 +114,7 @@ export function keepLines(affected: readonly AffectedPartition[], path: string, 
     ...(unknown.length === 0
       ? []
       : [
-          `Keep ${what} until ${brokerList(unread)} ${unread.length === 1 ? 'was' : 'were'} read: whether ${count(unknown.length)} ${unknown.length === 1 ? 'partition has' : 'partitions have'} a copy there is not known`,
+          `Keep ${what} until ${brokerList(unread)} can be read: it may have the only copy of ${firstNames(unknown.map(({ state }) => state))}`,
         ]),
   ]
 }

@@ -18,7 +18,7 @@ describe('1,200 of 1,800 partitions offline', () => {
 
     const all = await recovery('status', '--all', ...server)
     expect(all.stdout).toMatch(/^OFFLINE: 1,200 of 1,800 partitions, in 4 topics$/m)
-    expect(all.stdout).toMatch(/^under min ISR: 1,200 partitions, all of them offline$/m)
+    expect(all.stdout).toMatch(/^under min ISR: none known among the online partitions$/m)
     expect(all.stdout).toMatch(
       /^summary: 1,200 partitions OFFLINE, 0 more under min ISR, 3 brokers unavailable, .*no alarms$/m,
     )

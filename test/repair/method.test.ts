@@ -180,7 +180,7 @@ describe('a directory that failed', () => {
     const facts = { ...before, held: { ...before.held, partitions: [served] }, affected: affected(served), unreadDisks }
     const taken = takeMethod(null, null, facts)
     expect(taken).toEqual({ method: 'replace', reason: 'unread', changedFrom: null })
-    expect(methodReasonText(taken, null)).not.toContain('nothing is known to be on it alone')
+    expect(methodReasonText(taken, null)).not.toContain('is not known to hold the only copy')
     // Whatever was advised before that election.
     const kept = takeMethod(null, null, { ...facts, unreadDisks: [] })
     expect(takeMethod(null, kept, facts)).toEqual({ method: 'replace', reason: 'unread', changedFrom: 'keep' })

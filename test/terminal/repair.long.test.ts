@@ -152,10 +152,10 @@ describe('a log directory that fails while the console is open', () => {
     screen.send('g')
     await screen.waitFor(/> +What is known: 3 partitions, 1 without a leader, 2 served by others/)
     await screen.waitFor("Broker 1 reports /data/b offline: read that broker's log first")
-    await screen.waitFor(/clicks-0: names this broker in ISR|clicks-0: names this broker in ELR/)
+    await screen.waitFor(/clicks-0: this broker is in (ISR|ELR)/)
     screen.send('j')
-    await screen.waitFor(/go offline, since only its good directories hold them in sync: 1:\s+audit-0/)
-    await screen.waitFor('DANGER: started with this directory empty or missing')
+    await screen.waitFor(/go offline, since no other broker is in sync: 1:\s+audit-0/)
+    await screen.waitFor('DANGER: if broker 1 starts with this directory empty')
     await screen.waitFor('all that the others hold is lost: 59,000')
 
     // The disk is looked at: what it says is shown, and that it failed.

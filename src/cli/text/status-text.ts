@@ -94,7 +94,7 @@ function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] 
       ? []
       : [
           `LEADER NOT ON THIS LISTENER: ${numberText(notOnListener.length)} ${of}: ${namesText(notOnListener)}`,
-          'They are not offline: a broker leads them that has no address on the listener that was asked. Connect through one that it has.',
+          'They are not offline: their leader has no address on this listener. Connect through a listener that the leader has.',
         ]),
   ]
 }
@@ -175,20 +175,14 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { ledByUnreachable, notOnListener, viewIsOld } = reachability
   const led = underMinIsr.filter(({ leader }) => leader !== null)
-  const offlineToo = underMinIsr.length - led.length
-  const aside =
-    offlineToo === 0
-      ? ''
-      : `, ${led.length > 0 ? `${numberText(offlineToo)} of them ` : offlineToo > 1 ? 'all of them ' : ''}offline`
-  const names = led.length === 0 ? '' : `: ${namesText(led)}`
   const doubtful = status.situation.unsureLeaders
     .filter(({ why }) => why !== 'mayLead')
     .reduce((sum, { partitions }) => sum + partitions.length, 0)
   const away = snapshot.brokers.filter(({ state }) => state !== 'up').length
   return [
-    underMinIsr.length === 0
-      ? 'under min ISR: none known'
-      : `under min ISR: ${counted(underMinIsr.length, 'partition')}${aside}${names}`,
+    led.length === 0
+      ? `under min ISR: none known${offline.length === 0 ? '' : ' among the online partitions'}`
+      : `under min ISR: ${counted(led.length, 'online partition')}, where acks=all writes fail: ${namesText(led)}`,
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
     healthy && underReplicated.length === 0
       ? `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`

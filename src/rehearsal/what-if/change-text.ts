@@ -34,8 +34,8 @@ export function changeCaveats(
   if (unread.length === 0) return []
   const assumed = change.kind === 'start' && change.disk === 'old'
   return [
-    `In ${counted(unread.length, 'partition')} a log was not read (?): what it holds is unknown, and so is what is lost. The leader follows from the roles.`,
-    ...(assumed ? [`This is a start after a clean stop. After a kill it may end otherwise: ${afterKill}`] : []),
+    `For ${counted(unread.length, 'partition')} the rehearsal predicts the leader but not the loss (?): some replicas could not be read.`,
+    ...(assumed ? [`This assumes a clean stop. If the broker was killed, the result may differ: ${afterKill}`] : []),
   ]
 }
 

@@ -226,16 +226,16 @@ describe('the Repair screen', () => {
   it('names every partition in the details, with whom it names and where the best copy is', () => {
     const told = flat(draw(dataIn('failed'), REPAIR_TEXT_SCREEN, [120, 60], 'known'))
     expect(told).toMatch(/without a leader: 1: clicks-0/)
-    expect(told).toMatch(/clicks-0: names this broker in (ISR|ELR).*ends at 59,000 \(broker 2\)/)
+    expect(told).toMatch(/clicks-0: this broker is in (ISR|ELR).*ends at 59,000 \(broker 2\)/)
     expect(told).toMatch(/served by broker 2: 2: clicks-1 pages-0/)
     const cost = flat(draw(dataIn('failed'), REPAIR_TEXT_SCREEN, [120, 60], 'cost'))
-    expect(cost).toContain('go offline, since only its good directories hold them in sync: 1: audit-0')
+    expect(cost).toContain('go offline, since no other broker is in sync: 1: audit-0')
     expect(cost).toContain('clicks-0: all that the others hold is lost: 59,000 offsets')
   })
 
   it('says when what is known comes from memory, and how old that is', () => {
     const told = flat(draw(dataIn('stopped'), REPAIR_TEXT_SCREEN, [120, 60], 'known'))
-    expect(told).toMatch(/It held 3 partitions, as noted at \d\d:\d\d \((now|\d+ \w+ ago)\)/)
+    expect(told).toMatch(/The directory held 3 partitions, as noted at \d\d:\d\d \((now|\d+ \w+ ago)\)/)
   })
 })
 
