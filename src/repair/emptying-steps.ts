@@ -24,7 +24,7 @@ export function emptyingSteps(input: StepsInput): StepDraft[] {
   const steps: StepDraft[] = [...lookingSteps(input), stopStep(input)]
   steps.push({
     id: 'elect',
-    title: 'Elect the best of the others, for exactly these partitions',
+    title: `Elect other leaders, so that broker ${broker} can start safely`,
     why: `Broker ${broker} led these partitions last. If it starts with an empty directory, it leads them again, and the other brokers delete their copies.`,
     how:
       elect.length === 0

@@ -178,9 +178,11 @@ function copyText({ state, bestOther, unread, namedIn, otherCopies }: AffectedPa
   return `${partitionName(state)}: ${named}${otherCopies === 'no' ? '; no other copy' : best}${missing}`
 }
 
-/** `Gate SHUT: ...`, one line for each reason. */
+/** Whether the broker may start with the directory emptied, one line for each reason. */
 export function gateText({ gate, broker }: Pick<RepairReading, 'gate' | 'broker'>): string[] {
-  return gateLines(gate, broker).map((text) => `Gate ${gate.open ? 'open' : 'SHUT'}: ${text}`)
+  return gateLines(gate, broker).map(
+    (text) => `${gate.open ? 'Safe' : 'NOT safe'} to start broker ${broker} with an empty disk: ${text}`,
+  )
 }
 
 export const METHOD_TITLES: Readonly<Record<RepairMethod, string>> = {

@@ -49,7 +49,7 @@ export function electRefusal({ broker, brokerState, gate }: RepairReading): stri
   if (toElect(gate).length === 0) {
     return gate.holds.length === 0
       ? 'Nothing to elect: no partition waits for it.'
-      : 'Nothing to elect: no other broker has a copy of what keeps the gate shut.'
+      : 'Nothing to elect: no other broker has a copy of the partitions that block the start.'
   }
   return upRefusal(broker, brokerState)
 }

@@ -168,6 +168,7 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     live: { change: () => {}, readNow: async () => {} },
     runs: { isBusy: () => false, hold: (_: unknown, work: (over: () => void) => Promise<void>) => work(() => {}) },
     repairs: { keeper, records },
+    stepTools: { demo: null },
   } as unknown as ConsoleServices
   await keeper.readNow(control, TARGET)
   const state = () => data.repairs.get(repairKey(TARGET)) ?? opened

@@ -92,7 +92,11 @@ function demoCommands(control: string): RepairCommands {
     control,
     ...words,
   ]
-  return { stop: tell('stop-broker', '{broker}'), start: tell('start-broker', '{broker}') }
+  return {
+    stop: tell('stop-broker', '{broker}'),
+    start: tell('start-broker', '{broker}'),
+    restart: tell('repair-dir', '{broker}', '{logDir}'),
+  }
 }
 
 function demoPlace({ teaches }: Scenario, connection: DemoConnection, control: string): Place {

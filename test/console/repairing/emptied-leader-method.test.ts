@@ -120,7 +120,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   await chooseNextMethod(control, state())
   expect(state().repair?.method).toBe('replace')
   expect(asked).toBeNull()
-  expect(notices.join()).toMatch(/seen EMPTY at \d\d:\d\d, which is not the old disk. Stop broker 1 first/)
+  expect(notices.join()).toMatch(/seen EMPTY at \d\d:\d\d, so it is not the old disk. Stop broker 1 first/)
   data = { ...data, repairs: new Map([[repairKey(target), { ...state(), method: null }]]) }
 
   await simulator.apply({ brokerDown: 1 })

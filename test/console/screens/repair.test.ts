@@ -198,9 +198,9 @@ describe('the Repair screen', () => {
   it('says what is known and what comes next, in every phase', () => {
     const says: Readonly<Record<Phase, readonly RegExp[]>> = {
       healthy: [/nothing to repair/],
-      failed: [/FAILED/, /4! NOW +Stop broker 1/, /3 partitions, 1 without a leader, 2 served by others/],
-      stopped: [/its broker is down/, /5! NOW +Elect the best/, /NOT YET +Start broker 1/],
-      'gate open': [/its broker is down/, /9! NOW +Start broker 1/],
+      failed: [/FAILED/, /4! NOW +Stop broker 1/, /3 partitions, 1 without a leader, 2 led by other brokers/],
+      stopped: [/the broker is down/, /5! NOW +Elect other leaders/, /NOT YET +Start broker 1/],
+      'gate open': [/the broker is down/, /9! NOW +Start broker 1/],
       'coming back': [/back, catching up/, /NOW +Watch the return/],
       emptied: [/BACK AND EMPTY/, /NOW +Stop broker 1 AT ONCE/],
       wiped: [/MAYBE WIPED/, /PROBABLY WIPED: clicks-0|MAYBE WIPED: clicks-0/],
@@ -218,7 +218,7 @@ describe('the Repair screen', () => {
     expect(plain.text).not.toMatch(/^ {5}enter/m)
     const place = { ...base.place, repairCommands: { stop: ['ssh', '{host}', 'systemctl', 'stop', 'kafka'] } }
     const with_ = draw(dataIn('failed', { place }), REPAIR_SCREEN, [120, 60])
-    expect(with_.text).toContain('runs, after it is confirmed: ssh 127.0.0.1 systemctl stop kafka')
+    expect(with_.text).toContain('asks first, then runs: ssh 127.0.0.1 systemctl stop kafka')
     const stopped = draw(dataIn('stopped'), REPAIR_SCREEN, [120, 60])
     expect(flat(stopped)).toContain('kafka-recovery repair --broker 1 --log-dir /data/b --method replace --run elect')
   })
@@ -242,11 +242,13 @@ describe('the Repair screen', () => {
 describe('the other screens of a repair', () => {
   it('the gate: who keeps it shut, and whether somebody else has it', () => {
     const shut = draw(dataIn('stopped'), REPAIR_GATE_SCREEN, [80, 24])
-    expect(flat(shut)).toContain('Gate SHUT: clicks-0 would get a leader with less than broker 2')
+    expect(flat(shut)).toContain(
+      'NOT safe to start broker 1 with an empty disk: clicks-0 would get a leader with less than broker 2',
+    )
     expect(shut.text).toMatch(/clicks-0 +in (ISR|ELR).* others have a copy: elect/)
     const open = draw(dataIn('gate open'), REPAIR_GATE_SCREEN, [80, 24])
-    expect(flat(open)).toContain('Gate open: nothing forbids the start of broker 1')
-    expect(open.text).toContain('No partition keeps it shut')
+    expect(flat(open)).toContain('Safe to start broker 1 with an empty disk: nothing forbids the start of broker 1')
+    expect(open.text).toContain('No partition blocks the start')
   })
 
   it('the return: a bar for each replica, its log end against that of its leader, and whether it is in sync', () => {
@@ -261,13 +263,13 @@ describe('the other screens of a repair', () => {
       expect(frame.text).toMatch(new RegExp(`${name} .*\\[.*\\] +\\d+% +[\\d,]+ +${end} .* no$`, 'm'))
     }
     const away = draw(dataIn('stopped'), REPAIR_RETURN_SCREEN, [80, 24])
-    expect(flat(away)).toContain('the broker is down, its directories were not reported')
+    expect(flat(away)).toContain('the broker is down, it did not report its directories')
   })
 
   it('a command: what runs, for how long, at most how long; then how it ended', () => {
     const runs = draw(dataIn('failed', { command: command({ lines: ['stopping'] }) }), REPAIR_COMMAND_SCREEN, [80, 24])
     expect(flat(runs)).toContain("ssh kafka-1 'systemctl stop kafka'")
-    expect(flat(runs)).toContain('runs for 1 min 5 s, at most 5 min; ctrl-c stops it')
+    expect(flat(runs)).toContain('Running for 1 min 5 s of at most 5 min. Press ctrl-c to stop the command.')
     expect(runs.header.join('\n')).toContain('RUNNING: stop of broker 1, 1 min 5 s')
     const result = {
       argv: ['x'],
@@ -279,7 +281,7 @@ describe('the other screens of a repair', () => {
     } as const
     const ended = draw(dataIn('failed', { command: command({ result }) }), REPAIR_COMMAND_SCREEN, [80, 24])
     expect(flat(ended)).toContain('exit 3 after 2.0 s: the cluster shows whether it had an effect')
-    expect(flat(ended)).toContain('its last lines; 2.8 MiB were not shown')
+    expect(flat(ended)).toContain('the last lines; 2.8 MiB were not shown')
     expect(flat(ended)).toContain('the last line')
     expect(ended.header.join('\n')).not.toContain('RUNNING')
   })
@@ -292,9 +294,9 @@ describe('what leads to a repair', () => {
     const back = { ...failed, now: 'returned', at: at(30) } as const
     const { now } = base
     expect(dirNotices({ notices: [failed], now })).toMatchObject([
-      expect.stringMatching(/\/data\/b of broker 1 FAILED/),
+      expect.stringMatching(/\/data\/b on broker 1 FAILED/),
     ])
-    expect(dirNotices({ notices: [failed, back], now })).toMatchObject([expect.stringMatching(/is there again/)])
+    expect(dirNotices({ notices: [failed, back], now })).toMatchObject([expect.stringMatching(/is back/)])
     expect(dirNotices({ notices: [failed, { ...back, at: at(70) }], now })).toEqual([])
     expect(dirNotices({ notices: [{ ...failed, at: at(700) }], now })).toEqual([])
   })

@@ -25,7 +25,8 @@ function questionOn(lines: readonly string[]): string | null {
   return /(Type: |Type one of|Paths of )[^│|\n]*/.exec(lines.join('\n'))?.[0].trim() ?? null
 }
 
-const offersStep = (lines: readonly string[]): boolean => /enter\W+do this step/.test(textOf(lines))
+const offersStep = (lines: readonly string[]): boolean =>
+  /enter\W+do this step/.test(textOf(lines)) && !textOf(lines).includes('ends by itself')
 
 /**
  * Presses Enter, and types what a confirmation asks for, until no step is left or the step of kind `until` is done.
@@ -55,16 +56,18 @@ export async function pressOn(
     const phrase = question?.startsWith('Type: ') === true ? question.slice('Type: '.length) : null
 
     screen.send(`${phrase ?? (question?.startsWith('Type one of') === true ? declared : '')}\r`)
-    const refusal = (): string | undefined =>
-      question === null ? /not current|ends by itself/.exec(textOf(screen.lines()))?.[0] : undefined
+    const isRefused = (): boolean => question === null && /not current|No key is needed/.test(textOf(screen.lines()))
     await wait(async () => {
       const now = questionOn(screen.lines())
-      return refusal() !== undefined || (now === null ? (await doneKinds()).length > before : now !== question)
+      return isRefused() || (now === null ? (await doneKinds()).length > before : now !== question)
     })
     if (phrase !== null) confirmations.push(phrase)
-    // A key that came while the steps were being updated is this robot's haste, and no key that the recovery needs.
-    else if (refusal() === undefined) keys += 1
-    else if (refusal() === 'ends by itself') await wait(async () => (await doneKinds()).length > before)
+    else if (!isRefused()) keys += 1
+    else {
+      // The steps changed as the key came. That is this robot's haste, so the key does not count; ctrl-l clears the notice.
+      screen.send('\x0c')
+      await wait(async () => !isRefused())
+    }
   }
 }
 

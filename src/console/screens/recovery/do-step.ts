@@ -111,7 +111,7 @@ async function ifStillAdvised(
 async function onHost(control: Control, services: ConsoleServices, shown: Advised, width: number): Promise<void> {
   const { step, guide } = shown
   const { stepTools } = services
-  if (step.kind === 'wait') return control.notice('This step ends by itself.', 'muted')
+  if (step.kind === 'wait') return control.notice(`No key is needed. ${step.title}`, 'muted')
   const offline = step.action.kind === 'stop' ? step.action.goOffline : 0
   const effects: Question['body'] = [
     ...heading(step),

@@ -18,7 +18,7 @@ export async function chooseNextMethod(control: Control, state: RepairState): Pr
   const { seenEmptiedAt, brokerState, phase } = repair.reading
   if (next !== 'keep' || (seenEmptiedAt === null && phase !== 'emptyBack')) return take(control, state, next, false)
   const at = clockText(seenEmptiedAt ?? repair.reading.snapshot.readAt)
-  const seen = `Not "keep the directory": its log was seen EMPTY at ${at}, which is not the old disk`
+  const seen = `${path} cannot be kept: it was seen EMPTY at ${at}, so it is not the old disk`
   if (brokerState !== 'down') {
     control.notice(`${seen}. Stop broker ${broker} first`, 'warning')
     return take(control, state, after(next), false)
@@ -29,7 +29,7 @@ export async function chooseNextMethod(control: Control, state: RepairState): Pr
     expected: text,
     body: [
       {
-        sentence: `The log in ${path} was seen EMPTY at ${at}: an emptied log is not the old disk. Keep the directory only if you have installed the ORIGINAL disk again: that cannot be checked from here. The broker is started through the gate anyway.`,
+        sentence: `Confirm only if you have put the ORIGINAL disk back at ${path}, which cannot be checked from here. The directory was seen EMPTY at ${at}. The start of broker ${broker} is still checked for safety.`,
       },
     ],
   })

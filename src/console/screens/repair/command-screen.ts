@@ -24,7 +24,7 @@ function commandLines({ data, body: size, look }: AppView<ConsoleData>): Line[] 
   if (command === null) return [' No command was run.']
   const { columns, rows } = size
   const head: Line[] = [
-    ...wrapSentence(`${command.name} of broker ${command.broker}, ${command.path}`, columns - 1).map(
+    ...wrapSentence(`The ${command.name} command for ${command.path} on broker ${command.broker}`, columns - 1).map(
       (text): Line => [' ', span('title', text)],
     ),
     ...wrapSentence(commandText(command.argv), columns - 1, '  ').map((text): Line => [' ', span('input', text)]),
@@ -49,14 +49,14 @@ function stateLines({ startedAt, timeLimitMs, stopping, result }: CommandRun, no
   const elapsed = durationText(now.getTime() - startedAt.getTime())
   const text =
     stopping === null
-      ? `runs for ${elapsed}, at most ${durationText(timeLimitMs)}; ctrl-c stops it`
+      ? `Running for ${elapsed} of at most ${durationText(timeLimitMs)}. Press ctrl-c to stop the command.`
       : `Ending: ${stopping} (${elapsed})`
   return wrapSentence(text, columns - 1).map((line): Line => [' ', span(stopping === null ? 'muted' : 'warning', line)])
 }
 
 function titleOf({ lines, before, result }: CommandRun): string {
   if (result !== null && result.droppedBytes > 0)
-    return `its last lines; ${bytesText(result.droppedBytes)} were not shown`
+    return `the last lines; ${bytesText(result.droppedBytes)} were not shown`
   if (lines.length === 0) return result === null ? 'no output yet' : 'no output'
   return before === 0 ? 'output' : `output, without its first ${wholeNumber(before)} lines`
 }

@@ -17,12 +17,10 @@ export function dirNotices({ notices, now }: Pick<ConsoleData, 'notices' | 'now'
     if (reported.has(`${broker} ${path}`)) continue
     reported.add(`${broker} ${path}`)
     if (notice.now === 'failed') {
-      lines.push(
-        `${clockText(at, true)} Log directory ${path} of broker ${broker} FAILED: [2] leads through its repair`,
-      )
+      lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} FAILED: press 2 for its repair`)
     } else if (now.getTime() - at.getTime() <= RETURNED_SHOWN_MS) {
       lines.push(
-        `${clockText(at, true)} Log directory ${path} of broker ${broker} is there again: [2] shows how to restore it`,
+        `${clockText(at, true)} Log directory ${path} on broker ${broker} is back: press 2 to watch its replicas`,
       )
     }
   }

@@ -25,7 +25,7 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
   const gateOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.reading.gate
   return listScreen<ConsoleData, HoldRow>({
     id: REPAIR_GATE_SCREEN,
-    title: 'Gate of a repair',
+    title: 'What blocks the start',
     key: ({ hold }) => partitionName(hold),
     sorts: [{ id: 'name', label: 'by name', compare: null }],
     all(view) {
@@ -38,13 +38,13 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
     columns: () => [
       { title: 'partition', min: 16, want: 'rest', cut: 'middle', cell: ({ hold }) => partitionName(hold) },
       {
-        title: 'names the broker',
-        min: 16,
+        title: 'role of the broker',
+        min: 18,
         want: 20,
         cell: (row) => span(row.writtenOff ? 'danger' : 'plain', whyText(row)),
       },
       {
-        title: 'elsewhere',
+        title: 'other copies',
         min: 18,
         want: 28,
         cell: ({ hold }) => span(hold.otherCopies === 'yes' ? 'plain' : 'danger', COPIES[hold.otherCopies]),
@@ -55,12 +55,12 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
       if (reading === undefined) return []
       return gateText(reading).flatMap((text) => sentenceLines(text, body.columns, reading.gate.open ? 'ok' : 'danger'))
     },
-    empty: (view) => (gateOf(view) === undefined ? 'not read yet' : 'No partition keeps it shut.'),
+    empty: (view) => (gateOf(view) === undefined ? 'not read yet' : 'No partition blocks the start.'),
     actions: (rowsOf) => [
       {
         id: 'repair-gate.plan',
         keys: ['p'],
-        label: 'plan exactly those that another replica holds',
+        label: 'plan an election for the partitions that have another copy',
         changes: true,
         hint: 'plan these',
         hintOrder: 10,
@@ -73,13 +73,12 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
       {
         id: 'repair-gate.writeOff',
         keys: ['X'],
-        label: 'write off, by name: give it up, so that it keeps the gate shut no longer',
+        label: 'write off these partitions: give up ALL their records, so that the broker can start',
         changes: true,
         hint: 'write off',
         hintOrder: 20,
         scope: REPAIR_GATE_SCREEN,
-        enabled: (context) =>
-          chosen(context, rowsOf).length > 0 || 'put the cursor on one that keeps the gate shut, or mark some',
+        enabled: (context) => chosen(context, rowsOf).length > 0 || 'select or mark a partition that blocks the start',
         run: async (context) => {
           const state = repairOf(context.data, context.view)
           if (state !== null) await writeOff(context.control, services, state, chosen(context, rowsOf))
@@ -88,9 +87,9 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
       {
         id: 'repair-gate.takeBack',
         keys: ['U'],
-        label: 'take all write-offs back',
+        label: 'undo all write-offs',
         changes: true,
-        hint: 'take back',
+        hint: 'undo write-offs',
         hintOrder: 30,
         scope: REPAIR_GATE_SCREEN,
         enabled: ({ data, view }) => (repairOf(data, view)?.writtenOff.size ?? 0) > 0,
@@ -114,7 +113,7 @@ function chosen(context: Context, rowsOf: (view: AppView<ConsoleData>) => Rows<H
 const COPIES: Readonly<Record<GateHold['otherCopies'], string>> = {
   yes: 'others have a copy: elect',
   no: 'NO other copy',
-  unknown: 'not known: not all were read',
+  unknown: 'unknown: replicas unread',
 }
 
 function whyText({ hold, writtenOff }: HoldRow): string {

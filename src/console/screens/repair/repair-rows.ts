@@ -78,7 +78,7 @@ export function repairRows({ repair }: RepairState, glyphs: Glyphs): readonly Re
           told(
             'return',
             `The replicas: ${wholeNumber(progress.inSync)} of ${wholeNumber(progress.replicas.length)} in sync`,
-            () => [plain('enter: each of them')],
+            () => [plain('Press enter to list the replicas.')],
             'plain',
           ),
         ]
@@ -123,16 +123,16 @@ function alarmLines({ reading }: Repair): RepairLine[] {
 /** The row in one line: how many are in which case. */
 function knownText({ reading }: Repair): string {
   const { affected, held, wiped } = reading
-  if (wiped.length > 0) return `${wholeNumber(wiped.length)} MAYBE WIPED`
+  if (wiped.length > 0) return `${partitionsText(wiped)} MAYBE WIPED`
   const leaderless = affected.filter(({ kind }) => kind === 'leaderless')
   const alone = leaderless.filter(({ otherCopies }) => otherCopies === 'no').length
   const served = affected.filter(({ kind }) => kind === 'servedElsewhere').length
-  if (held.source === 'unknown') return 'which partitions it held is NOT known'
+  if (held.source === 'unknown') return 'the partitions in this directory are UNKNOWN'
   return [
     `${counted(held.partitions.length, 'partition')}${held.exact ? '' : ' or fewer'}`,
     ...(leaderless.length === 0 ? [] : [`${wholeNumber(leaderless.length)} without a leader`]),
     ...(alone === 0 ? [] : [`${wholeNumber(alone)} with NO other copy`]),
-    ...(served === 0 ? [] : [`${wholeNumber(served)} served by others`]),
+    ...(served === 0 ? [] : [`${wholeNumber(served)} led by other brokers`]),
   ].join(', ')
 }
 

@@ -51,7 +51,7 @@ export function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
     hint,
     hintOrder,
     scope: REPAIR_SCREEN,
-    enabled: (context: Context) => here(context)?.repair != null || 'it was not read yet',
+    enabled: (context: Context) => here(context)?.repair != null || 'the directory has not been read yet',
     run: (context: Context) => {
       const state = here(context)
       return state === null ? null : run(state, context)
@@ -67,33 +67,38 @@ export function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
       action(
         'do',
         ['enter', 'right'],
-        'do this step, where the console can; else show its details',
+        'do this step, or show how to do it by hand',
         'do',
         10,
         (state, context) => doRow(state, context, services),
         true,
       ),
-      action('text', ['i'], 'all details of this row', 'details', 20, (state, { control, row }) => {
+      action('text', ['i'], 'show all details of this row', 'details', 20, (state, { control, row }) => {
         if (row !== null) control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: row })
       }),
       action(
         'method',
         ['w'],
-        'another method: keep the directory, replace the disk, remove it from log.dirs',
+        'change the method: keep the directory, replace the disk, or remove it from log.dirs',
         'other method',
         30,
         (state, { control }) => chooseNextMethod(control, state),
       ),
-      action('gate', ['t'], 'what keeps the gate shut; write off by name', 'gate', 40, (state, { control }) =>
-        control.open(REPAIR_GATE_SCREEN, repairParams(state)),
+      action(
+        'gate',
+        ['t'],
+        'list the partitions that block the start, and write them off',
+        'blockers',
+        40,
+        (state, { control }) => control.open(REPAIR_GATE_SCREEN, repairParams(state)),
       ),
-      action('next', ['n'], 'to the step that is next', 'next step', 15, (_, context) => {
+      action('next', ['n'], 'move to the next step', 'next step', 15, (_, context) => {
         toNext(context)
       }),
       action(
         'tick',
         ['x'],
-        'tick a step off that is done by hand, or take that back',
+        'tick off a step that you did by hand, or undo the tick',
         'tick off',
         18,
         (state, context) => tickRow(state, context),
@@ -104,14 +109,14 @@ export function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
       action(
         'restart',
         [],
-        'restart the broker, its directory left as it is',
+        'restart the broker with the same disk',
         '',
         60,
         (state, { control }) => confirmAndRun(control, services, state, 'restart'),
         true,
       ),
       {
-        ...action('output', ['o'], 'the output of the last command', 'output', 45, (state, { control }) =>
+        ...action('output', ['o'], 'show the output of the last command', 'output', 45, (state, { control }) =>
           control.open(REPAIR_COMMAND_SCREEN, repairParams(state)),
         ),
         enabled: ({ data }: Context) => data.command !== null,
@@ -189,8 +194,8 @@ function rowsOf(rows: readonly RepairRow[], state: RepairState | null): ListRows
 const PHASES: Readonly<Record<RepairPhase, string>> = {
   nothing: 'nothing to repair',
   failed: 'FAILED',
-  away: 'its broker is down',
-  emptyBack: 'BACK AND EMPTY, may wipe the others',
+  away: 'the broker is down',
+  emptyBack: 'BACK AND EMPTY, may wipe other replicas',
   wiped: 'MAYBE WIPED',
   catchingUp: 'back, catching up',
   unknown: 'not reported',
@@ -249,13 +254,13 @@ function headLines(
         ? 'reading'
         : ''
       : `read ${ageText(now.getTime() - where.snapshot.readAt.getTime())}`
-  const title: Line = [' ', span('title', `${path} of broker ${broker}${host}`), span(bad ? 'danger' : 'ok', phase)]
+  const title: Line = [' ', span('title', `${path} on broker ${broker}${host}`), span(bad ? 'danger' : 'ok', phase)]
   const right: Line = [span('muted', age)]
   const fits = lineWidth(title) + lineWidth(right) < width
   return [
     ...(fits
       ? [withRight(title, right, width, ellipsis)]
-      : wrapSentence(`${path} of broker ${broker}${host}${phase}`, width - 1).map(
+      : wrapSentence(`${path} on broker ${broker}${host}${phase}`, width - 1).map(
           (text): Line => [' ', span(bad ? 'danger' : 'title', text)],
         )),
     ...(failure === null

@@ -19,11 +19,11 @@ export function returnScreen(): Screen<ConsoleData> {
   const progressOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.reading.progress
   return listScreen<ConsoleData, ReplicaProgress>({
     id: REPAIR_RETURN_SCREEN,
-    title: 'The return of a log directory',
+    title: 'Replicas of a repaired directory',
     key: partitionName,
     markable: false,
     sorts: [
-      { id: 'waiting', label: 'those catching up first', compare: null },
+      { id: 'waiting', label: 'replicas that are behind first', compare: null },
       { id: 'name', label: 'by name', compare: (a, b) => (partitionName(a) < partitionName(b) ? -1 : 1) },
     ],
     all(view) {
@@ -36,7 +36,8 @@ export function returnScreen(): Screen<ConsoleData> {
       const progress = progressOf(view)
       return state === null || progress === undefined ? [] : headLines(state, progress, view)
     },
-    empty: (view) => (progressOf(view) === undefined ? 'not read yet' : 'nothing is known to have been in it'),
+    empty: (view) =>
+      progressOf(view) === undefined ? 'not read yet' : 'No partition is known to have been in this directory.',
     details: (one, { body }) => (one === null ? [] : sentenceLines(wholeText(one), body.columns)),
     detailRows: () => 3,
     actions: () => [
@@ -54,7 +55,7 @@ function headLines(
 ): Line[] {
   const token = progress.done ? (writtenOffIn(progress).length === 0 ? 'ok' : 'warning') : 'title'
   return [
-    ...sentenceLines(`${path} of broker ${broker}: ${wayBackText(progress)}`, width, token),
+    ...sentenceLines(`${path} on broker ${broker}: ${wayBackText(progress)}`, width, token),
     totalLine(progress, width, look.glyphs),
   ]
 }
@@ -78,7 +79,7 @@ const COLUMNS: readonly ListColumn<ReplicaProgress>[] = [
     cell: ({ logEndOffset }) => (logEndOffset === null ? '?' : wholeNumber(logEndOffset)),
   },
   {
-    title: "its leader's",
+    title: 'leader end',
     min: 12,
     want: 13,
     align: 'right',
@@ -86,9 +87,9 @@ const COLUMNS: readonly ListColumn<ReplicaProgress>[] = [
     cell: ({ leaderEndOffset }) => (leaderEndOffset === null ? '?' : wholeNumber(leaderEndOffset)),
   },
   {
-    title: 'a second',
-    min: 8,
-    want: 8,
+    title: 'offsets/s',
+    min: 9,
+    want: 9,
     align: 'right',
     drop: 2,
     cell: (one) =>
@@ -133,8 +134,8 @@ function wholeText(one: ReplicaProgress): string {
   const { state, logEndOffset, leader, leaderEndOffset, offsetsPerSecond, remainingMs } = one
   if (state !== 'catchingUp') return `${partitionName(one)}: ${REPLICA_WORDS[state]}.`
   const rate = offsetsPerSecond === null ? '' : `, ${wholeNumber(Math.round(offsetsPerSecond))} offsets a second`
-  const left = remainingMs === null ? '' : `, some ${durationText(remainingMs)} to go`
-  return `${partitionName(one)}: log end ${wholeNumber(logEndOffset ?? 0)} of ${wholeNumber(leaderEndOffset ?? 0)} of broker ${leader ?? '?'}${rate}${left}; ${REPLICA_WORDS.catchingUp}.`
+  const left = remainingMs === null ? '' : `, about ${durationText(remainingMs)} left`
+  return `${partitionName(one)}: log end ${wholeNumber(logEndOffset ?? 0)} of ${wholeNumber(leaderEndOffset ?? 0)} on broker ${leader ?? '?'}${rate}${left}; ${REPLICA_WORDS.catchingUp}.`
 }
 
 /** "broker up, directory online, 3 of 5 replicas in sync". */
@@ -142,9 +143,9 @@ function wayBackText(progress: ReturnProgress): string {
   const { broker, directory, done } = progress
   const where =
     directory === null
-      ? 'its directories were not reported'
+      ? 'it did not report its directories'
       : directory === 'missing'
-        ? 'the directory is not among its directories (any more)'
+        ? 'the directory is no longer in log.dirs'
         : `the directory is ${directory}`
   return done ? returnedText(progress) : `the broker is ${broker}, ${where}`
 }

@@ -26,12 +26,15 @@ export async function confirmAndRun(
   name: RepairCommandName,
 ): Promise<void> {
   const { repair } = state
-  if (repair === null) return control.notice('It was not read yet.', 'warning')
+  if (repair === null) return control.notice('The directory has not been read yet.', 'warning')
   if (services.runs.isBusy(control)) return
   const { broker, path, host } = repair.reading
   const filled = fillCommand(control.data.place.repairCommands, name, { broker, host, logDir: path })
   if (filled.kind === 'none') {
-    return control.notice(`The profile has no repair.commands.${name}: do it by hand, the step shows how.`, 'warning')
+    return control.notice(
+      `Do this step by hand, as its details show: the profile has no repair.commands.${name}.`,
+      'warning',
+    )
   }
   if (filled.kind === 'impossible') return control.notice(`${filled.reason}; nothing was run`, 'danger')
   const refusal = refusalOf(control.data, repair, name, state.oldDiskBack)
@@ -51,7 +54,7 @@ export async function confirmAndRun(
     body: [
       // First: what follows may have to be scrolled to.
       command,
-      sentence(`It is run on this machine, without a shell, for at most ${COMMAND_TIME_LIMIT_MS / 1000} s.`),
+      sentence(`This command runs on this machine, without a shell, for at most ${COMMAND_TIME_LIMIT_MS / 1000} s.`),
       sentence(runCondition(name, repair) ?? ''),
       ...(demo === null ? [] : [sentence(`The demo first does the work on ${path} for you.`)]),
     ],
@@ -63,7 +66,7 @@ export async function confirmAndRun(
     const fresh = await services.repairs.keeper.readNow(control, state)
     const now = control.data.repairs.get(repairKey(state))
     if (fresh === null || now === undefined) {
-      return control.notice(`Nothing was run: ${now?.failure ?? 'it could not be read again'}`, 'danger')
+      return control.notice(`Nothing was run: ${now?.failure ?? 'the directory could not be read again'}`, 'danger')
     }
     const late = refusalOf(control.data, fresh, name, now.oldDiskBack)
     if (late !== null) return control.notice(`${late}; nothing was run`, 'danger')

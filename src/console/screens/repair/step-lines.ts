@@ -30,7 +30,7 @@ export function stepLines(step: RepairStep, { reading, runs }: Repair, place: Pl
             'seen',
             `${step.seen} at ${clockText(step.seenAt)}, ${ageText(now.getTime() - step.seenAt.getTime())}`,
           )),
-    ...(step.status === 'unseen' ? labelled('seen', 'not seen from here whether this was done', 'unknown') : []),
+    ...(step.status === 'unseen' ? labelled('seen', 'the cluster does not show whether this was done', 'unknown') : []),
     ...enterText(step, reading, place).flatMap(([text, token]) => labelled('enter', text, token)),
     ...(last === undefined ? [] : labelled('ran', lastRunText(last, now))),
   ]
@@ -55,8 +55,8 @@ function actionText(action: StepAction, place: Place): readonly [text: string, t
 /** What enter does on it here. */
 function enterText(step: RepairStep, reading: Repair['reading'], place: Place): [text: string, token: Token][] {
   if (step.status === 'done' || step.status === 'already') return []
-  if (step.id === 'elect') return step.partitions.length === 0 ? [] : [['opens the plan of exactly these', 'key']]
-  if (step.id === 'gate') return [['shows what keeps it shut', 'key']]
+  if (step.id === 'elect') return step.partitions.length === 0 ? [] : [['opens the plan for these partitions', 'key']]
+  if (step.id === 'gate') return [['lists the partitions that block the start', 'key']]
   if (step.id === 'watch') return [['shows each replica as it returns', 'key']]
   if (step.command === null) return tickText(step)
   const { broker, path, host } = reading
@@ -67,13 +67,13 @@ function enterText(step: RepairStep, reading: Repair['reading'], place: Place): 
     case 'impossible':
       return [[filled.reason, 'warning']]
     case 'command':
-      return [[`runs, after it is confirmed: ${commandText(filled.argv)}`, 'key']]
+      return [[`asks first, then runs: ${commandText(filled.argv)}`, 'key']]
   }
 }
 
 function tickText(step: RepairStep): [text: string, token: Token][] {
   if (!mayTick(step)) return []
-  return [[step.status === 'ticked' ? 'takes back that it is done' : 'ticks it off, once it is done', 'key']]
+  return [[step.status === 'ticked' ? 'undoes the tick' : 'ticks this step off', 'key']]
 }
 
 function lastRunText(run: RunRecord, now: Date): string {

@@ -28,7 +28,7 @@ export async function writeOff(
     expected: text,
     body: [
       ...writeOffCosts(partitions).map((cost): Sentence => ({ sentence: `${cost}.`, token: 'danger' })),
-      { sentence: `Starting broker ${state.broker} with ${state.path} emptied will no longer wait for:` },
+      { sentence: `Broker ${state.broker} may then start with an empty ${state.path}, at the cost of:` },
       ...partitions.map((one): Line => [span('danger', partitionName(one))]),
     ],
   })
