@@ -1,23 +1,40 @@
-import { createCRC32 } from 'hash-wasm'
+// No WebAssembly here: each of its memories reserves 10 GiB of address space, which fails under `ulimit -v`.
 
 /** Castagnoli's polynomial, reflected. */
 const POLYNOMIAL = 0x82f63b78
 
-// WebAssembly: some 600 MB/s, where a table in JavaScript does 350. Compiled once, when this module is loaded.
-const crc = await createCRC32(POLYNOMIAL)
-
-/** CRC-32C, as an unsigned 32 bit number. */
-export function crc32c(bytes: Buffer): number {
-  return crc
-    .init()
-    .update(bytes)
-    .digest('binary')
-    .reduce((value, byte) => value * 256 + byte, 0)
+/** Eight tables of 256 entries ("slicing by 8"): table n holds the remainder of a byte followed by n zero bytes. */
+const TABLES = new Int32Array(8 * 256)
+const entry = (table: number, byte: number): number => TABLES[table * 256 + (byte & 0xff)] ?? 0
+for (let byte = 0; byte < 256; byte += 1) {
+  let remainder = byte
+  for (let bit = 0; bit < 8; bit += 1) remainder = (remainder >>> 1) ^ (remainder & 1 ? POLYNOMIAL : 0)
+  TABLES[byte] = remainder
+}
+for (let index = 256; index < TABLES.length; index += 1) {
+  const shorter = TABLES[index - 256] ?? 0
+  TABLES[index] = (shorter >>> 8) ^ entry(0, shorter)
 }
 
-/** CRC-32C of data too large to hold in memory. It has its own hasher, because others may run between two pieces. */
+/** CRC-32C, as an unsigned 32 bit number. `before`: that of the bytes that precede these. */
+export function crc32c(bytes: Buffer, before = 0): number {
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  const { length } = bytes
+  let crc = ~before
+  let at = 0
+  for (; at + 8 <= length; at += 8) {
+    const low = crc ^ words.getInt32(at, true)
+    const high = words.getInt32(at + 4, true)
+    crc = entry(7, low) ^ entry(6, low >>> 8) ^ entry(5, low >>> 16) ^ entry(4, low >>> 24)
+    crc ^= entry(3, high) ^ entry(2, high >>> 8) ^ entry(1, high >>> 16) ^ entry(0, high >>> 24)
+  }
+  for (; at < length; at += 1) crc = (crc >>> 8) ^ entry(0, crc ^ words.getUint8(at))
+  return ~crc >>> 0
+}
+
+/** CRC-32C of data too large to hold in memory. */
 export async function crc32cOfPieces(pieces: AsyncIterable<Buffer>): Promise<number> {
-  const hasher = (await createCRC32(POLYNOMIAL)).init()
-  for await (const piece of pieces) hasher.update(piece)
-  return Number.parseInt(hasher.digest('hex'), 16)
+  let crc = 0
+  for await (const piece of pieces) crc = crc32c(piece, crc)
+  return crc
 }
