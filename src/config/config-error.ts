@@ -1,3 +1,5 @@
+import { TooLargeError } from '../lib/read-limited.js'
+
 /**
  * Configuration that cannot be used: raised before anything connects. One line for each problem, all problems at once.
  * No line ever holds a secret, the value of a password setting, or the inside of a placeholder.
@@ -17,6 +19,7 @@ export class ConfigError extends Error {
 
 /** The system's own word for why a file could not be used: `does not exist`, `permission denied`. Never the error's text. */
 export function fileFailure(error: unknown): string {
+  if (error instanceof TooLargeError) return error.message
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null
   switch (code) {
     case 'ENOENT':

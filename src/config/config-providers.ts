@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { isAbsolute, join, normalize, resolve, sep } from 'node:path'
+import { LIMITS } from '../lib/limits.js'
+import { readLimitedSync } from '../lib/read-limited.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { type JavaProperties, javaTrim, type PropertyEntry, readJavaProperties } from './java-properties.js'
 import { printable } from './printable.js'
@@ -245,7 +247,7 @@ function allowlist(pattern: string): RegExp | null {
 
 function readBytes(located: string, shown: string): Buffer {
   try {
-    return readFileSync(located)
+    return readLimitedSync(located, LIMITS.propertiesBytes)
   } catch (error) {
     throw new ProviderFailure(`file ${printable(shown)} ${fileFailure(error)}`)
   }

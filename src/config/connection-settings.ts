@@ -1,11 +1,14 @@
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { LIMITS } from '../lib/limits.js'
+import { readLimitedSync } from '../lib/read-limited.js'
+import { standardInput } from '../lib/standard-input.js'
 import { protocolWarning, readServerList } from './bootstrap-servers.js'
 import { clientConfig, invalidValue } from './client-configs.js'
 import { ClientProperties, type Setting } from './client-properties.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { isProviderSetting, type ProviderEnvironment, resolvePlaceholders } from './config-providers.js'
 import type { Endpoint } from './endpoint.js'
+import { isJaasFile, jaasFileWarning } from './jaas-file.js'
 import { type JavaProperties, readJavaProperties } from './java-properties.js'
 import { type LibrdkafkaName, librdkafkaName } from './librdkafka-names.js'
 import { printable } from './printable.js'
@@ -66,7 +69,7 @@ export async function readCommandConfig(
   if (file === '') throw new ConfigError('--command-config: it is empty: leave it out, or name a file')
   let bytes: Buffer
   try {
-    bytes = readFileSync(resolve(environment.workingDirectory, file))
+    bytes = standardInput(file) ?? readLimitedSync(resolve(environment.workingDirectory, file), LIMITS.propertiesBytes)
   } catch (error) {
     throw new ConfigError(`${printable(file)} ${fileFailure(error)} (--command-config)`)
   }
@@ -76,7 +79,8 @@ export async function readCommandConfig(
   const properties = new ClientProperties(file, resolved)
   properties.problems.push(...resolved.problems)
   const leftOver = noteTemplateTexts(properties, content)
-  properties.warnings.push(...content.warnings, ...resolved.warnings)
+  const isJaas = isJaasFile(bytes)
+  properties.warnings.push(...(isJaas ? [jaasFileWarning(file)] : content.warnings), ...resolved.warnings)
   settleForeignLogin(properties)
   const ignored = checkKnown(properties)
   // Also where a placeholder is left: everything that is wrong is to be named at once. The result is then thrown away.
@@ -92,7 +96,8 @@ export async function readCommandConfig(
     security: resolved.unresolved.size > 0 || leftOver ? null : security,
     problems: properties.problems,
     warnings: properties.warnings,
-    ignored,
+    // The keys of a JAAS file are pieces of its text, which may be a password's.
+    ignored: isJaas ? [] : ignored,
   }
 }
 

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { LIMITS } from '../lib/limits.js'
+import { readLimitedSync } from '../lib/read-limited.js'
 import type { ClientProperties } from './client-properties.js'
 import { fileFailure } from './config-error.js'
 import { Secret } from './secret.js'
@@ -177,7 +178,7 @@ function readStoreFile(
   workingDirectory: string,
 ): Buffer | null {
   try {
-    return readFileSync(resolve(workingDirectory, location))
+    return readLimitedSync(resolve(workingDirectory, location), LIMITS.storeBytes)
   } catch (error) {
     properties.problem(key, `${properties.get(key)?.shown ?? ''} ${fileFailure(error)}`)
     return null

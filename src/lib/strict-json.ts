@@ -1,9 +1,8 @@
+import { isUtf8 } from 'node:buffer'
 import { findNodeAtLocation, type JSONPath, parseTree, printParseErrorCode, visit } from 'jsonc-parser'
 import { InputFileError } from './input-file-error.js'
+import { checkJsonLimits } from './json-limits.js'
 import { withQuotedNames } from './unquoted-names.js'
-
-/** Deeper than any file that is meant: guards the recursive parsers below. */
-const MAX_DEPTH = 64
 
 const STRICT = { disallowComments: true, allowTrailingComma: false, allowEmptyContent: false } as const
 
@@ -19,15 +18,26 @@ export interface JsonDocument {
   place(path: JSONPath): string
 }
 
+export interface JsonOptions {
+  /** Names of fields may lack their quotes, which is not JSON. */
+  readonly unquotedNames?: boolean
+  /** The document lists partitions, each once: their number is limited. */
+  readonly listsPartitions?: boolean
+}
+
 /**
  * Reads strict JSON (RFC 8259) from a file's bytes. A UTF-8 byte order mark is fine. Refused, by name: UTF-16, bytes that are
- * not UTF-8, an empty file, comments, trailing commas, duplicate keys, absurd nesting. Values come from JSON.parse, places
+ * not UTF-8, an empty file, comments, trailing commas, duplicate keys, what is beyond LIMITS. Values come from JSON.parse, places
  * from jsonc-parser and only once an error needs them: a plan of 20,000 partitions is not kept as a tree of nodes.
- *
- * @param unquotedNames names of fields may lack their quotes, which is not JSON
  */
-export function readStrictJson(bytes: Uint8Array, file: string, unquotedNames = false): JsonDocument {
-  const decoded = decodeUtf8(bytes, file)
+export function readStrictJson(
+  bytes: Uint8Array,
+  file: string,
+  { unquotedNames = false, listsPartitions = false }: JsonOptions = {},
+): JsonDocument {
+  checkUtf8(bytes, file)
+  checkJsonLimits(bytes, file, listsPartitions)
+  const decoded = new TextDecoder().decode(bytes)
   const { text, originalColumn } = unquotedNames
     ? withQuotedNames(decoded)
     : { text: decoded, originalColumn: asItStands }
@@ -77,46 +87,31 @@ export function isJsonObject(value: unknown): value is Readonly<Record<string, u
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** A text file as this program takes it. UTF-16 and whatever else is not UTF-8: InputFileError. A byte order mark is dropped. */
-function decodeUtf8(bytes: Uint8Array, file: string): string {
+/** A text file as this program takes it. UTF-16 and whatever else is not UTF-8: InputFileError. */
+export function checkUtf8(bytes: Uint8Array, file: string): void {
   // A byte order mark, or every other byte 0 at the start: JSON begins with two ASCII characters (RFC 4627, section 3).
   const [first, second] = bytes
   if ((first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff) || first === 0 || second === 0) {
     throw new InputFileError(`${file}: the file is UTF-16 (or UTF-32), save it as UTF-8`)
   }
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    throw new InputFileError(`${file}: the file is not UTF-8 text, save it as UTF-8`)
-  }
+  if (!isUtf8(bytes)) throw new InputFileError(`${file}: the file is not UTF-8 text, save it as UTF-8`)
 }
 
 /** Throws at the first fault. Returns the paths (as JSON) of numbers that are not plain integers. */
 function checkSyntax(text: string, file: string, originalColumn: OriginalColumn): ReadonlySet<string> {
   const fractions = new Set<string>()
   const keysOfOpenObjects: Map<string, string>[] = []
-  let depth = 0
   const fail = (line: number, character: number, what: string): never => {
     throw new InputFileError(`${file}: line ${line + 1}, column ${originalColumn(line, character) + 1}: ${what}`)
-  }
-  const enter = (line: number, character: number) => {
-    depth += 1
-    if (depth > MAX_DEPTH) fail(line, character, `nested deeper than ${MAX_DEPTH} levels`)
   }
   visit(
     text,
     {
-      onObjectBegin(_offset, _length, line, character) {
-        enter(line, character)
+      onObjectBegin() {
         keysOfOpenObjects.push(new Map())
       },
       onObjectEnd() {
-        depth -= 1
         keysOfOpenObjects.pop()
-      },
-      onArrayBegin: (_offset, _length, line, character) => enter(line, character),
-      onArrayEnd() {
-        depth -= 1
       },
       onObjectProperty(key, _offset, _length, line, character) {
         const keys = keysOfOpenObjects.at(-1)

@@ -14,7 +14,7 @@ export type { Scenario, ScenarioEvent } from './scenario/scenario-schema.js'
  * @throws InputFileError with one line: file, place, what is wrong
  */
 export function parseScenario(bytes: Uint8Array, fileName: string): Scenario {
-  return checkScenario(readStrictJson(bytes, fileName).value, fileName)
+  return checkScenario(readStrictJson(bytes, fileName, { listsPartitions: true }).value, fileName)
 }
 
 /** Checks a scenario that was made by a program rather than read from a file. */

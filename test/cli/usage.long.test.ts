@@ -44,7 +44,7 @@ describe('wrong usage is one line on stderr, exit 2, and says what would be righ
     [['status'], /--bootstrap-server/],
     [['profiles'], /profiles list, profiles show/],
     [['completion', 'csh'], /bash, zsh, fish/],
-    [['replicas', 'orders', '--bootstrap-server', '127.0.0.1:1'], /'orders' is not a TOPIC-PARTITION/],
+    [['replicas', 'orders/0', '--bootstrap-server', '127.0.0.1:1'], /'orders\/0' is not a partition or topic/],
     [['replicas', 'a-1', 'a-1', '--bootstrap-server', '127.0.0.1:1'], /a-1 is named twice/],
     [['replicas', 'a-1', '--all-offline-partitions'], /more than one option/],
     [['replicas', '--bootstrap-server', '127.0.0.1:1'], /no partitions are chosen/],

@@ -1,4 +1,5 @@
 import { partitionName } from '../../cluster/snapshot.js'
+import { inputName } from '../../lib/standard-input.js'
 import type { RecoveryReport } from '../../recovery/apply/outcome.js'
 import { impactLines } from '../../recovery/consumers/impact-lines.js'
 import { type ElectFile, parseElectFile } from '../../recovery/files/elect-file.js'
@@ -19,11 +20,12 @@ import { type Connected, withCluster } from '../tasks/connected.js'
 import { consumersOf } from '../tasks/consumers.js'
 import { electAndReport, refuseElection } from '../tasks/elect.js'
 import { electWhenBetter } from '../tasks/elect-when-better.js'
+import { leadersNamed } from '../tasks/named-partitions.js'
 import { exitOfPlan, type GuidedPlan, planFor, planningOptions, savedPlanFor } from '../tasks/plan.js'
 import { rehearseAndReport } from '../tasks/rehearse.js'
 import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
-import { leadersNamed, noteExtraFields } from '../tasks/selection.js'
+import { noteExtraFields } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
@@ -106,8 +108,8 @@ async function leadersGiven(context: CommandContext, { plan, leader = [] }: Elec
     throw new CliError(EXIT.usage, 'give exactly one of --plan FILE and --leader TOPIC-PARTITION=BROKER (repeatable)')
   }
   if (plan === undefined) return { kind: 'plain', partitions: leadersNamed(leader), extraFields: [] }
-  const file = await parseElectFile(await readInputFile(plan), plan)
-  if (file.kind === 'plain') noteExtraFields(context, plan, file.extraFields)
+  const file = await parseElectFile(await readInputFile(plan), inputName(plan))
+  if (file.kind === 'plain') noteExtraFields(context, inputName(plan), file.extraFields)
   return file
 }
 

@@ -7,6 +7,7 @@ import { importReport } from '../../history/import-report.js'
 import { isEarlier, mergeProgress } from '../../history/merge-progress.js'
 import { mergeRemembered } from '../../history/merge-remembered.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { inputName } from '../../lib/standard-input.js'
 import type { ClusterStore } from '../../recovery/files/cluster-store.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import type { Progress } from '../../recovery/incident/record.js'
@@ -35,9 +36,10 @@ interface Parts {
   readonly runs: readonly RunRecord[]
 }
 
-export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [file = '']) => {
+export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [path = '']) => {
+  const file = inputName(path)
   const { output } = context
-  const exported = parseExport(await readInputFile(file), file)
+  const exported = parseExport(await readInputFile(path), file)
   const { clusterId, exportedAt, by } = exported
   const parts = partsOf(exported, file)
   const candidates = await candidateClusters(context, options)

@@ -1,3 +1,4 @@
+import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { impactLines } from '../../recovery/consumers/impact-lines.js'
 import { viewIsOld } from '../../recovery/diagnosis/reachability.js'
 import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
@@ -12,7 +13,7 @@ import { notePlacement, placementGiven } from '../tasks/placement.js'
 import { exitOfPlanned, planFor } from '../tasks/plan.js'
 import { requestsFor } from '../tasks/requests.js'
 import { writeRunbook } from '../tasks/runbook.js'
-import { selectionOf } from '../tasks/selection.js'
+import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger } from '../tasks/steps-around.js'
 import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
@@ -38,15 +39,19 @@ export interface PlanOptions
 export const plan: CommandHandler<PlanOptions> = async (context, options, args) => {
   const { output, interruption } = context
   const placement = placementGiven(options)
-  const selection = await selectionOf(context, options, args)
-  if (options.output !== undefined) await checkNewFile(options.output)
+  const given = await givenSelection(context, options, args)
+  const isPiped = options.output === STANDARD_STREAM
+  const asJson = output.json || isPiped
+  const file = isPiped ? null : (options.output ?? null)
+  if (file !== null) await checkNewFile(file)
   if (options.outputRunbook !== undefined) await checkNewFile(options.outputRunbook)
   return withCluster(context, options, async (connected) => {
+    const selection = await selectionIn(context, connected, given)
     const planned = await planFor(context, connected, selection, options, { placement })
     const { plan, snapshot, guide } = planned
+    noteAmbiguousNames(context, given, snapshot)
     notePlacement(context, placement, snapshot)
     const all = options.all === true
-    const file = options.output ?? null
     const terms = termsOf(planned, options)
     const requests =
       options.dryRun === true ? await interruption.whileReading(requestsFor(connected, plan, terms)) : null
@@ -58,11 +63,11 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
     if (options.outputRunbook !== undefined) {
       await writeRunbook(context, connected, planned, terms, options, options.outputRunbook)
     }
-    noteReported(output, leftOf(plan).map(skipRemark), all, !output.json)
-    if (output.json) for (const line of termsText(terms)) output.note(line)
-    if (output.json) noteDanger(output, connected, guide)
+    noteReported(output, leftOf(plan).map(skipRemark), all, !asJson)
+    if (asJson) for (const line of termsText(terms)) output.note(line)
+    if (asJson) noteDanger(output, connected, guide)
     const old = viewIsOld(snapshot)
-    if (output.json)
+    if (asJson)
       output.document({
         ...planToJson(plan),
         // Only where it is: else stdout is what stands in the file.

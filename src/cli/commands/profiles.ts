@@ -6,6 +6,7 @@ import { PROFILE_COLOURS, type RepairCommands } from '../../config/profile-schem
 import { maskedProfile, type Profile, Profiles } from '../../config/profiles.js'
 import { parseRepairCommand } from '../../config/repair-command.js'
 import { stateFolders } from '../../config/state-folder.js'
+import { isOneTimeFile } from '../../lib/standard-input.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -82,7 +83,11 @@ export const addProfile: CommandHandler<AddProfileOptions> = async ({ output }, 
   const profiles = saved()
   await profiles.add(profile)
   const { commandConfig } = profile
-  if (commandConfig !== undefined && !existsSync(commandConfig)) {
+  if (commandConfig !== undefined && isOneTimeFile(commandConfig)) {
+    output.note(
+      `warning: ${commandConfig} exists only while this command runs, and a profile keeps only the path. Save the properties to a file, then remove this profile and add it again`,
+    )
+  } else if (commandConfig !== undefined && !existsSync(commandConfig)) {
     output.note(`warning: ${commandConfig} does not exist yet (--command-config)`)
   }
   if (output.json) output.document({ profile: maskedProfile(profile) })

@@ -10,7 +10,7 @@ import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
 import { guideFor } from '../tasks/guide-session.js'
 import { startProgress } from '../tasks/progress.js'
-import { selectionOf } from '../tasks/selection.js'
+import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger } from '../tasks/steps-around.js'
 import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
@@ -29,8 +29,9 @@ export interface ReplicasOptions extends ConnectionOptions, JsonOption, AllOptio
 
 export const replicas: CommandHandler<ReplicasOptions> = async (context, options, args) => {
   const { output } = context
-  const selection = await selectionOf(context, options, args)
+  const given = await givenSelection(context, options, args)
   return withCluster(context, options, async (connected) => {
+    const selection = await selectionIn(context, connected, given)
     const { cluster, name, readOnly, requestTimeoutMs } = connected
     const progress = startProgress(output)
     const compared = await context.interruption
@@ -44,6 +45,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
       .finally(progress.stop)
     noteProblems(output, compared.snapshot.problems)
     const { snapshot } = compared
+    noteAmbiguousNames(context, given, snapshot)
     const known = compared.partitions.map(({ evidence }) => evidence)
     const guide = await context.interruption.whileReading(
       guideFor(connected, { durationMs: options.recoveryDurationMs, snapshot, known }),

@@ -14,6 +14,7 @@ import { CliError, EXIT } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { knownSalvages, noteSalvage } from '../tasks/known-salvages.js'
+import { savedSelectionOf } from '../tasks/named-partitions.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { noteReported } from '../text/noted.js'
 import { failuresIn, findingsText, pendingText, plannedText, producedText } from '../text/produce-text.js'
@@ -30,7 +31,10 @@ export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, Al
 }
 
 /** Produces the saved records again, after a confirmation. */
-export const salvageProduce: CommandHandler<SalvageProduceOptions> = (context, options, folders) =>
+export const salvageProduce: CommandHandler<SalvageProduceOptions> = (context, given, folders) =>
+  produce(context, { ...given, ...savedSelectionOf(given) }, folders)
+
+const produce: CommandHandler<SalvageProduceOptions> = (context, options, folders) =>
   withCluster(context, options, async (connected) => {
     const { output, interruption } = context
     const { cluster, name, readOnly } = connected

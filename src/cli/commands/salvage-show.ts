@@ -14,6 +14,7 @@ import { recordToJson } from '../json/record-json.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { savedSelectionOf } from '../tasks/named-partitions.js'
 import { namesText } from '../text/grouping.js'
 import { recordsText } from '../text/records-text.js'
 import { restText, salvageHeading, savedLogText } from '../text/salvage-text.js'
@@ -33,7 +34,8 @@ const LIMIT = 100
 /** Rows of one table: further ones have a width of their own. */
 const TABLE_ROWS = 1000
 
-export const salvageShow: CommandHandler<SalvageShowOptions> = async (context, options, [folder = '']) => {
+export const salvageShow: CommandHandler<SalvageShowOptions> = async (context, given, [folder = '']) => {
+  const options = { ...given, ...savedSelectionOf(given) }
   const salvage = await openSalvage(folder)
   const partitions = savedPartitions(salvage.manifest, options).filter((one) => filesOf(one, options).length > 0)
   if (partitions.length === 0) {

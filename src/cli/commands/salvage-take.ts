@@ -1,3 +1,4 @@
+import { inputName } from '../../lib/standard-input.js'
 import { parseElectFile } from '../../recovery/files/elect-file.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
@@ -33,11 +34,11 @@ export const salvageTake: CommandHandler<SalvageTakeOptions> = (context, options
 }
 
 async function fromBrokers(context: CommandContext, path: string, options: SalvageTakeOptions): Promise<number> {
-  const file = await parseElectFile(await readInputFile(path), path)
+  const file = await parseElectFile(await readInputFile(path), inputName(path))
   if (file.kind === 'plain') {
     throw new CliError(
       EXIT.usage,
-      `${path}: names leaders alone, and not what they lose: make a plan with kafka-recovery plan`,
+      `${inputName(path)}: names leaders alone, and not what they lose: make a plan with kafka-recovery plan`,
     )
   }
   return withCluster(context, options, async (connected) => {

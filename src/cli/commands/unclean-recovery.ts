@@ -19,7 +19,7 @@ import { notePlacement, placementGiven } from '../tasks/placement.js'
 import { exitOfPlan, exitOfPlanned, type GuidedPlan, planFor } from '../tasks/plan.js'
 import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
-import { selectionOf } from '../tasks/selection.js'
+import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 import { closingLines } from '../text/advice-text.js'
 import { clusterHeading } from '../text/cluster-heading.js'
@@ -54,13 +54,15 @@ export const uncleanRecovery: CommandHandler<UncleanRecoveryOptions> = async (co
     )
   }
   const placement = placementGiven(options)
-  const selection = await selectionOf(context, options, [], { takesNames: false, unquotedNames: true })
+  const given = await givenSelection(context, options, [], { takesNames: false, unquotedNames: true })
   if (file !== undefined) await checkNewFile(file)
   return withCluster(context, options, async (connected) => {
+    const selection = await selectionIn(context, connected, given)
     const planned = await planFor(context, connected, selection, options, {
       readLed: showReplicaInfo === true,
       placement,
     })
+    noteAmbiguousNames(context, given, planned.snapshot)
     notePlacement(context, placement, planned.snapshot)
     if (selection.kind === 'allOffline' && isEmpty(planned.plan)) {
       context.output.note('no offline partition: nothing to do')

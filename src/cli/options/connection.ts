@@ -1,5 +1,5 @@
-import type { Command } from 'commander'
-import { integer, option, repeatable } from './values.js'
+import type { Command, Option } from 'commander'
+import { formerName, integer, option, repeatable } from './values.js'
 
 /** As given on the command line; config/ makes a connection of them. */
 export interface ConnectionOptions {
@@ -25,10 +25,20 @@ export function withAll(command: Command): Command {
   return command.addOption(option('--all', 'list every partition, however many'))
 }
 
+/** kafka-leader-election's name for --command-config. */
+export function adminConfigOption(commandConfig: Option): Option {
+  return formerName('--admin.config <file>', commandConfig)
+}
+
 export function withConnection(command: Command): Command {
+  const commandConfig = option(
+    '--command-config <file>',
+    'Java client properties: security.protocol, sasl.*, ssl.*, ...',
+  )
   return command
     .addOption(option('--bootstrap-server <host:port,...>', 'bootstrap brokers; IPv6 as [::1]:9092'))
-    .addOption(option('--command-config <file>', 'Java client properties: security.protocol, sasl.*, ssl.*, ...'))
+    .addOption(commandConfig)
+    .addOption(adminConfigOption(commandConfig))
     .addOption(option('--profile <profile>', 'a saved cluster (see kafka-recovery profiles)'))
     .addOption(
       option(

@@ -6,7 +6,7 @@ import {
   type Placement,
   type Strategy,
 } from '../../recovery/planning/plan.js'
-import { codesAmong, integer, milliseconds, option, repeatable, repeatableBroker } from './values.js'
+import { codesAmong, integer, milliseconds, option, partitionNumbers, repeatable, repeatableBroker } from './values.js'
 
 export type ElectionMethodOption = 'auto' | 'designated' | 'reorder' | 'unclean'
 
@@ -64,7 +64,13 @@ export const RECOVERY_DEFAULTS = {
   strategy: 'rank',
 } as const satisfies RecoveryOptions
 
-export interface SelectionOptions {
+export interface TopicOptions {
+  /** As typed: each may be a list, and may name partitions. */
+  readonly topic?: readonly string[]
+  readonly partition?: readonly number[]
+}
+
+export interface SelectionOptions extends TopicOptions {
   readonly allOfflinePartitions?: boolean
   readonly pathToJsonFile?: string
 }
@@ -117,5 +123,20 @@ export function acceptOption() {
 export function withSelection(command: Command): Command {
   return command
     .addOption(option('--all-offline-partitions', 'every partition without a leader'))
-    .addOption(option('--path-to-json-file <file>', '{"partitions":[{"topic":"foo","partitions":[0,3]}]}'))
+    .addOption(
+      option(
+        '--path-to-json-file <file>',
+        '{"partitions":[{"topic":"foo","partitions":[0,3]}]}, names, or output of kafka-topics --describe; - is stdin',
+      ),
+    )
+    .addOption(
+      option('--topic <topic>', 'every partition of this topic, or some as orders:0,1; repeatable').argParser(
+        repeatable,
+      ),
+    )
+    .addOption(
+      option('--partition <n>', 'with one --topic: only this partition; repeatable, or a comma list').argParser(
+        partitionNumbers,
+      ),
+    )
 }

@@ -59,13 +59,18 @@ export function repeatableBroker(text: string, before: readonly number[] | undef
   return [...(before ?? []), integer(0, 2_147_483_647)(text)]
 }
 
+/** --partition: a number or a comma list of them; may be given again. */
+export function partitionNumbers(text: string, before: readonly number[] | undefined): number[] {
+  return [...(before ?? []), ...text.split(',').map((word) => integer(0, 2_147_483_647)(word.trim()))]
+}
+
 /** An option; `read` converts its text. Repeated and missing values are handled in programs/given-options.ts. */
 export function option(flags: string, description: string, read: (text: string) => string = String): Option {
   const made = new Option(flags, description)
   return made.required ? made.argParser((text: string) => read(text)) : made
 }
 
-/** A name that a release had for `current`. It sets the same value, and the help does not list it. */
+/** A name that a release, or one of Kafka's tools, had for `current`. It sets the same value, and the help does not list it. */
 export function formerName(flags: string, current: Option): Option {
   const alias = new Option(flags, current.description).hideHelp()
   alias.attributeName = () => current.attributeName()

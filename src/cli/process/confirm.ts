@@ -4,6 +4,7 @@ import { terminalText } from '../../text/terminal-text.js'
 import { isTyped } from '../../text/wording.js'
 import type { CommandContext } from './context.js'
 import { CliError, EXIT, InterruptedError } from './exit.js'
+import { openKeyboard } from './keyboard.js'
 
 /**
  * Lets a person confirm a write by typing `phrase` exactly. Without a terminal nothing prompts: refused. `yes`: confirmed
@@ -38,7 +39,8 @@ function mismatch(answer: string, phrase: string): CliError {
 
 /** One line from the terminal; empty at the end of the input. */
 export async function ask({ interruption }: CommandContext, question: string): Promise<string> {
-  const lines = createInterface({ input: process.stdin, output: process.stderr })
+  const keyboard = openKeyboard()
+  const lines = createInterface({ input: keyboard.input, output: process.stderr })
   // readline takes ctrl-c for itself while it asks.
   lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'))
   try {
@@ -53,5 +55,6 @@ export async function ask({ interruption }: CommandContext, question: string): P
     throw new CliError(error.exit, `${error.message} before it was confirmed: nothing was sent`)
   } finally {
     lines.close()
+    keyboard.close()
   }
 }

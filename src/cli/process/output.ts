@@ -1,6 +1,7 @@
 import type { Writable } from 'node:stream'
 import { terminalJson, terminalText } from '../../text/terminal-text.js'
 import { exitOfError, messageOf } from './exit.js'
+import { hasKeyboard } from './keyboard.js'
 import { isCommand, lookOf, plainText, type TextLine } from './lines.js'
 import { wrapLine } from './wrap.js'
 
@@ -14,7 +15,7 @@ export interface Output {
   readonly columns: number | null
   /** Width of the terminal that stderr is, where progress bars may be drawn; null: it is none. */
   readonly stderrColumns: number | null
-  /** Someone sits there and can answer: stdin and stderr are terminals. */
+  /** Someone sits there and can answer: stderr is a terminal, and there is a keyboard. */
   readonly canAsk: boolean
   /** Lines of data, in text form. */
   text(lines: Iterable<TextLine>): void
@@ -77,7 +78,9 @@ export function processOutput(json: boolean, { stdout, stderr }: OutputStreams):
     get stderrColumns() {
       return widthOf(stderr)
     },
-    canAsk: process.stdin.isTTY === true && stderr.isTTY === true,
+    get canAsk() {
+      return stderr.isTTY === true && hasKeyboard()
+    },
     text(lines) {
       let block = ''
       const width = widthOf(stdout)

@@ -1,6 +1,9 @@
 import type { Command, Option } from 'commander'
 import { CliError, EXIT } from '../process/exit.js'
 
+/** Options that were typed with a value. Two names can share one value, and a message names the one that was typed. */
+const typed = new WeakSet<Option>()
+
 /**
  * Keeps every option of a command from dropping a value. On its own, Commander lets the last value win, and takes a
  * following option for a missing value: `--prefer-rack --dry-run` would elect.
@@ -10,6 +13,7 @@ export function keepEveryValue(command: Command): void {
     const parse = option.parseArg?.bind(option)
     option.argParser((text: string): unknown => {
       refuseOptionAsValue(command, option, text)
+      typed.add(option)
       const value: unknown = parse === undefined ? text : parse<unknown>(text, undefined)
       return combined(option, givenValue(command, option), value)
     })
@@ -24,7 +28,7 @@ export function takeOptionsBefore(command: Command): void {
   for (let outer = command.parent; outer !== null; outer = outer.parent) {
     for (const option of outer.options) {
       const before = givenValue(outer, option)
-      if (before === undefined) continue
+      if (before === undefined || (option.required && !typed.has(option))) continue
       if (!command.options.some(({ long }) => long === option.long)) {
         throw new CliError(
           EXIT.usage,

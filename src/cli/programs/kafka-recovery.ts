@@ -3,7 +3,7 @@ import { packageVersion } from '../../folders/package-version.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
 import type { ConsoleOptions } from '../commands/console.js'
-import { withAll, withConnection, withJson } from '../options/connection.js'
+import { adminConfigOption, withAll, withConnection, withJson } from '../options/connection.js'
 import {
   acceptOption,
   consumersOption,
@@ -88,7 +88,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   run(
     withPlacement(withRecovery(withAll(withJson(withConnection(withSelection(program.command('plan')))))))
       .description('choose leaders for the chosen partitions; sends nothing that writes')
-      .addOption(option('--output <file>', 'write the plan to this new file (for elect --plan)'))
+      .addOption(option('--output <file>', 'write the plan to this new file (for elect --plan); - is stdout'))
       .addOption(consumersOption())
       .addOption(option('--output-runbook <dir>', "write it as commands for Kafka's own tools, into this new folder"))
       .addArgument(partitions()),
@@ -97,7 +97,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   run(
     withSalvageBefore(withRecovery(withAll(withJson(withConnection(program.command('elect'))))))
       .description('apply a plan: elect its leaders')
-      .addOption(option('--plan <file>', "a plan, or KIP-1275's plain file of designated leaders"))
+      .addOption(option('--plan <file>', "a plan, or KIP-1275's plain file of designated leaders; - is stdin"))
       .addOption(
         option('--leader <topic-partition=broker>', 'a leader chosen by hand, instead of a file; repeatable').argParser(
           repeatable,
@@ -254,6 +254,7 @@ type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Option
 
 function profiles(group: Command, run: Run): void {
   const profile = () => new Argument('<profile>', 'its name')
+  const commandConfig = option('--command-config <file>', 'path of the properties file; only the path is saved')
   run(
     withJson(group.command('list')).description('all saved clusters'),
     async () => (await import('../commands/profiles.js')).listProfiles,
@@ -267,7 +268,8 @@ function profiles(group: Command, run: Run): void {
       .description('save a cluster')
       .addArgument(new Argument('<name>', 'a new name'))
       .addOption(option('--bootstrap-server <host:port,...>', 'bootstrap brokers'))
-      .addOption(option('--command-config <file>', 'path of the properties file; only the path is saved'))
+      .addOption(commandConfig)
+      .addOption(adminConfigOption(commandConfig))
       .addOption(option('--label <text>', 'shown instead of the name'))
       .addOption(option('--color <color>', 'shown with the name'))
       .addOption(option('--read-only', 'refuse every writing request'))
@@ -296,7 +298,7 @@ function controlHelp(): string {
 }
 
 function partitions(): Argument {
-  return new Argument('[topic-partition...]', 'for instance orders-0')
+  return new Argument('[topic-partition...]', 'orders-0, orders:0,1 or a whole topic; comma lists; - is stdin')
 }
 
 function visibleCommands(program: Command): readonly Command[] {

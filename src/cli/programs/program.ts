@@ -3,6 +3,7 @@ import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { keepEveryValue, takeOptionsBefore } from './given-options.js'
 import { ignoredOptionWarnings } from './ignored-options.js'
+import { takeStandardInput } from './piped-input.js'
 
 /** Parses and runs. Usage errors come out as a CliError with exit 2, in one line; help has been printed and is 0. */
 export async function runProgram(
@@ -14,9 +15,10 @@ export async function runProgram(
   const program = build(context, (code) => {
     exit = code
   })
-  program.hook('preAction', (_program, command) => {
+  program.hook('preAction', async (_program, command) => {
     takeOptionsBefore(command)
     for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
+    await takeStandardInput(context, command)
   })
   for (const command of allCommands(program)) {
     keepEveryValue(command)

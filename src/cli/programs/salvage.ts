@@ -1,14 +1,13 @@
 import type { Command } from 'commander'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { withSalvageLimits } from '../options/salvage.js'
-import { integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
+import { integer, milliseconds, option, partitionNumbers, repeatable, topicName } from '../options/values.js'
 import type { CommandHandler } from '../process/context.js'
 
 type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
 
 const OFFSET = integer(0, 999_999_999_999_999)
 const ID = integer(0, 2_147_483_647)
-const repeatableId = (text: string, before: readonly number[] | undefined) => [...(before ?? []), ID(text)]
 
 /** `kafka-recovery salvage ...`: records that an election cuts. */
 export function salvageCommands(group: Command, run: Run): void {
@@ -61,5 +60,5 @@ export function salvageCommands(group: Command, run: Run): void {
 function withSaved(command: Command): Command {
   return command
     .addOption(option('--topic <topic>', 'only of this topic; repeatable').argParser(repeatable))
-    .addOption(option('--partition <n>', 'only of this partition; repeatable').argParser(repeatableId))
+    .addOption(option('--partition <n>', 'only of this partition; repeatable').argParser(partitionNumbers))
 }

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path'
 import type { Cluster } from '../../cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../cluster/connect.js'
 import { NoBrokerReachableError } from '../../cluster/connections.js'
@@ -7,6 +6,7 @@ import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import { type Endpoint, endpointText } from '../../config/endpoint.js'
 import type { RepairCommands } from '../../config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../config/resolve-connection.js'
+import { absoluteInput } from '../../lib/standard-input.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
 import { serversToAdd, type ToolConnection } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
@@ -176,7 +176,7 @@ async function connect(
       get servers(): string {
         return [...given, ...added].join(',')
       },
-      commandConfig: commandConfig === undefined ? null : resolve(commandConfig),
+      commandConfig: commandConfig === undefined ? null : absoluteInput(commandConfig),
     },
     connection:
       bootstrapServer === undefined

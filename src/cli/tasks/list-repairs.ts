@@ -16,7 +16,7 @@ import { counted, numberText } from '../text/words.js'
 import { withCluster } from './connected.js'
 import { guidePortsOf } from './guide-session.js'
 import { seenFolder } from './journals.js'
-import { partitionsNamed } from './selection.js'
+import { partitionsNamed } from './named-partitions.js'
 
 /** `repair --broker N` without a directory: all of that broker that failed, each with its gate, for one start brings all of them back. */
 export function listRepairs(context: CommandContext, options: RepairGiven): Promise<number> {

@@ -1,6 +1,7 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { makeFolder } from '../../folders/make-folder.js'
+import { absoluteInput, isOneTimeFile } from '../../lib/standard-input.js'
 import { admittedPlan, missingAcknowledgements, withoutPendingMoves } from '../../recovery/confirm/election-policy.js'
 import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
 import { noteDisksOfRunbook } from '../../recovery/missing-brokers/unread-disks-memory.js'
@@ -55,6 +56,12 @@ export async function writeRunbook(
   if (problem !== null) output.note(`warning: ${problem}`)
   const left = plan.skipped.length === 0 ? '' : `; ${counted(plan.skipped.length, 'partition')} not in it: it says why`
   output.note(`written: ${join(folder, 'runbook.sh')}, ${counted(plan.partitions.length, 'partition')}${left}`)
+  const { commandConfig } = connected.tools
+  if (commandConfig !== null && isOneTimeFile(commandConfig)) {
+    output.note(
+      `warning: the runbook names ${commandConfig}, which exists only while this command runs. Save the properties to a file and write the runbook again`,
+    )
+  }
   if ((connected.connection.brokerEndpoint ?? []).length > 0) {
     output.note(
       "warning: Kafka's tools do not know --broker-endpoint: run it where brokers are reached at their own addresses",
@@ -79,7 +86,7 @@ function commandIn(folder: string, options: ConnectionOptions): RecoveryCommand 
   return {
     program: startedAs('kafka-recovery', process.argv[1], { cwd: folder }),
     connection: connectionWords(
-      commandConfig === undefined ? options : { ...options, commandConfig: resolve(commandConfig) },
+      commandConfig === undefined ? options : { ...options, commandConfig: absoluteInput(commandConfig) },
     ),
   }
 }

@@ -1,11 +1,37 @@
 import { stat } from 'node:fs/promises'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { LIMITS } from '../../lib/limits.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { parseScenario, type Scenario } from '../../simulator/scenario.js'
 import { listNamedScenarios, loadNamedScenario } from '../../simulator/scenarios/named.js'
+import { count } from '../../text/wording.js'
 
 /** A scenario file, checked before anything starts. Throws InputFileError: one line with the place. */
 async function readScenarioFile(file: string): Promise<Scenario> {
-  return parseScenario(await readInputFile(file), file)
+  const scenario = parseScenario(await readInputFile(file), file)
+  refuseTooLarge(scenario, file)
+  return scenario
+}
+
+/** A few lines can ask for a cluster that takes minutes to generate, and all memory. */
+function refuseTooLarge({ brokers, topics }: Scenario, file: string): void {
+  let partitions = 0
+  let replicas = 0
+  for (const topic of topics) {
+    partitions += topic.partitionCount ?? topic.partitions?.length ?? 0
+    replicas += (topic.partitionCount ?? 0) * (topic.replicationFactor ?? 1)
+  }
+  const totals = [
+    ['brokers', brokers.length, LIMITS.scenarioBrokers],
+    ['partitions', partitions, LIMITS.partitions],
+    ['replicas', replicas, LIMITS.scenarioReplicas],
+  ] as const
+  for (const [what, total, limit] of totals) {
+    if (total <= limit) continue
+    throw new InputFileError(
+      `${file}: has ${count(total)} ${what}, and the limit is ${count(limit)}: make the scenario smaller`,
+    )
+  }
 }
 
 /** A name that comes with the program (`demo --list`); else a file. Throws as readScenarioFile, or names the scenarios there are. */

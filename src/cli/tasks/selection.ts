@@ -1,108 +1,123 @@
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
-import { isTopicName } from '../../cluster/topic-name.js'
+import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import { freeName } from '../../folders/free-name.js'
+import { inputName, STANDARD_STREAM } from '../../lib/standard-input.js'
 import { readInputFile } from '../../recovery/files/input-file.js'
 import { parsePartitionFile } from '../../recovery/files/partition-file.js'
+import { parsePartitionList } from '../../recovery/files/partition-list.js'
+import { isPartition, type PartitionName } from '../../recovery/files/partition-names.js'
 import type { Selection } from '../../recovery/use-cases/select-partitions.js'
+import { counted } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { SelectionOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { runLines } from '../text/command-line.js'
+import type { Connected } from './connected.js'
+import { namedOnCommandLine } from './named-partitions.js'
+
+/** What a command line chooses. The partitions of a whole topic are known only once the cluster is read. */
+export type GivenSelection = 'allOffline' | readonly PartitionName[]
 
 /**
- * The partitions that a command line names: exactly one of --all-offline-partitions, --path-to-json-file and, where `named`
- * are given, TOPIC-PARTITION arguments. Reads the file, so nothing is sent when that is malformed.
+ * Takes exactly one of --all-offline-partitions, a file, and names (arguments and --topic). Reads the file, so nothing
+ * is sent when that is malformed. The argument `-` is the file stdin.
  */
-export async function selectionOf(
+export async function givenSelection(
   context: CommandContext,
   options: SelectionOptions & ConnectionOptions,
-  named: readonly string[],
+  args: readonly string[],
   { takesNames = true, unquotedNames = false } = {},
-): Promise<Selection> {
-  const ways = [options.allOfflinePartitions === true, options.pathToJsonFile !== undefined, named.length > 0]
-  if (ways.filter(Boolean).length !== 1) {
-    const choice = `--all-offline-partitions${takesNames ? ',' : ' or'} --path-to-json-file${takesNames ? ' or TOPIC-PARTITION ...' : ''}`
-    const fault = ways.some(Boolean) ? 'partitions are chosen by more than one option' : 'no partitions are chosen'
+): Promise<GivenSelection> {
+  const words = args.filter((word) => word !== STANDARD_STREAM)
+  const files = [options.pathToJsonFile ?? [], args.filter((word) => word === STANDARD_STREAM)].flat()
+  const hasNames = words.length > 0 || options.topic !== undefined || options.partition !== undefined
+  const ways = files.length + Number(hasNames) + Number(options.allOfflinePartitions === true)
+  if (ways !== 1) {
+    const choice = `--all-offline-partitions, --path-to-json-file${takesNames ? ', --topic or TOPIC-PARTITION ...' : ' or --topic'}`
+    const fault = ways > 0 ? 'partitions are chosen by more than one option' : 'no partitions are chosen'
     throw new CliError(EXIT.usage, `${fault}: give exactly one of ${choice}`)
   }
-  if (options.allOfflinePartitions === true) return { kind: 'allOffline' }
-  if (options.pathToJsonFile === undefined) return { kind: 'named', partitions: namedPartitions(named) }
+  const [path] = files
+  if (path !== undefined) return namedInFile(context, options, path, unquotedNames)
+  return hasNames ? namedOnCommandLine(words, options) : 'allOffline'
+}
 
-  const file = options.pathToJsonFile
-  const { partitions, extraFields } = parsePartitionFile(await readInputFile(file), file, unquotedNames)
+async function namedInFile(
+  context: CommandContext,
+  options: ConnectionOptions,
+  path: string,
+  unquotedNames: boolean,
+): Promise<readonly PartitionName[]> {
+  const { output } = context
+  const bytes = await readInputFile(path)
+  const file = inputName(path)
+  const list = parsePartitionList(bytes, file)
+  if (list !== null) {
+    const { names, ignoredLines } = list
+    if (ignoredLines.length > 0) {
+      const lines = `${counted(ignoredLines.length, 'line')} without a partition (${firstOf(ignoredLines)})`
+      output.note(`warning: ${file}: ignored ${lines}`)
+    }
+    return names
+  }
+  const { partitions, extraFields } = parsePartitionFile(bytes, file, unquotedNames)
   noteExtraFields(context, file, extraFields)
   if (partitions.some(({ designatedLeader }) => designatedLeader !== null)) {
-    context.output.note(
-      `warning: ${file}: designatedLeader is ignored here, leaders are chosen by rank; to elect these:`,
-    )
-    for (const line of runLines(
-      options,
-      ['elect', '--plan', file, '--salvage', freeName('saved')],
-      context.output.stderrColumns,
-    )) {
-      context.output.note(line)
-    }
+    output.note(`warning: ${file}: designatedLeader is ignored here, leaders are chosen by rank; to elect these:`)
+    const words = ['elect', '--plan', path, '--salvage', freeName('saved')]
+    for (const line of runLines(options, words, output.stderrColumns)) output.note(line)
   }
-  return { kind: 'named', partitions }
-}
-
-/** A line on a terminal, not a list. */
-const FIELDS_NAMED = 20
-
-export function noteExtraFields({ output }: CommandContext, file: string, fields: readonly string[]): void {
-  if (fields.length === 0) return
-  const more = fields.length > FIELDS_NAMED ? ` and ${fields.length - FIELDS_NAMED} more` : ''
-  output.note(
-    `warning: ${file}: fields that mean nothing here are ignored: ${fields.slice(0, FIELDS_NAMED).join(', ')}${more}`,
-  )
-}
-
-/** TOPIC-PARTITION, split at the last dash, for topic names have dashes too. */
-function namedPartitions(args: readonly string[]): TopicPartition[] {
-  const partitions = args.map((argument) => {
-    const named = partitionNamed(argument)
-    if (named !== null) return named
-    throw new CliError(EXIT.usage, `'${argument}' is not a TOPIC-PARTITION (for instance orders-0)`)
-  })
-  refuseTwice(partitions)
   return partitions
 }
 
-/** Names of partitions that an option gives, each checked; `option` as messages name it. */
-export function partitionsNamed(args: readonly string[], option: string): string[] {
-  return args.map((argument) => {
-    const named = partitionNamed(argument)
-    if (named !== null) return partitionName(named)
-    throw new CliError(EXIT.usage, `${option}: '${argument}' is not a TOPIC-PARTITION (for instance orders-0)`)
-  })
-}
-
-/** TOPIC-PARTITION=BROKER, each a leader chosen by hand. */
-export function leadersNamed(args: readonly string[]): (TopicPartition & { readonly designatedLeader: number })[] {
-  const leaders = args.map((argument) => {
-    const [, name = '', broker] = /^(.*)=(\d{1,10})$/.exec(argument) ?? []
-    const named = partitionNamed(name)
-    const designatedLeader = Number(broker)
-    if (named !== null && designatedLeader <= MAX_ID) return { ...named, designatedLeader }
-    throw new CliError(EXIT.usage, `--leader: '${argument}' is not a TOPIC-PARTITION=BROKER (for instance orders-0=2)`)
-  })
-  refuseTwice(leaders)
-  return leaders
-}
-
-const MAX_ID = 2_147_483_647
-
-function partitionNamed(name: string): TopicPartition | null {
-  const [, topic, number] = /^(.*)-(\d{1,10})$/.exec(name) ?? []
-  const partition = Number(number)
-  return topic === undefined || !isTopicName(topic) || !(partition <= MAX_ID) ? null : { topic, partition }
-}
-
-function refuseTwice(partitions: readonly TopicPartition[]): void {
-  const seen = new Set<string>()
-  for (const name of partitions.map(partitionName)) {
-    if (seen.has(name)) throw new CliError(EXIT.usage, `${name} is named twice, name each partition once`)
-    seen.add(name)
+/**
+ * Replaces each whole topic by its partitions. That takes a read of the metadata, which other selections do without.
+ * @throws CliError (exit 1) if the cluster has no such topic: the rest alone is not what was asked for
+ */
+export async function selectionIn(
+  { interruption }: CommandContext,
+  { cluster }: Connected,
+  given: GivenSelection,
+): Promise<Selection> {
+  if (given === 'allOffline') return { kind: 'allOffline' }
+  const named = given.filter(isPartition)
+  const topics = new Set(given.filter((name) => !isPartition(name)).map(({ topic }) => topic))
+  if (topics.size === 0) return { kind: 'named', partitions: named }
+  const snapshot = await interruption.whileReading(
+    cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false }),
+  )
+  const found = snapshot.partitions.filter(({ topic }) => topics.has(topic))
+  for (const { topic } of found) topics.delete(topic)
+  if (topics.size > 0) {
+    throw new CliError(
+      EXIT.failed,
+      `the cluster has no topic ${firstOf([...topics])}, or does not show it to this user: check the name, and DESCRIBE on the topic`,
+    )
   }
+  return { kind: 'named', partitions: [...named, ...found] }
+}
+
+/** Warns where a name such as `events-2024` was read as a partition, and the cluster has a topic of that name. */
+export function noteAmbiguousNames({ output }: CommandContext, given: GivenSelection, snapshot: ClusterSnapshot): void {
+  if (given === 'allOffline') return
+  const topics = new Set(snapshot.partitions.map(({ topic }) => topic))
+  const ambiguous = given.filter(({ asTopic }) => asTopic !== undefined && topics.has(asTopic))
+  for (const { topic, partition, asTopic } of ambiguous.slice(0, NAMED)) {
+    output.note(
+      `warning: ${asTopic} is read as partition ${partition} of topic ${topic}, but is also the name of a topic. Write --topic ${asTopic} for that topic, or ${topic}:${partition} for the partition`,
+    )
+  }
+  if (ambiguous.length > NAMED)
+    output.note(`warning: the same holds for ${counted(ambiguous.length - NAMED, 'more name')}`)
+}
+
+export function noteExtraFields({ output }: CommandContext, file: string, fields: readonly string[]): void {
+  if (fields.length > 0) output.note(`warning: ${file}: fields that mean nothing here are ignored: ${firstOf(fields)}`)
+}
+
+/** Maximum items that a message names. */
+const NAMED = 20
+
+function firstOf(items: readonly (string | number)[]): string {
+  return items.slice(0, NAMED).join(', ') + (items.length > NAMED ? ` and ${items.length - NAMED} more` : '')
 }

@@ -40,9 +40,11 @@ export function afterPlan(
 ): NextStep[] {
   if (!isDue(plan, advice)) return []
   if (file !== null) return [electing(file, plan, options)]
-  const { allOfflinePartitions, pathToJsonFile } = selection.options
+  const { allOfflinePartitions, pathToJsonFile, topic = [], partition } = selection.options
   const chosen = [
     ...selection.names,
+    ...topic.flatMap((text) => ['--topic', text]),
+    ...(partition === undefined ? [] : ['--partition', partition.join(',')]),
     ...(allOfflinePartitions === true ? ['--all-offline-partitions'] : []),
     ...(pathToJsonFile === undefined ? [] : ['--path-to-json-file', pathToJsonFile]),
   ]

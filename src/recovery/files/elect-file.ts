@@ -14,7 +14,7 @@ export type ElectFile =
 
 /** Reads a file for `elect --plan`; InputFileError for what is malformed. A planId makes it a plan. */
 export function parseElectFile(bytes: Uint8Array, file: string): Promise<ElectFile> {
-  return electFileOf(readStrictJson(bytes, file))
+  return electFileOf(readStrictJson(bytes, file, { listsPartitions: true }))
 }
 
 async function electFileOf(document: JsonDocument): Promise<ElectFile> {

@@ -2,9 +2,7 @@ import type { JSONPath } from 'jsonc-parser'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { isTopicName } from '../../cluster/topic-name.js'
 import { isJsonObject, type JsonDocument, pathText, readStrictJson, valueText } from '../../lib/strict-json.js'
-
-/** Kafka's ids are int32. */
-const MAX_ID = 2_147_483_647
+import { MAX_ID } from './partition-names.js'
 
 /** Fields of Kafka's own files (kafka-reassign-partitions) that mean nothing here: passed over in silence. */
 const SILENTLY_IGNORED: ReadonlySet<string> = new Set(['version', 'replicas', 'log_dirs'])
@@ -33,7 +31,7 @@ export interface PartitionFile {
  * @param unquotedNames as in KIP-1275's own example: `topic: "foo"`
  */
 export function parsePartitionFile(bytes: Uint8Array, file: string, unquotedNames = false): PartitionFile {
-  return partitionsOf(readStrictJson(bytes, file, unquotedNames))
+  return partitionsOf(readStrictJson(bytes, file, { unquotedNames, listsPartitions: true }))
 }
 
 /** The same, of a document that was read already. */

@@ -1,0 +1,25 @@
+import { closeSync, openSync } from 'node:fs'
+import { ReadStream } from 'node:tty'
+import { standardInput } from '../../lib/standard-input.js'
+
+// Answers come from stdin. Once stdin has carried a file (`elect --plan -`), they come from the terminal itself: what
+// is piped in never answers a question, and a pipe is no reason to skip the confirmation.
+
+const TERMINAL = '/dev/tty'
+
+export function hasKeyboard(): boolean {
+  if (standardInput() === null) return process.stdin.isTTY === true
+  try {
+    closeSync(openSync(TERMINAL, 'r'))
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** The caller closes it after the answer. */
+export function openKeyboard(): { readonly input: NodeJS.ReadableStream; close(): void } {
+  if (standardInput() === null) return { input: process.stdin, close(): void {} }
+  const input = new ReadStream(openSync(TERMINAL, 'r'))
+  return { input, close: () => input.destroy() }
+}

@@ -1,0 +1,47 @@
+import { fstatSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { InputFileError } from './input-file-error.js'
+import { LIMITS, tooLargeText } from './limits.js'
+
+/** The file name that stands for stdin, or for stdout where a file is written. */
+export const STANDARD_STREAM = '-'
+
+let contents: Buffer | null = null
+
+/**
+ * Reads stdin to its end and keeps it for `standardInput`: a command may read its properties more than once.
+ * @throws InputFileError beyond `limitBytes`
+ */
+export async function loadStandardInput(limitBytes: number): Promise<void> {
+  const found = fstatSync(0)
+  const limit = found.isFile() ? limitBytes : Math.min(limitBytes, LIMITS.streamBytes)
+  const pieces: Buffer[] = []
+  // A file that is too large is refused at its first piece.
+  let size = found.isFile() && found.size > limit ? found.size : 0
+  for await (const piece of process.stdin as AsyncIterable<Buffer>) {
+    size += piece.length
+    if (size > limit) throw new InputFileError(`stdin: ${tooLargeText(limit, !found.isFile())}`)
+    pieces.push(piece)
+  }
+  contents = Buffer.concat(pieces)
+}
+
+/** What stdin held, if `path` names it and the command line has given it this use. */
+export function standardInput(path: string = STANDARD_STREAM): Buffer | null {
+  return path === STANDARD_STREAM ? contents : null
+}
+
+/** How messages name an input. */
+export function inputName(path: string): string {
+  return standardInput(path) === null ? path : 'stdin'
+}
+
+/** A path that holds in any folder, and for Kafka's tools, which do not know `-`. */
+export function absoluteInput(path: string): string {
+  return path === STANDARD_STREAM ? '/dev/stdin' : resolve(path)
+}
+
+/** Whether only this process can read an absolute path: stdin, or the `<(command)` of a shell. */
+export function isOneTimeFile(path: string): boolean {
+  return /^\/(dev\/stdin|(dev|proc\/(self|\d+))\/fd\/\d+)$/.test(path)
+}
