@@ -20,10 +20,13 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   const [earlier, later] = isImportLater ? [local, imported] : [imported, local]
   // An earlier copy of the local record still lists the settings that were restored since.
   const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
+  const truncatedBrokers = unite(local.truncatedBrokers ?? [], imported.truncatedBrokers ?? []).sort((a, b) => a - b)
+  const isReadBy = (reader: Progress, broker: number): boolean =>
+    hasReadDisk(reader, broker) && !truncatedBrokers.includes(broker)
   const stillUnread = (ours: readonly number[], theirs: readonly number[]): number[] =>
     unite(
-      ours.filter((broker) => theirs.includes(broker) || !hasReadDisk(imported, broker)),
-      theirs.filter((broker) => !hasReadDisk(local, broker)),
+      ours.filter((broker) => theirs.includes(broker) || !isReadBy(imported, broker)),
+      theirs.filter((broker) => !isReadBy(local, broker)),
     )
   return {
     ...earlier,
@@ -52,6 +55,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       }),
     ),
     unreadBrokers: stillUnread(local.unreadBrokers, imported.unreadBrokers).sort((a, b) => a - b),
+    ...(truncatedBrokers.length === 0 ? {} : { truncatedBrokers }),
     settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
     timeline,
   }

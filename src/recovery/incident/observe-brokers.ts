@@ -5,10 +5,11 @@ import {
   lastLeader,
   partitionName,
 } from '../../cluster/snapshot.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
+
 import type { AlarmCode } from '../missing-brokers/alarm.js'
-import { type Declaration, declaredBrokers } from '../missing-brokers/declarations.js'
-import type { FailedDir, Incident, Progress, TimelineEntry } from './record.js'
+import type { Declaration } from '../missing-brokers/declarations.js'
+import { type FailedDir, type Incident, isSameDir, type Progress, type TimelineEntry } from './record.js'
+import { unreadBrokersOf } from './unread-brokers.js'
 import type { ClusterView } from './view.js'
 
 /** A broker that stops within this time after a step asked for it was stopped for that step. ms */
@@ -24,13 +25,16 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
   const { snapshot } = view
   const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   const finished = finishedStep(progress, states, at)
-  const stopped = finished?.kind === 'stop' ? finished.broker : null
+  const stopped = finished?.kind === 'stop' ? finished.broker : restarting(progress, states)
   const failedDirs = failedDirsOf(progress.failedDirs, snapshot, states)
   const isFailed = (broker: number, path: string | null): boolean =>
     failedDirs.some((dir) => dir.broker === broker && (path === null || dir.path === path))
   const declarations = (remembered.declarations ?? []).map((fact) =>
     advance(fact, view, states.get(fact.broker) ?? 'down', fact.broker === stopped, isFailed(fact.broker, fact.logDir)),
   )
+  const ranUnseen = declarations
+    .filter(({ phase }, index) => phase === 'past' && remembered.declarations?.[index]?.phase === 'down')
+    .map(({ broker }) => broker)
   if (stopped !== null) {
     const lastLed = ledLastBy(stopped, view)
     declarations.push({
@@ -46,25 +50,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
   }
   const isUnavailable = (broker: number): boolean => states.get(broker) !== 'up' || isFailed(broker, null)
   const disks = progress.disks.filter(({ broker }) => isUnavailable(broker))
-  const newlyAway = snapshot.brokers.filter(({ id, state }) => {
-    const before = progress.brokers.find((broker) => broker.id === id)?.state
-    return (
-      state === 'down' && before !== 'down' && !declarations.some((fact) => fact.broker === id && fact.by === 'stop')
-    )
-  })
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
-  const unread = [...newlyAway.map(({ id }) => id), ...newlyFailed.map(({ broker }) => broker)].filter((id) =>
-    snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
-  )
-  // A broker that has just come back with its data, and follows no other leader, has had nothing cut.
-  const isBackWhole = (id: number): boolean =>
-    !isUnavailable(id) &&
-    progress.brokers.some((broker) => broker.id === id && broker.state === 'down') &&
-    !declaredBrokers(declarations).emptied.has(id) &&
-    snapshot.partitions.every((state) => {
-      const wasOffline = (): boolean => findPartition(progress.partitions, state)?.state?.leader === null
-      return !state.replicas.includes(id) || state.leader === null || (state.leader === id && wasOffline())
-    })
   const entries: TimelineEntry[] = [
     ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
     ...snapshot.brokers.flatMap(({ id, state }) => {
@@ -85,9 +71,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
       brokers: view.isLive ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
-      unreadBrokers: [...new Set([...progress.unreadBrokers.filter((id) => !isBackWhole(id)), ...unread])].sort(
-        (a, b) => a - b,
-      ),
+      ...unreadBrokersOf(progress, snapshot, { failedDirs, declarations, ranUnseen }),
       silent: silentBrokers(progress, view, at),
       asked: finished === null ? progress.asked : null,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
@@ -113,6 +97,12 @@ function finishedStep(
   const state = states.get(asked.step.broker)
   if (asked.step.kind === 'start') return state === 'up' ? asked.step : null
   return !isCountedOn(state) && at.getTime() - asked.at.getTime() < ASKED_FOR_MS ? asked.step : null
+}
+
+/** The fenced broker that the operator was asked to start, while its restart has it down. */
+function restarting({ asked, brokers }: Progress, states: ReadonlyMap<number, BrokerState>): number | null {
+  const broker = brokers.find(({ id }) => asked?.step.kind === 'start' && id === asked.step.broker)
+  return broker?.state === 'fenced' && states.get(broker.id) === 'down' ? broker.id : null
 }
 
 function advance(
@@ -158,10 +148,6 @@ function stillDown(fact: Declaration, view: ClusterView): Declaration {
     return epoch === undefined || led.leaderEpoch >= epoch + EPOCHS_OF_A_LEADERSHIP
   })
   return hasRun ? { ...fact, phase: 'past' } : { ...fact, lastLed }
-}
-
-function isSameDir(a: Pick<FailedDir, 'broker' | 'path'>, b: Pick<FailedDir, 'broker' | 'path'>): boolean {
-  return a.broker === b.broker && a.path === b.path
 }
 
 function failedDirsOf(

@@ -74,9 +74,8 @@ export function observePartitions(incident: Incident, view: ClusterView): Incide
     for (const broker of passed) {
       if (kept.state !== null) owed.push({ broker, report: null, partitions: [seenPartition(kept.state)] })
     }
-    const unknownOn = [...new Set([...kept.unknownOn, ...passed, ...emptiedLeaders(state, evidence, knowledge)])].sort(
-      (a, b) => a - b,
-    )
+    const emptiedOnes = emptiedLeaders(kept, state, evidence, knowledge)
+    const unknownOn = [...new Set([...kept.unknownOn, ...passed, ...emptiedOnes])].sort((a, b) => a - b)
     const after = withLogs({ ...kept, unknownOn }, state, evidence, knowledge)
     if (after.logs.length > 0 || state.leader === null || hasAccount(after)) watched.set(partitionName(state), after)
   }
@@ -151,6 +150,7 @@ function passedOver(
 
 /** The leader or last leader, if it runs with another disk than the one on which it led: that one may have held more. */
 function emptiedLeaders(
+  { state: before, held }: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
   { wasEmptied }: Knowledge,
@@ -159,7 +159,14 @@ function emptiedLeaders(
   if (log === null) return []
   // With its original disk, a last leader that is up would have been elected at once.
   const isPassed = state.leader === null && log.logEndOffset === 0 && (state.elr ?? []).every((id) => id === log.broker)
-  return isPassed || wasEmptied(log.broker, state, log) ? [log.broker] : []
+  // A role was earned by holding what others held, so a log without any older record is not the one that earned it.
+  const hasBegunAgain =
+    before?.leader === null &&
+    hasRole(log.broker, before) &&
+    held.length > 0 &&
+    log.logStartOffset === 0 &&
+    !hasOlderThan(before.leaderEpoch, log)
+  return isPassed || hasBegunAgain || wasEmptied(log.broker, state, log) ? [log.broker] : []
 }
 
 function withLogs(
@@ -204,7 +211,7 @@ function withLogs(
     earlier(broker) === undefined &&
     read.some((log) => log.broker === broker && log.logEndOffset > 0) &&
     !wasEmptied(broker, state, null) &&
-    !emptiedLeaders(state, evidence, knowledge).includes(broker)
+    !emptiedLeaders(watched, state, evidence, knowledge).includes(broker)
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
   return {
     ...watched,

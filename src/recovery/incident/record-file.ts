@@ -121,6 +121,7 @@ const progressFields = {
   partitions: z.array(watched),
   disks: z.array(disk),
   unreadBrokers: ids,
+  truncatedBrokers: ids.exactOptional(),
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,

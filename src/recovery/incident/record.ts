@@ -30,6 +30,8 @@ export interface Progress {
   readonly disks: readonly HandledDisk[]
   /** Brokers that were unavailable and whose disks were never read: what they had not replicated is unknown. */
   readonly unreadBrokers: readonly number[]
+  /** Of those, the ones that have returned and followed other leaders: no later reading shows what they truncated. */
+  readonly truncatedBrokers?: readonly number[]
   /** Brokers that the controller counts on and that do not report their logs. */
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
@@ -57,12 +59,21 @@ export const NO_PROGRESS: Progress = {
   timeline: [],
 }
 
+/** Whether a reading of the broker's logs can still show all that it held when it became unavailable. */
+export function isUntruncated({ truncatedBrokers = [] }: Progress, broker: number): boolean {
+  return !truncatedBrokers.includes(broker)
+}
+
 /** A log directory that was seen offline. A stopped broker reports neither the failure nor the contents. */
 export interface FailedDir {
   readonly broker: number
   readonly path: string
   /** partitionName of the broker's offline replicas. With several failed directories, each lists all of them. */
   readonly partitions: readonly string[]
+}
+
+export function isSameDir(a: Pick<FailedDir, 'broker' | 'path'>, b: Pick<FailedDir, 'broker' | 'path'>): boolean {
+  return a.broker === b.broker && a.path === b.path
 }
 
 export interface HandledDisk {

@@ -1,4 +1,10 @@
-import { byTopicPartition, isCountedOn, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import {
+  byTopicPartition,
+  isCountedOn,
+  lastLeader,
+  partitionName,
+  type TopicPartition,
+} from '../../cluster/snapshot.js'
 import { type Declaration, declaredBrokers, isPending } from '../missing-brokers/declarations.js'
 import { withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { mergeRanges } from '../planning/ranges.js'
@@ -8,6 +14,7 @@ import { newlyWatched, observePartitions, rangesOf } from './observe-partitions.
 import {
   type HandledDisk,
   type Incident,
+  isUntruncated,
   NO_PROGRESS,
   type Progress,
   type StepSummary,
@@ -70,7 +77,9 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'diskRead':
       return diskRead(incident, event)
     case 'diskSaved': {
-      const partitions = changed(progress, event.partitions, (watched) => withoutUnknown(watched, event.broker))
+      const partitions = changed(progress, event.partitions, (watched) =>
+        withoutUnknown(watched, event.broker, progress),
+      )
       return {
         remembered: withoutUnread(incident, event.broker, event.partitions),
         progress: { ...progress, partitions },
@@ -177,11 +186,15 @@ function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRea
   const kept = logs
     .filter(({ state, matters }) => matters || names.has(partitionName(state)))
     .map(({ state, log }) => ({ topic: state.topic, partition: state.partition, state, log }))
+  const isEmptyDisk = logs.every(({ log }) => log?.logEndOffset === 0)
   const partitions = changed(progress, kept, (watched, { state, log }) => {
-    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+    const unknown = { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+    if (log === null) return unknown
+    // A last leader's empty log may never have been written to, but a disk without any record may be a replacement.
+    const isUnproven = isEmptyDisk && state.leader === null && lastLeader(state) === broker
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
     return {
-      ...withoutUnknown(watched, broker),
+      ...(isUnproven ? unknown : withoutUnknown(watched, broker, progress)),
       state: watched.state ?? state,
       logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk' }],
       held: mergeRanges([...watched.held, ...rangesOf(log)]),
@@ -191,6 +204,7 @@ function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRea
   const found = new Set(whole.map(partitionName))
   const isAllRead =
     whole.length === logs.length &&
+    isUntruncated(progress, broker) &&
     !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
     progress.partitions.every(
       ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
@@ -206,7 +220,8 @@ function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRea
   }
 }
 
-function withoutUnknown(watched: WatchedPartition, broker: number): WatchedPartition {
+function withoutUnknown(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
+  if (!isUntruncated(progress, broker)) return watched
   return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
 }
 
