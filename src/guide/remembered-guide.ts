@@ -15,14 +15,16 @@ export async function rememberedGuide(ports: GuidePorts, clusterId: string, now:
   return isOpen(incident.progress) ? guideOf(rememberedView(incident, clusterId, now), incident, ports) : null
 }
 
-function rememberedView({ progress }: Incident, clusterId: string, readAt: Date): ClusterView {
+function rememberedView(incident: Incident, clusterId: string, readAt: Date): ClusterView {
+  const { progress, remembered } = incident
+  const stopped = new Set((remembered.declarations ?? []).filter(({ by }) => by === 'stop').map(({ broker }) => broker))
   const snapshot: ClusterSnapshot = {
     clusterId,
     simulated: false,
     controller: null,
     readAt,
     brokers: progress.brokers.map((broker) => ({ ...broker, state: 'down' })),
-    partitions: progress.partitions.flatMap(({ state }) => (state === null ? [] : [withoutLeader(state)])),
+    partitions: progress.partitions.flatMap(({ state }) => (state === null ? [] : [withoutLeader(state, stopped)])),
     internalTopics: new Set(),
     logDirs: null,
     topicConfigs: new Map(),
@@ -52,9 +54,18 @@ function rememberedView({ progress }: Incident, clusterId: string, readAt: Date)
   }
 }
 
-/** Any replica that was in sync or eligible may lead when it returns, since the order of the stops is unknown. */
-function withoutLeader(state: PartitionState): PartitionState {
+/**
+ * Any replica that was in sync or eligible may lead when it returns, since the order of the stops is unknown. The ELR is
+ * not read while there is a leader: a broker that a step has stopped may have entered it.
+ */
+function withoutLeader(state: PartitionState, stopped: ReadonlySet<number>): PartitionState {
   const offline = { ...state, offlineReplicas: state.replicas }
   if (state.leader === null) return offline
-  return { ...offline, leader: null, leaderEpoch: state.leaderEpoch + 1, isr: [...state.isr, ...(state.elr ?? [])] }
+  const eligible = state.elr ?? state.replicas.filter((id) => stopped.has(id))
+  return {
+    ...offline,
+    leader: null,
+    leaderEpoch: state.leaderEpoch + 1,
+    isr: [...new Set([...state.isr, ...eligible])],
+  }
 }
