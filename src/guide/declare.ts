@@ -202,7 +202,7 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
 
 /** Separates the paths that this machine can read from those that are known as directories on the broker. */
 async function sortPaths(
-  { broker, logDirs }: Statement,
+  { broker, disks, logDirs }: Statement,
   brokerPaths: readonly string[],
   clusterId: string,
   { identify }: DeclarePorts,
@@ -213,8 +213,11 @@ async function sortPaths(
     if (typeof found !== 'string' && found.broker === broker && (found.clusterId ?? clusterId) === clusterId)
       mounts.push(resolve(path))
     else if (brokerPaths.includes(path)) continue
-    else if (typeof found === 'string') throw new InputFileError(`--log-dir ${found}; nothing was recorded`)
-    else {
+    else if (typeof found === 'string') {
+      const isPair = disks === 'readable' && logDirs.length > 1
+      const hint = isPair ? ' (if it names a replaced directory on the broker, declare that emptied first)' : ''
+      throw new InputFileError(`--log-dir ${found}${hint}; nothing was recorded`)
+    } else {
       const owner = `broker ${found.broker} of cluster ${found.clusterId ?? clusterId}`
       throw new InputFileError(`--log-dir ${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
     }

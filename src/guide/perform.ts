@@ -106,15 +106,9 @@ export async function skipStep({ view }: Guide, step: Step, stores: IncidentStor
   const { action } = step
   const { clusterId } = view.snapshot
   const skipped = { type: 'step', step, result: 'skipped', text: `Skipped: ${step.title}`, at: new Date() } as const
-  // A skipped id drops every later step of its kind. Later saves are still needed, so only these records are given up.
-  const events: IncidentEvent[] =
-    action.kind === 'save'
-      ? [
-          { type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at },
-          { ...skipped, step: { ...step, id: 'skipped-save' } },
-        ]
-      : [skipped]
-  await record(stores, clusterId, ...events)
+  const givenUp: IncidentEvent[] =
+    action.kind === 'save' ? [{ type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at }] : []
+  await record(stores, clusterId, ...givenUp, skipped)
 }
 
 /** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */

@@ -1,6 +1,6 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { scenarioOf } from '../simulator/client.js'
-import type { Incident } from './incident.js'
+import { type Incident, played } from './incident.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
 import type { Fate, Move } from './world.js'
@@ -88,6 +88,22 @@ const CASES: Record<string, Case> = {
     history: [write(5), { failLogDir: { broker: 1, path: '/b' } }],
     steps: 'declare stop start',
   },
+  'the best live log is saved although its broker has a failed directory': {
+    partitions: [
+      [1, 2],
+      [[2, '/b'], 3],
+    ],
+    history: [write(5), { failLogDir: { broker: 2, path: '/b' } }, stop(2), kill(1), start(2)],
+    steps: 'save declare declare start stop start',
+  },
+  'what a stop puts out of reach is saved first': {
+    partitions: [
+      [1, 2],
+      [[1, '/b'], 2],
+    ],
+    history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
+    steps: 'disableUnclean save stop declare start elect start restoreUnclean',
+  },
 }
 
 function incidentOfCase({ partitions, config = {}, history, mountsIntact = false }: Case): Incident {
@@ -117,5 +133,19 @@ describe('the steps of a recovery', () => {
   test.each(Object.entries(CASES))('%s', async (_, recovery) => {
     const { steps, failures, story } = await runRobot(incidentOfCase(recovery), modelProgram)
     expect({ steps: steps.join(' '), failures }, story).toEqual({ steps: recovery.steps, failures: [] })
+  })
+
+  test('the restart of a fenced broker raises no question about its disks', async () => {
+    const world = await played(
+      incidentOfCase({ partitions: [[1], [2]], history: [write(5), { brokerFenced: 1 }], steps: '' }),
+    )
+    const program = await modelProgram(world, async () => {})
+    onTestFinished(program.close)
+    const next = async () => (await program.steps()).find(({ state }) => state === 'ready')?.id
+    expect(await next()).toBe('start-1')
+    await world.play(stop(1))
+    expect(await next()).toBe('start-1')
+    await world.play(start(1))
+    expect(await next()).toBeUndefined()
   })
 })

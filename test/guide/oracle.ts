@@ -47,7 +47,10 @@ export class Oracle {
   readonly #owed = new Map<RecordId, readonly number[]>()
   readonly #lost = new Map<RecordId, Loss>()
   /** How many salvages hold each record, and the last operator who saved it. */
-  readonly #saved = new Map<RecordId, { readonly copies: number; readonly operator: number }>()
+  readonly #saved = new Map<
+    RecordId,
+    { readonly copies: number; readonly operator: number; readonly isRecorded: boolean }
+  >()
   /** Records on a live or mountable disk, as of the last change. */
   #inReach: ReadonlySet<RecordId> = new Set()
   /** The same when the program's last read began. */
@@ -60,7 +63,7 @@ export class Oracle {
    * Records that an election before the recovery had already passed over. Nothing in the cluster shows that a down
    * follower holds them, so the program can name only its broker. What an emptied leader lacks is not among them.
    */
-  readonly #oldTails: ReadonlySet<RecordId>
+  readonly #oldTails: Set<RecordId>
   #operator = 0
 
   /** @param offlineRecords what the last leaders of the offline partitions held; the loss of any must be reported */
@@ -85,15 +88,25 @@ export class Oracle {
     this.#shown = this.#inReach
   }
 
-  /** @param records the contents of all salvages so far */
-  noteSaved(records: Iterable<RecordId>): void {
+  /**
+   * @param records the contents of all salvages so far
+   * @param isRecorded false: the run was killed before it noted its salvage in the incident record
+   */
+  noteSaved(records: Iterable<RecordId>, isRecorded = true): void {
     for (const [record, { length: copies }] of groupBy([...records], (id) => id)) {
-      if (copies > (this.#saved.get(record)?.copies ?? 0)) this.#saved.set(record, { copies, operator: this.#operator })
+      if (copies > (this.#saved.get(record)?.copies ?? 0))
+        this.#saved.set(record, { copies, operator: this.#operator, isRecorded })
     }
   }
 
   noteLostState(): void {
     this.#operator += 1
+    // To the colleague, the elections so far came before the recovery.
+    const led = this.world.partitions.filter(
+      (one) => one.registration.current.leader >= 0 && !hasEmptiedLeader(this.world, one),
+    )
+    const [names, current] = [new Set(led.map(nameOf)), new Set(led.flatMap(idsOnLeader))]
+    for (const id of this.#owed.keys()) if (names.has(partitionOf(id)) && !current.has(id)) this.#oldTails.add(id)
   }
 
   /** Whether the operator gives the program a path to this disk while its broker does not serve it. */
@@ -172,6 +185,8 @@ export class Oracle {
       if (onLeaders.has(record) || (savedBy !== undefined && record.startsWith('__'))) continue
       if (savedBy === undefined) addTo(found, 'left on a disk', record)
       else if (savedBy < this.#operator) exemptions.add('not produced: salvage lost with the state folder')
+      else if (!this.#saved.get(record)!.isRecorded && reported.has(partitionOf(record)))
+        exemptions.add('not produced: salvage of a killed run, reported as cut')
       else if (this.#canBeWritten(partitionOf(record))) addTo(found, 'saved and not produced', record)
       else exemptions.add('not produced: too few brokers for min ISR')
     }

@@ -6,15 +6,25 @@ import { runRobot } from './robot.js'
 import { checkIncidents, selectedSeeds } from './survey.js'
 
 // ROBOT_INCIDENTS=10000 runs more incidents, ROBOT_SEED=7 prints the story of one, ROBOT_SURVEY=1 counts all failures.
-const SELECTED = selectedSeeds(Math.ceil(320 * Number(process.env.FC_RUNS ?? 1)))
+const SEEDS = selectedSeeds(Math.ceil(320 * Number(process.env.FC_RUNS ?? 1)))
 
-/** The defects of docs/recovery.md, "How it is tested", among the seeds of `npm run test:long`. A survey counts them. */
-const KNOWN_DEFECTS = [953, 1159]
-const isChosen = process.env.ROBOT_SEED !== undefined || process.env.ROBOT_SURVEY !== undefined
-const SEEDS = isChosen ? SELECTED : SELECTED.filter((seed) => !KNOWN_DEFECTS.includes(seed))
+/** Situations that occur a few times in 10,000 incidents, so that the quick share would miss them. */
+const RARE = {
+  'an emptied last leader returns by itself': 1442,
+  "the last leader's mounted disk is a replacement": 1659,
+  'a returning broker follows, and then takes over as the preferred leader': 1735,
+  'a broker truncates, dies unseen, and later leads': 2048,
+  'a disk is read after its broker has truncated': 3831,
+  'the state folder is lost after a stop': 953,
+  'a stopped leader is passed over': 2041,
+  'only a broker with a failed directory has the newest records': 5002,
+  'no broker answers, and a stopped follower is in the ELR': 2624,
+  'a broker dies during the last read': 5755,
+}
 
-test.fails.each(KNOWN_DEFECTS)('known defect: incident %i is recovered without loss', async (seed) => {
-  expect((await runRobot(await incidentOf(seed), modelProgram)).failures).toEqual([])
+test.each(Object.entries(RARE))('the steps recover an incident in which %s', async (_, seed) => {
+  const { failures, story } = await runRobot(await incidentOf(seed), modelProgram)
+  expect(failures, story).toEqual([])
 })
 
 test('the first ready step recovers each incident', { timeout: 90_000 + 500 * SEEDS.length }, async () => {

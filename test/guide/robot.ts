@@ -79,12 +79,13 @@ class Robot {
         throw new Stuck(`repeats ${kind}`, step.title)
       }
       this.world.story.push(`step ${titles.length}: ${step.title} ${step.reason}`)
-      await this.#perform(step)
+      const isKilled = step.args !== null && this.mishaps.take('killedRun', this.done.length)
+      await this.#perform(step, isKilled)
       // A step that the program runs reads the cluster again, and so has seen the mishap.
       const cause: Cause = { kind, by: this.mishaps.isUnseen ? 'staleStep' : 'step' }
       this.done.push(kind)
       this.world.noteRefills()
-      this.oracle.noteSaved(await this.program.saved())
+      this.oracle.noteSaved(await this.program.saved(), !isKilled)
       this.oracle.observe(cause)
       // A start or a wait takes minutes, so the controller's timers fire before the next step.
       if (kind === 'start' || kind === 'wait') await this.mishaps.runTimers({ ...cause, kind: `a timer after ${kind}` })
@@ -107,7 +108,7 @@ class Robot {
     return undefined
   }
 
-  async #perform(step: RobotStep): Promise<void> {
+  async #perform(step: RobotStep, isKilled: boolean): Promise<void> {
     const { kind } = step
     if (kind === 'declare') {
       const answer = this.#answer(step.broker!, step)
@@ -115,6 +116,10 @@ class Robot {
       this.world.story.push(
         `  broker ${broker} ${logDir ?? 'all'} ${disks}, mounted [${mounted.map(({ path }) => path)}]`,
       )
+      // As the refusal of an unknown path says: the directory is named first, and then the place of its old disk.
+      if (disks === 'readable' && logDir !== null && step.question === 'down') {
+        await this.program.declare({ broker, disks: 'emptied', logDir, mounted: [] })
+      }
       await this.program.declare(answer)
       // One statement has one state, so the directories that are still intact are offered in a second one.
       const rest = disks === 'emptied' && step.question === 'down' ? this.#mountable(this.world.disksOf(broker)) : []
@@ -124,7 +129,7 @@ class Robot {
       await this.world.play({ brokerDown: step.broker! })
     } else if (kind === 'start') await this.#start(step.broker!, step)
     else if (kind === 'wait') await this.program.wait()
-    else if (step.args !== null) await this.program.run(step, this.mishaps.take('killedRun', this.done.length))
+    else if (step.args !== null) await this.program.run(step, isKilled)
     else throw new Stuck(`no one can do ${kind}`, step.title)
   }
 

@@ -125,10 +125,15 @@ export function checkStart(
   ]
 }
 
-/** The id of a step that can be skipped is its key, with a number behind it if the step was done before. */
+/**
+ * The id of a step that can be skipped is its key, with a number behind it if the step was done before. Skipping a save
+ * gives up its records alone: later saves are still needed.
+ */
 function skippedKeys({ progress }: Incident): ReadonlySet<string> {
   return new Set(
-    progress.timeline.flatMap(({ step }) => (step?.result === 'skipped' ? [step.id.split('.')[0] ?? ''] : [])),
+    progress.timeline.flatMap(({ step }) =>
+      step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],
+    ),
   )
 }
 
@@ -161,7 +166,7 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
     args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
-    isOptional: OPTIONAL.has(kind) || isRepair,
+    isOptional: OPTIONAL.has(kind) || isRepair || accept.includes('readFailingBroker'),
     isUrgent:
       (kind === 'stop' && !isRepair) || (kind === 'disableUnclean' && action.isKnownOn) || kind === 'acknowledgeWiped',
   }

@@ -47,8 +47,8 @@ export interface Findings {
   readonly awaited: readonly Copy[]
   readonly dangers: readonly Danger[]
   readonly unsaved: readonly Unsaved[]
-  /** The live log whose newest records are saved as a precaution, since an unread replica may become leader. */
-  readonly exposed: Copy | null
+  /** The best live log and its equals. An unread replica may become leader, so the newest records of one are saved. */
+  readonly exposed: readonly Copy[]
   readonly starts: readonly StartEffect[]
   /** The running broker that any start makes leader, although its log is unknown. */
   readonly blindLeader: number | null

@@ -47,7 +47,7 @@ export function ledFindings({ state, copies, secured, saves }: Case): Findings {
             holders,
           })),
     unsaved,
-    exposed: null,
+    exposed: [],
     blindLeader: null,
     starts: away.map((copy) => ({ broker: copy.broker, risks: risksOf(copy), leader: null, passes: null })),
   }

@@ -47,7 +47,7 @@ export function offlineFindings(partition: Case): Findings {
       .map((leader) => ({ broker: leader.broker, holders: victimsOf(leader, contest) }))
       .filter(({ holders }) => holders.length > 0),
     unsaved,
-    exposed: isExposed ? live : null,
+    exposed: isExposed ? [live, ...copies.filter((copy) => copy !== live && isLiveEqual(copy, live))] : [],
     starts: [...returning.keys()].map((copy) => startEffect(copy, partition, contest, unsaved)),
     blindLeader: touched?.access === 'silent' ? touched.broker : null,
   }
@@ -83,6 +83,10 @@ function lacks(log: ReplicaLog, other: Copy): boolean {
   if (other.log === null) return false
   const isComparable = log.epochs.length > 0 && other.log.epochs.length > 0
   return isComparable ? missingFrom(log, rangesOf(other.log)).length > 0 : other.log.logEndOffset > log.logEndOffset
+}
+
+function isLiveEqual({ access, log }: Copy, best: Copy): boolean {
+  return access === 'live' && log !== null && !lacks(log, best)
 }
 
 /** Replicas whose logs are known, the best first. A refilled log has the newest epoch, and the fewest records. */

@@ -39,45 +39,50 @@ export function saveFromBrokers(
   world: World,
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
 ): Draft | null {
-  const isFailing = ({ broker }: Copy): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
-  const isSource = (copy: Copy): boolean =>
-    copy.source === 'broker' && (toStop === null || copy.broker === toStop.broker)
   const extent = toStop?.isUrgent === true ? 'diverged' : 'newest'
-  const healthy = [
-    ...wantedFrom(world, (copy) => isSource(copy) && !isFailing(copy), extent),
-    ...(toStop === null ? [] : maybeRefilled(world, (copy) => isSource(copy) && !isFailing(copy))),
-  ]
-  if (healthy.length > 0) return saveDraft(healthy, null, [])
-  // Reading a failing broker is a risk, which the precaution alone does not justify.
-  if (wantedFrom(world, isSource, extent === 'newest' ? 'doubtful' : extent).length === 0) return null
-  const failing = wantedFrom(world, isSource, extent)
-  const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
-  return {
-    ...saveDraft(
-      failing,
-      null,
-      brokers.sort((a, b) => a - b),
-    ),
-    accept: ['readFailingBroker'],
+  const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
+  const wantedOf = (failing: boolean): Wanted[] => {
+    const isSource = ({ source, broker }: Copy): boolean =>
+      source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
+    const wanted = wantedFrom(world, isSource, extent)
+    return toStop === null ? wanted : [...wanted, ...takenAway(world, isSource, extent, wanted)]
   }
+  // Reading a broker with a failed directory is a risk, so it gives only what no other broker has.
+  const healthy = wantedOf(false)
+  if (healthy.length > 0) return saveDraft(healthy, null, [])
+  const failing = wantedOf(true)
+  if (failing.length === 0) return null
+  const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
+  brokers.sort((a, b) => a - b)
+  return { ...saveDraft(failing, null, brokers), accept: ['readFailingBroker'] }
 }
 
-/** Small logs that a broker leads alone and that may have been emptied: once it is stopped, an older log may be elected. */
-function maybeRefilled({ cases }: World, isSource: (copy: Copy) => boolean): Wanted[] {
-  return cases.flatMap((partition) => {
-    const { state, copies, secured, saves } = partition
-    const leader = copies.find(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log))
-    if (
-      leader?.log == null ||
-      !isSource(leader) ||
-      saves >= MOST_SAVES ||
-      (leader.log.sizeBytes ?? 0) > PRECAUTION_BYTES
-    )
-      return []
-    const isCovered = findingsOf(partition).unsaved.some(({ copy }) => copy === leader)
-    const ranges = withoutRanges(rangesOf(leader.log), secured)
-    if (isCovered || ranges.length === 0 || !copies.some((copy) => copy !== leader && mayHold(copy))) return []
-    return [{ partition, replicas: [{ broker: leader.broker, ranges }], diverged: [] }]
+/**
+ * The logs that a stop puts out of reach while an unavailable replica may hold other records. That one can be elected
+ * before the broker is back. A log that may have been emptied is saved whole if it is small, also before an urgent stop.
+ */
+function takenAway(
+  { cases }: World,
+  isSource: (copy: Copy) => boolean,
+  extent: Extent,
+  wanted: readonly Wanted[],
+): Wanted[] {
+  const covered = new Set(wanted.map(({ partition }) => partition))
+  const contested = cases.flatMap((partition) => {
+    const { state, copies, saves } = partition
+    const own = copies.find(isSource)
+    const isAlone = state.leader === null || (state.leader === own?.broker && state.isr.length === 1)
+    const hasRival = copies.some((copy) => copy.access === 'away' && !copy.hasFollowed && mayHold(copy))
+    const isDue = own !== undefined && isAlone && hasRival && saves < MOST_SAVES && !covered.has(partition)
+    return isDue ? [{ partition, own }] : []
+  })
+  return contested.flatMap(({ partition, own }) => {
+    const { broker, log } = own
+    const isWhole =
+      log !== null && leadsAloneWithoutHistory(broker, partition.state, log) && (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
+    const newest = extent === 'newest' ? newestRecords(partition, own, PRECAUTION_BYTES / contested.length) : []
+    const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest
+    return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [] }]
   })
 }
 
@@ -102,13 +107,13 @@ export function saveWholeLogs({ hosts }: World, broker: number, cases: readonly 
 
 function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Extent): Wanted[] {
   const exposedCount =
-    extent !== 'newest' ? 0 : world.cases.filter((partition) => findingsOf(partition).exposed !== null).length
+    extent !== 'newest' ? 0 : world.cases.filter((partition) => findingsOf(partition).exposed.length > 0).length
   const wanted: Wanted[] = []
   for (const partition of world.cases) {
-    const { unsaved, exposed } = findingsOf(partition)
-    const isExposed = extent === 'newest' && exposed !== null && isSource(exposed)
-    if (unsaved.length === 0 && !isExposed) continue
-    const newest = isExposed ? newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount) : []
+    const { unsaved, exposed: equals } = findingsOf(partition)
+    const exposed = extent === 'newest' ? equals.find(isSource) : undefined
+    if (unsaved.length === 0 && exposed === undefined) continue
+    const newest = exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount)
     const entries = unsaved.filter(({ copy }) => isSource(copy))
     const replicas = partition.copies.flatMap((copy) => {
       const { diverged = [], doubtful = [] } = entries.find((entry) => entry.copy === copy) ?? {}
