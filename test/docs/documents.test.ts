@@ -39,6 +39,37 @@ it('every file that the documents name is there', () => {
   }
 })
 
+/** The anchors that GitHub gives the headings of a document. */
+function anchorsOf(document: string): string[] {
+  const headings = readFileSync(join(root, document), 'utf8').match(/(?<=^#+ ).+/gm) ?? []
+  return headings.map((heading) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  )
+}
+
+it('every link to a heading has its heading', () => {
+  const links = documents.flatMap((document) =>
+    Array.from(
+      readFileSync(join(root, document), 'utf8').matchAll(/\]\(([\w./-]*)#([^)]+)\)/g),
+      ([, file, anchor = '']) => ({
+        document,
+        target: file ? join(dirname(document), file) : document,
+        anchor,
+      }),
+    ),
+  )
+  expect(links.length).toBeGreaterThan(20)
+  expect(links.filter(({ target, anchor }) => !anchorsOf(target).includes(anchor))).toEqual([])
+})
+
+it('the README links to every page', () => {
+  const readme = readFileSync(join(root, 'README.md'), 'utf8')
+  expect(documents.filter((document) => document !== 'README.md' && !readme.includes(`](${document}`))).toEqual([])
+})
+
 it('every script that the documents name is in package.json', () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   for (const document of documents) {
