@@ -1,18 +1,18 @@
-import { groupBy } from '../lib/groups.js'
 import { viewIsOld } from '../recovery/diagnosis/reachability.js'
 import type { Alarm } from '../recovery/missing-brokers/alarm.js'
-import { brokerList, counted } from '../text/wording.js'
+import { counted } from '../text/wording.js'
 import type { AppView } from './app/screen.js'
 import { headerLines } from './components/header.js'
 import { clockText, durationText, wholeNumber } from './engine/layout/amounts.js'
 import type { Line } from './engine/layout/line.js'
 import { colourToken } from './engine/terminal/theme.js'
+import { alarmTexts } from './model/alarm-texts.js'
 import type { ConsoleData } from './model/console-data.js'
 import { attempted, isSaving, phaseText } from './model/run-progress.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
+import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
 import { partitionsText } from './screens/plan/draft/plan-words.js'
 import { waitingText } from './screens/plan/draft/waiting.js'
-import { RECOVERY_SCREEN } from './screens/recovery/alarm-actions.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
 import { TABS, tabOf } from './screens/tabs.js'
 
@@ -20,9 +20,11 @@ import { TABS, tabOf } from './screens/tabs.js'
 const STALE_AFTER = 3
 
 /** What stands above every view: where we are, how old what is shown is, alarms, and the views. */
-export function headerOf({ data, view, look }: AppView<ConsoleData>, width: number): readonly Line[] {
+export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: number): readonly Line[] {
   const { watched, diagnosis, place, now } = data
   const { snapshot } = watched
+  // The Recovery screen has panels for the brokers, the alarms and the running step.
+  const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help'
   const waiting = waitingText(data, look.profile.screenReader)
   const ageMs = snapshot === null ? 0 : now.getTime() - snapshot.readAt.getTime()
   return headerLines(
@@ -32,7 +34,7 @@ export function headerOf({ data, view, look }: AppView<ConsoleData>, width: numb
       clusterId: snapshot?.clusterId ?? null,
       simulated: snapshot?.simulated ?? false,
       readOnly: place.readOnly,
-      about: view.params.partition ?? brokersText(data, width),
+      about: isRecoveryShown ? '' : (view.params.partition ?? brokersText(data, width)),
       read:
         snapshot === null
           ? null
@@ -48,8 +50,9 @@ export function headerOf({ data, view, look }: AppView<ConsoleData>, width: numb
         ...offers(data),
         ...(waiting === null ? [] : [waiting]),
       ],
-      alarms: alarmLines(diagnosis?.alarms ?? []),
-      running: runningText(data) ?? (view.screen === RECOVERY_SCREEN ? null : stepText(data)),
+
+      alarms: isRecoveryShown ? [] : alarmLines(diagnosis?.alarms ?? []),
+      running: runningText(data) ?? (isRecoveryShown ? null : stepText(data)),
       tabs: TABS.map(({ screen, digit, label }) => ({
         digit,
         label: label(data),
@@ -142,11 +145,7 @@ function brokersText({ diagnosis, watched, place }: ConsoleData, width: number):
 /** Blanks, and "read 12 s ago, in part" at the right end. */
 const READ_WIDTH = 28
 
-/** One line for each kind, the gravest of it in full: the alarms have rows of their own below. */
+/** The alarms, the first with the key that opens the steps. */
 export function alarmLines(alarms: readonly Alarm[]): string[] {
-  return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others], index) => {
-    const brokers = others.flatMap(({ broker }) => broker ?? [])
-    const same = brokers.length === 0 ? '' : ` The same of ${brokerList(brokers)}: do it for each.`
-    return `${first?.text ?? ''}${same}${index === 0 ? ' !: steps.' : ''}`
-  })
+  return alarmTexts(alarms).map((text, index) => (index === 0 ? `${text} Press ! for the steps.` : text))
 }

@@ -52,6 +52,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
 
   // 1 is in ELR and away: to wait for it is better, and that is what the first screen says.
   await opened.waitFor('3 OFFLINE of 3', LIMIT)
+  opened.send('1')
   await opened.waitFor(/ B .* 3 +\d+ \+ \?/, LIMIT)
   expect(opened.text()).toContain('2 of 3 up, DOWN 1')
   expect(opened.text()).not.toContain('SIMULATED')

@@ -331,10 +331,10 @@ describe('the console in a terminal', () => {
     if (exit === 0) {
       await program.waitFor('OFFLINE of')
       for (const key of ['2', '3', '4', '1', '?']) program.send(key)
-      await program.waitFor('── help ')
+      await program.waitFor('─ Help ')
       // Read together with the next key it would be another one.
       program.send('\u001b')
-      await program.waitFor((lines) => !lines.join('\n').includes('── help '))
+      await program.waitFor((lines) => !lines.join('\n').includes('─ Help '))
       program.send('q')
     }
     const ended = await program.exited

@@ -41,6 +41,8 @@ describe('over an SSH login', () => {
   it('in tmux at 80x24: from opening to the report, through a detach and a lost connection', async () => {
     const first = server.login(`${tmux} new-session -s night '${demo()}'`)
     await first.waitFor('SIMULATED demo')
+    await first.waitFor('OFFLINE of')
+    first.send('1')
     await first.waitFor(/ B .* 8\b/)
     expect(first.lines()).toHaveLength(24)
     expect(first.lines().at(-1)).toContain('quit')
@@ -76,6 +78,8 @@ describe('over an SSH login', () => {
 
   it('without tmux: q leaves the terminal as it was', async () => {
     const screen = server.login(demo())
+    await screen.waitFor('OFFLINE of')
+    screen.send('1')
     await screen.waitFor(/ B .* 8\b/)
     expect(screen.state.alternateScreen).toBe(true)
     screen.send('q')
@@ -89,6 +93,8 @@ describe('over an SSH login', () => {
     const codeFile = join(server.folder, 'code')
     // The shell outlives the hangup, to tell how the console ended.
     const screen = server.login(`trap : HUP; ${demo()}; echo $? > ${codeFile}`)
+    await screen.waitFor('OFFLINE of')
+    screen.send('1')
     await screen.waitFor(/ B .* 8\b/)
     await moveTo(screen, /^> +B /)
     screen.send('\r')

@@ -6,11 +6,11 @@ import { startControl } from '../../src/simulator/control/control-server.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { pressOn } from './harness/played-demo.js'
 import type { ScreenProgram } from './harness/screen-program.js'
-import { type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
+import { type SimulatedConsoles, simulatedConsoles, unboxed } from './harness/simulated-console.js'
 
 // The Recovery screen in a pty: Enter and the typed texts alone finish a recovery, and nothing is sent without them.
 
-const flat = (lines: readonly string[]) => lines.join(' ').replace(/\s+/g, ' ')
+const flat = (lines: readonly string[]) => unboxed(lines).join(' ').replace(/\s+/g, ' ')
 const ends: (() => Promise<unknown>)[] = []
 afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end()
@@ -25,7 +25,7 @@ async function night(name: string): Promise<SimulatedConsoles> {
 
 /** Presses Enter once the step is next. */
 async function take(screen: ScreenProgram, title: string): Promise<void> {
-  await screen.waitFor(new RegExp(`^> +\\d+ +ready +${title}`, 'm'))
+  await screen.waitFor(new RegExp(`> +\\d+ +${title}[^│]* now │`))
   screen.send('\r')
 }
 

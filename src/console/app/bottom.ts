@@ -1,7 +1,7 @@
 import { displayWidth } from '../../text/display-width.js'
+import { inputLine } from '../components/input-line.js'
 import type { Look } from '../components/look.js'
-import { ruleLine } from '../components/panel.js'
-import { inputLine, promptLines } from '../components/prompt.js'
+import { ruleLine } from '../components/section.js'
 import { type Action, defaultMatch, type HintedAction, keyLabel, type Registry } from '../engine/keys/registry.js'
 import { type Line, lineWidth, type Span, span } from '../engine/layout/line.js'
 import { sentenceLines } from '../engine/layout/sentence.js'
@@ -13,7 +13,7 @@ import { type ActionContext, actionScopes } from './screen.js'
 /** Commands that the palette shows at once. */
 const SHOWN_COMMANDS = 6
 
-/** The lines below the body: a notice if there is one, then hints, or what is being typed. At most `height` lines. */
+/** The lines below the body: a notice if there is one, then hints, a filter or the palette. At most `height` lines. */
 export function bottomLines<Data>(
   context: ActionContext<Data>,
   registry: Registry<ActionContext<Data>>,
@@ -68,7 +68,7 @@ function overlayLines<Data>(
       ]
     }
     case 'question':
-      return [ruleLine('', width, look.glyphs), ...promptLines(overlay, width, Math.max(2, height - 1), look)]
+      return []
   }
 }
 

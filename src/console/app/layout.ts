@@ -1,5 +1,7 @@
 import type { ReactElement } from 'react'
+import { type DialogContent, dialogContent } from '../components/dialog.js'
 import type { Look } from '../components/look.js'
+import { PANEL_EDGES, panelColumns } from '../components/panel.js'
 import type { Registry } from '../engine/keys/registry.js'
 import type { Line } from '../engine/layout/line.js'
 import type { Size } from '../engine/terminal/terminal.js'
@@ -23,8 +25,10 @@ export interface Layout {
   readonly body: ReactElement
   readonly bodySize: Size
   readonly bottom: readonly Line[]
+  /** The open question, below `bottom`. */
+  readonly dialog: DialogContent | null
   readonly help: { readonly lines: readonly Line[]; readonly top: number } | null
-  /** The question that is among `bottom`. */
+  /** The question that `dialog` shows. */
   readonly questionId: number | null
 }
 
@@ -41,7 +45,7 @@ const LEAST_BODY = 3
 
 /** So many lines of what a question says are in sight before it is scrolled, on the smallest screen and whatever the header says. */
 export const QUESTION_SHOWS = 7
-/** Beside them: a rule, how many lines follow, the text to type in two lines, the one that is typed, the keys. */
+/** Beside them: two borders, how many lines follow, the text to type in two lines, and the line that is typed. */
 const QUESTION_FRAME = 6
 /** What other things keep at the bottom. */
 const LEAST_BOTTOM = 2
@@ -51,21 +55,25 @@ export function layoutOf<Data>(shown: Shown<Data>, parts: LayoutParts<Data>): La
   const context = contextOf(shown, size, parts)
   const wanted = parts.header(context, size.columns)
   const room = size.rows - LEAST_BODY
-  const least = ui.overlay?.kind === 'question' ? QUESTION_SHOWS + QUESTION_FRAME : LEAST_BOTTOM
-  const bottom = bottomLines(context, parts.registry, size.columns, Math.max(least, room - wanted.length))
-  const header = wanted.slice(0, Math.max(1, room - bottom.length))
-  const bodySize = { columns: size.columns, rows: Math.max(0, size.rows - header.length - bottom.length) }
+  const question = ui.overlay?.kind === 'question' ? ui.overlay : null
+  const most = Math.max(question === null ? LEAST_BOTTOM : QUESTION_SHOWS + QUESTION_FRAME, room - wanted.length)
+  const bottom = bottomLines(context, parts.registry, size.columns, most)
+  const dialog = question === null ? null : dialogContent(question, size.columns, most - bottom.length, parts.look)
+  const below = bottom.length + (dialog === null ? 0 : dialog.lines.length + PANEL_EDGES)
+  const header = wanted.slice(0, Math.max(1, room - below))
+  const bodySize = { columns: size.columns, rows: Math.max(0, size.rows - header.length - below) }
   return {
     size,
     header,
     bottom,
+    dialog,
     bodySize,
     body: context.screen.render({ ...context, body: bodySize }),
     help:
       ui.overlay?.kind === 'help'
-        ? { lines: helpLines(context.screen, parts.registry, size.columns), top: ui.overlay.top }
+        ? { lines: helpLines(context.screen, parts.registry, panelColumns(size.columns)), top: ui.overlay.top }
         : null,
-    questionId: ui.overlay?.kind === 'question' ? ui.overlay.id : null,
+    questionId: question?.id ?? null,
   }
 }
 

@@ -1,8 +1,9 @@
 import { Box } from 'ink'
 import { type ReactElement, useInsertionEffect, useSyncExternalStore } from 'react'
+import { Dialog } from '../components/dialog.js'
 import { Lines } from '../components/lines.js'
 import { type Look, LookProvider } from '../components/look.js'
-import { Panel } from '../components/panel.js'
+import { ScrollingPanel } from '../components/panel.js'
 import type { Size } from '../engine/terminal/terminal.js'
 import type { Store } from '../state/store.js'
 import type { Layout } from './layout.js'
@@ -33,19 +34,20 @@ export function Root<State extends { readonly size: Size }>(props: {
       </LookProvider>
     )
   }
-  const { header, body, bodySize, bottom, help } = parts
+  const { header, body, bodySize, bottom, dialog, help } = parts
   return (
     <LookProvider value={look}>
-      <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
+      <Box flexDirection="column" width={columns} height={rows} overflowY="hidden">
         <Lines lines={header} width={columns} />
-        <Box flexDirection="column" width={columns} height={bodySize.rows} overflow="hidden" flexShrink={0}>
+        <Box flexDirection="column" width={columns} height={bodySize.rows} overflowY="hidden" flexShrink={0}>
           {help === null ? (
             body
           ) : (
-            <Panel title="help" lines={help.lines} top={help.top} width={columns} height={bodySize.rows} />
+            <ScrollingPanel title="Help" lines={help.lines} top={help.top} width={columns} height={bodySize.rows} />
           )}
         </Box>
         <Lines lines={bottom} width={columns} />
+        {dialog !== null && <Dialog {...dialog} width={columns} />}
       </Box>
     </LookProvider>
   )

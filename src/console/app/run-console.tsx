@@ -2,7 +2,8 @@ import './react-mode.js'
 import { render } from 'ink'
 import { errorText } from '../../text/error-text.js'
 import { lookFor } from '../components/look.js'
-import { panelTop } from '../components/panel.js'
+import { panelRows } from '../components/panel.js'
+import { firstShown } from '../components/section.js'
 import type { InputEvent } from '../engine/keys/key-event.js'
 import { type Action, createRegistry } from '../engine/keys/registry.js'
 import type { Line } from '../engine/layout/line.js'
@@ -232,7 +233,7 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
 
   function helpEnd(): number {
     const { help, bodySize } = layoutOf(store.get(), parts)
-    return help === null ? 0 : panelTop(Number.POSITIVE_INFINITY, help.lines.length, bodySize.rows)
+    return help === null ? 0 : firstShown(Number.POSITIVE_INFINITY, help.lines.length, panelRows(bodySize.rows))
   }
 
   function onViewEvent(event: InputEvent, context: ActionContext<Data>): void {

@@ -64,19 +64,27 @@ function readText(read: HeaderFacts['read'], screenReader: boolean): Line {
   return read.stale ? [span('warning', `STALE, ${age}, ${what}`)] : [span('muted', `${age}, ${what}`)]
 }
 
+/** Tabs that keep their numbers longest: they count what is offline and what has failed. */
+const LEADING_TABS = 3
+
+/** Where the line is too narrow, labels lose their second number, then their first, then their name: the last tabs first. */
 function tabsLine(tabs: HeaderFacts['tabs'], width: number): Line {
-  // Narrow: first what stands behind a comma goes (the line above shows it, too), then the numbers behind the names, then all but a name's first word.
-  const forms: readonly ((label: string) => string)[] = [
-    (label) => label,
-    (label) => label.replace(/, .*$/, ''),
-    (label) => label.replace(/ [\d,]+.*$/, ''),
-  ]
-  const widthOf = (form: (label: string) => string) => tabs.reduce((sum, { label }) => sum + form(label).length + 5, 0)
-  const text = forms.find((form) => widthOf(form) <= width) ?? ((label: string) => label.split(' ').at(0) ?? '')
-  return tabs.flatMap(({ digit, label, active }): Span[] => [
-    active ? '>' : ' ',
-    span(active ? 'selected' : 'key', `[${digit}]`),
-    active ? span('title', text(label)) : text(label),
-    ' ',
-  ])
+  const labels = tabs.map(({ label }) => label)
+  const fits = (gap: number): boolean => labels.reduce((sum, label) => sum + label.length + 4 + gap, 0) <= width
+  const shorten = (from: number, pattern: RegExp, isActiveKept = false): void => {
+    for (let index = tabs.length - 1; index >= from && !fits(0); index -= 1) {
+      if (!isActiveKept || tabs[index]?.active !== true) labels[index] = labels[index]?.replace(pattern, '') ?? ''
+    }
+  }
+  shorten(0, /, .*$/)
+  shorten(LEADING_TABS, / [\d?].*$/)
+  shorten(LEADING_TABS + 1, /.*/, true)
+  shorten(0, / [\d?].*$/)
+  shorten(0, /.*/, true)
+  const gap = fits(1) ? ' ' : ''
+  return tabs.flatMap(({ digit, active }, index): Span[] =>
+    active
+      ? ['>', span('selected', `[${digit}]${labels[index]}`), gap]
+      : [' ', span('key', `[${digit}]`), `${labels[index]}${gap}`],
+  )
 }

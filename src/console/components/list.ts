@@ -1,5 +1,5 @@
 import { wholeNumber } from '../engine/layout/amounts.js'
-import { type Line, lineWidth, type Span, span, spansOf } from '../engine/layout/line.js'
+import { type Line, type Span, selectedLine, span, spansOf } from '../engine/layout/line.js'
 import type { Glyphs } from '../engine/terminal/glyphs.js'
 import { type Cursor, cursorOf, type ListState, type ListWindow } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
@@ -36,8 +36,8 @@ export function listLines<Row>(
     const sign = here ? (cursor.key === null ? glyphs.gone : glyphs.cursor) : ' '
     const marked = list.marks.has(rows.keyAt(index))
     const before = `${sign}${marked ? glyphs.mark : ' '} `
-    const cells = row(item)
-    lines.push(here && cursor.key !== null ? selected(before, cells, width) : spans(before, cells, marked))
+    const line = [marked ? span('marked', before) : before, ...spansOf(row(item))]
+    lines.push(here && cursor.key !== null ? selectedLine(line, width) : line)
   }
   while (lines.length < height) lines.push('')
   return lines.slice(0, height)
@@ -76,21 +76,10 @@ export function positionLine<Row>(rows: Rows<Row>, list: ListState, glyphs: Glyp
 }
 
 /** The window follows the cursor, a row at a time; it never shows blanks while there are rows above. Remembers what it decided. */
-function windowTop(window: ListWindow, cursor: Cursor, height: number, length: number): number {
+export function windowTop(window: ListWindow, cursor: Cursor, height: number, length: number): number {
   const highest = Math.max(0, length - height)
   const shown = Math.min(Math.max(window.top, cursor.index - height + 1), cursor.index)
   window.top = Math.max(0, Math.min(shown, highest))
   window.height = Math.max(1, height)
   return window.top
-}
-
-/** The whole line is laid over, to the right edge, so that it can be followed on a wide screen. */
-function selected(before: string, cells: Line, width: number): Line {
-  const text = typeof cells === 'string' ? [cells] : cells
-  const blanks = ' '.repeat(Math.max(0, width - before.length - lineWidth(cells)))
-  return [before, ...text, blanks].map((part) => span('selected', typeof part === 'string' ? part : part.text))
-}
-
-function spans(before: string, cells: Line, marked: boolean): Line {
-  return [marked ? span('marked', before) : before, ...(typeof cells === 'string' ? [cells] : cells)]
 }

@@ -1,46 +1,126 @@
-import type { ReactElement } from 'react'
-import { type Line, span } from '../engine/layout/line.js'
-import type { Glyphs } from '../engine/terminal/glyphs.js'
+import { Box, type BoxProps, useIsScreenReaderEnabled } from 'ink'
+import { type ReactElement, type ReactNode, useMemo } from 'react'
+import { cutLine, type Line, lineWidth, span, spansOf } from '../engine/layout/line.js'
+import type { Token } from '../engine/terminal/theme.js'
 import { Lines } from './lines.js'
-import { useLook } from './look.js'
+import { type Look, useLook } from './look.js'
+import { firstShown, withMore } from './section.js'
 
-/** A rule over the whole width, with a title in it if there is one. */
-export function ruleLine(title: string, width: number, glyphs: Glyphs): Line {
-  if (title === '') return [span('muted', glyphs.rule.repeat(width))]
-  const start = glyphs.rule.repeat(2)
-  const end = glyphs.rule.repeat(Math.max(0, width - title.length - 4))
-  return [span('muted', start), ' ', span('title', title), ' ', span('muted', end)]
-}
+/** Rows, and columns, that the borders of a panel take. */
+export const PANEL_EDGES = 2
+
+/** The colour of a border. */
+export type Tone = Extract<Token, 'muted' | 'key' | 'ok' | 'warning' | 'offline'>
 
 export interface PanelProps {
+  readonly title: Line
+  /** Borders included. */
+  readonly width: number
+  readonly height: number
+  readonly tone?: Tone
+  /** Made for `panelColumns(width)`. Those that do not fit are left out. */
+  readonly lines?: readonly Line[]
+  /** Stands in the bottom border. */
+  readonly footer?: Line
+  /** Below the lines. */
+  readonly children?: ReactNode
+}
+
+/** The narrowest screen has no columns to spare for padding, so a panel across it has none. */
+function paddingOf(width: number): number {
+  return width >= 60 && width < 62 ? 0 : 1
+}
+
+/** Columns inside a panel of this width. */
+export function panelColumns(width: number): number {
+  return width - PANEL_EDGES - 2 * paddingOf(width)
+}
+
+/** Rows inside a panel of this height. */
+export function panelRows(height: number): number {
+  return Math.max(0, height - PANEL_EDGES)
+}
+
+/** A box with a title in its border. Where the screen is spoken or only scrolls, it is a heading and its lines. */
+export function Panel({
+  title,
+  width,
+  height,
+  tone = 'muted',
+  lines = [],
+  footer = '',
+  children,
+}: PanelProps): ReactElement {
+  const look = useLook()
+  // Ink 6.8 forgets `borderTop={false}` when `borderStyle` changes. So the object is kept, and a new tone is a new Box.
+  const borders = useMemo(() => sideBorders(tone, look), [tone, look])
+  const heading = typeof title === 'string' ? [span('title', title)] : title
+  const shown = lines.slice(0, panelRows(height))
+  if (useIsScreenReaderEnabled() || !look.profile.addressable) {
+    return (
+      <Box flexDirection="column" width={width} flexShrink={0}>
+        <Lines lines={[heading, ...shown]} width={width} />
+        {children}
+        <Lines lines={footer === '' ? [] : [footer]} width={width} />
+      </Box>
+    )
+  }
+  const [topLeft, topRight, bottomLeft, bottomRight] = look.glyphs.corners
+  return (
+    <Box flexDirection="column" width={width} height={height} flexShrink={0}>
+      <Lines lines={[edgeLine(topLeft, heading, topRight, width, tone, look)]} width={width} />
+      <Box
+        key={tone}
+        flexDirection="column"
+        height={panelRows(height)}
+        paddingX={paddingOf(width)}
+        borderStyle={borders}
+        borderTop={false}
+        borderBottom={false}
+      >
+        <Lines lines={shown} width={panelColumns(width)} />
+        {children}
+      </Box>
+      <Lines lines={[edgeLine(bottomLeft, footer, bottomRight, width, tone, look)]} width={width} />
+    </Box>
+  )
+}
+
+/** Panels side by side. They follow each other where the screen is spoken or only scrolls. */
+export function PanelRow({ children }: { readonly children: ReactNode }): ReactElement {
+  const { profile } = useLook()
+  return (
+    <Box flexDirection={profile.addressable ? 'row' : 'column'} flexShrink={0}>
+      {children}
+    </Box>
+  )
+}
+
+/** A panel on more lines than fit, from `top` on. Its title counts those that are hidden. */
+export function ScrollingPanel(props: {
   readonly title: string
   readonly lines: readonly Line[]
+  readonly top: number
   readonly width: number
-  /** The rule included. */
   readonly height: number
-  /** First line that shows, where there are more than fit. */
-  readonly top?: number
-}
-
-/** A titled block that takes exactly `height` rows; it says where there is more above or below. */
-export function Panel(props: PanelProps): ReactElement | null {
+}): ReactElement {
+  const { title, lines, top, width, height } = props
   const { glyphs } = useLook()
-  return <Lines lines={panelLines(props, glyphs)} width={props.width} />
+  const room = panelRows(height)
+  const first = firstShown(top, lines.length, room)
+  const heading = withMore(title, first, lines.length - first - room, glyphs)
+  return <Panel title={heading} tone="key" lines={lines.slice(first)} width={width} height={height} />
 }
 
-export function panelLines({ title, lines, width, height, top = 0 }: PanelProps, glyphs: Glyphs): Line[] {
-  const room = Math.max(0, height - 1)
-  const first = panelTop(top, lines.length, height)
-  const below = lines.length - first - room
-  const more = [first > 0 ? `${glyphs.above} ${first}` : '', below > 0 ? `${glyphs.below} ${below}` : ''].filter(
-    Boolean,
-  )
-  const head = more.length === 0 ? title : `${title} (${more.join(' ')} more)`
-  const shown = lines.slice(first, first + room)
-  return [ruleLine(head, width, glyphs), ...shown, ...new Array<Line>(room - shown.length).fill('')].slice(0, height)
+/** Ink's `borderColor` asks the process for colour support, so the theme styles the characters instead. */
+function sideBorders(tone: Tone, { theme, glyphs }: Look): NonNullable<BoxProps['borderStyle']> {
+  const side = theme.style(tone, glyphs.vertical)
+  return { left: side, right: side, top: '', bottom: '', topLeft: '', topRight: '', bottomLeft: '', bottomRight: '' }
 }
 
-/** The first line that can be shown so that the panel is full. */
-export function panelTop(top: number, lines: number, height: number): number {
-  return Math.max(0, Math.min(top, lines - Math.max(0, height - 1)))
+/** Ink's borders cannot hold text, so the top and the bottom are lines. */
+function edgeLine(left: string, text: Line, right: string, width: number, tone: Tone, { glyphs }: Look): Line {
+  const label = text === '' ? [] : [' ', ...spansOf(cutLine(text, width - 5, glyphs.ellipsis)), ' ']
+  const rest = glyphs.rule.repeat(Math.max(0, width - 3 - lineWidth(label)))
+  return [span(tone, left + glyphs.rule), ...label, span(tone, rest + right)]
 }

@@ -8,10 +8,11 @@ import { dirScreen } from './cluster/dir-screen.js'
 import { logDirsScreen } from './cluster/log-dirs-screen.js'
 import { compareScreen } from './compare/compare-screen.js'
 import { recordsScreen } from './compare/records-screen.js'
+import { RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { createPartitionLists } from './listing/partition-lists.js'
 import { groupScreen } from './partitions/group-screen.js'
 import { ledScreen, ledTopicsScreen } from './partitions/led-screens.js'
-import { OVERVIEW_SCREEN, overviewScreen } from './partitions/overview-screen.js'
+import { overviewScreen } from './partitions/overview-screen.js'
 import { topicsScreen } from './partitions/topics-screen.js'
 import { changedScreen } from './plan/changed-screen.js'
 import { consumersScreen } from './plan/consumers-screen.js'
@@ -29,7 +30,7 @@ import { returnScreen } from './repair/return-screen.js'
 import { restoreScreen } from './restore/restore-screen.js'
 import { TABS } from './tabs.js'
 
-export const FIRST_SCREEN = OVERVIEW_SCREEN
+export const FIRST_SCREEN = RECOVERY_SCREEN
 
 /** Every screen of the console; those among TABS get their digit. */
 export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] {
@@ -41,6 +42,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     return below === undefined ? null : (screen?.rows?.({ ...view, view: below, list: listOf(view.ui, below) }) ?? null)
   }
   const screens: readonly Screen<ConsoleData>[] = [
+    recoveryScreen(services),
     overviewScreen(services, lists),
     groupScreen(services, lists),
     topicsScreen(services, lists),
@@ -48,7 +50,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     ledTopicsScreen(lists.led),
     compareScreen(services, rowsBelow),
     recordsScreen(),
-    recoveryScreen(services),
+
     logDirsScreen(),
     dirScreen(),
     repairScreen(services),

@@ -4,11 +4,11 @@ import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
 import { openCompare } from './compare/open-compare.js'
+import { openRecovery, RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { GROUP_SCREEN } from './partitions/overview-screen.js'
 import { PLAN_SCREEN } from './plan/draft/open-plan.js'
 import { EARLIER_SCREEN, openEarlierRuns } from './plan/run/earlier-runs.js'
 import { REPORT_SCREEN } from './plan/run/runs.js'
-import { openRecovery, RECOVERY_SCREEN } from './recovery/alarm-actions.js'
 
 type Context = ActionContext<ConsoleData>
 

@@ -4,10 +4,11 @@ import { wholeNumber } from '../engine/layout/amounts.js'
 import type { ConsoleData } from '../model/console-data.js'
 import { planToElect } from '../model/opened-plan.js'
 import { left } from '../model/run-progress.js'
-import { dirRows } from './cluster/log-dirs-screen.js'
+import { dirRows, failedDirRows } from './cluster/log-dirs-screen.js'
 
 /** The top-level views, by digit. */
 export const TABS: readonly { readonly screen: string; readonly digit: number; label(data: ConsoleData): string }[] = [
+  { screen: 'recovery', digit: 0, label: () => 'Recovery' },
   {
     screen: 'partitions',
     digit: 1,
@@ -56,18 +57,12 @@ function ledAfter(report: RecoveryReport): ReadonlySet<string> {
   return set
 }
 
-/**
- * Failed ones, with those that had failed before their broker went down: a repair stops its broker, and nothing is fixed by that.
- * `+ ?`: a broker that answers did not report its directories.
- */
+/** Counts the failed ones. `+ ?`: a broker that answers did not report its directories. */
 function logDirsLabel(data: ConsoleData): string {
   const { snapshot } = data.watched
   if (snapshot === null || snapshot.logDirs === null) return 'Log dirs'
-  const rows = dirRows(data)
-  const failed = rows.filter(
-    ({ standing, noted }) => standing === 'failed' || (standing === 'brokerDown' && noted?.lost != null),
-  )
-  const untold = rows.some(({ standing }) => standing === 'untold')
+  const failed = failedDirRows(data)
+  const untold = dirRows(data).some(({ standing }) => standing === 'untold')
   return `${counted('Log dirs', failed.length)}${untold ? ' + ?' : ''}`
 }
 

@@ -74,7 +74,7 @@ export function nextStepLines({ steps: advised, watched }: ConsoleData, room: St
 }
 
 /** The brokers that are down, that the recovery depends on, and that no ready step starts. */
-function keptStopped({ guide }: AdvisedSteps): number[] {
+export function keptStopped({ guide }: AdvisedSteps): number[] {
   const started = guide?.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready') ?? []
   const down = guide?.view.snapshot.brokers.filter(({ state }) => state === 'down') ?? []
   const idle = guide === null ? [] : idleBrokers(guide)

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import { layoutOf, QUESTION_SHOWS } from '../../../src/console/app/layout.js'
 import type { ActionContext } from '../../../src/console/app/screen.js'
 import { lookFor } from '../../../src/console/components/look.js'
+import { PANEL_EDGES } from '../../../src/console/components/panel.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { lineOf } from '../../../src/console/state/line-edit.js'
@@ -44,11 +45,11 @@ it('a question shows its first lines and what is to be typed, whatever the heade
             header: () => Array.from({ length: headerLines }, (_, index) => `alarm ${index}`),
           },
         )
-        const lines = layout.bottom.map(plainText)
+        const lines = layout.dialog!.lines.map(plainText)
         expect(lines).toEqual(expect.arrayContaining(body.slice(0, QUESTION_SHOWS)))
         expect(lines.join(' ')).toContain(text)
         expect(lines).toContain('> sto_')
-        expect(layout.header.length + layout.bodySize.rows + lines.length).toBe(rows)
+        expect(layout.header.length + layout.bodySize.rows + lines.length + PANEL_EDGES).toBe(rows)
         // The header gives way no further than it has to.
         if (layout.header.length < headerLines) expect(layout.bodySize.rows).toBe(3)
       },

@@ -13,7 +13,7 @@ import type { Terminal, TerminalHandlers } from '../../../src/console/engine/ter
 import { createLeaving } from '../../../src/console/leaving.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices, RunOrder, Runs } from '../../../src/console/model/services.js'
-import { createScreens, FIRST_SCREEN } from '../../../src/console/screens/all.js'
+import { createScreens } from '../../../src/console/screens/all.js'
 import { everywhereActions } from '../../../src/console/screens/everywhere.js'
 import type { ListRows } from '../../../src/console/state/rows.js'
 import { listOf, topView } from '../../../src/console/state/ui-state.js'
@@ -71,7 +71,7 @@ export class NightConsole {
       terminal: this.#terminal(),
       screens: [...this.#screens.values()],
       actions: [...everywhereActions(services), ...appActions(services, createLeaving(runs))],
-      first: FIRST_SCREEN,
+      first: 'partitions',
       data: firstData(
         {
           name: 'night',

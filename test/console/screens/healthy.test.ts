@@ -70,7 +70,7 @@ describe('a healthy cluster', () => {
     const data = await dataOf(calm([3]), [], memoryStore<Remembered>(remembered))
     const text = new DrawnConsole(data, { columns, rows }).frame().body.join(' ').replace(/\s+/g, ' ')
     expect(text).toContain('Do NOT start broker 3 yet')
-    const steps = new DrawnConsole(data, { columns, rows }).show('recovery').text
+    const steps = new DrawnConsole(data, { columns, rows: Math.max(20, rows) }).show('recovery').text
     expect(steps).toMatch(/Declare where this machine can read .*Start broker 3/s)
   })
 

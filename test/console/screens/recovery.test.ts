@@ -38,10 +38,13 @@ async function withAlarm(night: WatchedNight) {
   return { console, now }
 }
 
-function shown({ data, ui }: NightConsole, size = { columns: 120, rows: 50 }): string {
+function shown({ data, ui }: NightConsole, size = { columns: 160, rows: 50 }): string {
   const drawn = new DrawnConsole(data, size)
   drawn.ui = ui
-  return drawn.frame().body.join('\n').replace(/ +/g, ' ')
+  return drawn
+    .frame()
+    .body.join('\n')
+    .replace(/[ │─]+/g, ' ')
 }
 
 /** As from another shell. */
@@ -70,18 +73,22 @@ describe('the steps of an alarm', () => {
   it('go from the stop to the start, each told as done once it is', async () => {
     const night = emptied()
     const { console, now } = await withAlarm(night)
-    expect(shown(console)).toMatch(/DANGER Broker 1 has an emptied log of a-0 and a-1.*> 1 ready Stop broker 1\./s)
-    expect(await now(() => stop(night))).toMatch(/1 done Stop broker 1\..*> 2 ready Elect .*blocked Start broker 1/s)
-    expect(await now(() => elect(night))).toMatch(/> \d ready Start broker 1/)
+    expect(shown(console)).toMatch(
+      /DANGER: Stop broker 1 now.*Broker 1 has an emptied log of a-0 and a-1.*> 1 Stop broker 1 now/s,
+    )
+    expect(await now(() => stop(night))).toMatch(/1 Stop broker 1 ✓ done.*> 2 Elect [^\n]* now.*\d Start broker 1/s)
+    expect(await now(() => elect(night))).toMatch(/> \d Start broker 1 .* now/)
     const over = await now(() => {
       night.brokers.set(1, 'up')
       night.alter('a-0', { isr: [2, 1], offlineReplicas: [] }, { 1: 50, 2: 50 })
       night.alter('a-1', { isr: [3, 1], offlineReplicas: [] }, { 1: 50, 3: 50 })
     })
-    expect(over).toMatch(/done Start broker 1.*> No step is left\./s)
-    expect(over).not.toMatch(/DANGER|ready|blocked/)
+    expect(over).toMatch(/Start broker 1 [^\n]* ✓ done.*> No step is left\./s)
+    expect(over).not.toMatch(/DANGER| now |do step/)
     // Made leader by the controller's timer, as the first of the assignment.
-    expect(await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 6 }))).toBe(over)
+    expect(await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 6 }))).toMatch(
+      /Recovered.*> No step is left\./s,
+    )
     await console.close()
   })
 
@@ -139,8 +146,8 @@ describe('the steps of an alarm', () => {
     const after = await now(() =>
       night.alter('a-0', { elr: [], lastKnownElr: [] }).alter('a-1', { elr: [], lastKnownElr: [] }),
     )
-    expect(after).toMatch(/> \d ready /)
-    expect(after).not.toMatch(/DANGER|ready Stop/)
+    expect(after).toMatch(/> \d .* now /)
+    expect(after).not.toMatch(/DANGER|Step \d: Stop/)
     await console.close()
   })
 
@@ -194,8 +201,8 @@ describe('the steps of an emptied leader', () => {
     const night = leading()
     const { console, now } = await withAlarm(night)
     expect(console.data.diagnosis?.alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 1 }])
-    expect(shown(console)).toMatch(/DANGER Broker 1 serves an emptied log of a-0.*> 1 ready Stop broker 1/s)
-    expect(shown(console)).not.toMatch(/ready Start/)
+    expect(shown(console)).toMatch(/DANGER.*Broker 1 serves an emptied log of a-0.*> 1 Stop broker 1 now/s)
+    expect(shown(console)).not.toMatch(/Start broker.* now /)
     await now(() => {
       night.brokers.set(1, 'down')
       night.alter('a-0', { leader: null, leaderEpoch: 7, isr: [], lastKnownElr: [1], offlineReplicas: [1, 2, 3] })
@@ -208,7 +215,7 @@ describe('the steps of an emptied leader', () => {
         night.alter('a-0', { offlineReplicas: broker === 2 ? [1, 3] : [1] })
       })
     }
-    expect(shown(console)).toMatch(/Elect broker 2 for a-0.*blocked Start broker 1/s)
+    expect(shown(console)).toMatch(/Elect broker 2 for a-0.*\d Start broker 1/s)
     await console.close()
   })
 
@@ -226,7 +233,7 @@ describe('the steps of an emptied leader', () => {
     expect(alarm).toMatchObject({ code: 'wiped', broker: null, partitions: [{ topic: 'a', partition: 0 }] })
     expect(alarm?.text).toMatch(/broker 2 up to 50/)
     await console.press('!')
-    await expect.poll(() => shown(console)).toMatch(/ready Hard-link any \*\.log\.deleted files of a-0/)
+    await expect.poll(() => shown(console)).toMatch(/> \d Hard-link any \*\.log\.deleted files of a-0.* now /)
     // One key alone gives nothing up.
     await console.press('a')
     await console.press('\x1b')

@@ -1,19 +1,20 @@
-import type { ReactElement } from 'react'
+import { Box, renderToString } from 'ink'
+import { Children, createElement, Fragment, isValidElement, type ReactElement, type ReactNode } from 'react'
 import { connectCluster } from '../../../src/cluster/connect.js'
 import { watchCluster } from '../../../src/cluster/watcher.js'
 import { layoutOf } from '../../../src/console/app/layout.js'
 import { ListScreen, type ListScreenProps, listScreenLines } from '../../../src/console/app/list-screen.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
-import { lookFor } from '../../../src/console/components/look.js'
+import { Lines } from '../../../src/console/components/lines.js'
+import { type Look, LookProvider, lookFor } from '../../../src/console/components/look.js'
 import { headerOf } from '../../../src/console/console-header.js'
 import { asRead, firstData } from '../../../src/console/data-as-read.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
 import { type Line, plainText } from '../../../src/console/engine/layout/line.js'
-import type { Glyphs } from '../../../src/console/engine/terminal/glyphs.js'
 import type { Size } from '../../../src/console/engine/terminal/terminal.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
-import { createScreens, FIRST_SCREEN } from '../../../src/console/screens/all.js'
+import { createScreens } from '../../../src/console/screens/all.js'
 import { type ListState, settle } from '../../../src/console/state/list-state.js'
 import { listOf, newUi, openView, type UiState, type ViewEntry, withList } from '../../../src/console/state/ui-state.js'
 import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
@@ -102,29 +103,29 @@ export interface Frame {
   readonly text: string
 }
 
-interface Drawn {
-  readonly lines?: readonly Line[]
-  readonly children?: readonly ReactElement[]
-}
-
-/** What the components of a body draw. */
-function linesIn(body: ReactElement, glyphs: Glyphs): readonly Line[] {
-  const { lines, children } = body.props as Drawn
-  if (lines !== undefined) return lines
-  if (body.type === ListScreen) return listScreenLines(body.props as ListScreenProps<unknown, unknown>)
-  return (children ?? []).flatMap((child) => linesIn(child, glyphs))
+/** The lines of a list before they are cut, or what Ink makes of any other component. */
+function linesIn(element: ReactElement, look: Look, columns: number): readonly Line[] {
+  if (element.type === Lines) return (element.props as { readonly lines: readonly Line[] }).lines
+  if (element.type === ListScreen) return listScreenLines(element.props as ListScreenProps<unknown, unknown>)
+  const { children } = element.props as { readonly children?: ReactNode }
+  if (element.type === Box || element.type === Fragment) {
+    return Children.toArray(children).flatMap((child) => (isValidElement(child) ? linesIn(child, look, columns) : []))
+  }
+  return renderToString(createElement(LookProvider, { value: look }, element), { columns }).split('\n')
 }
 
 /** Draws views of the console without a terminal. */
 export class DrawnConsole {
-  ui: UiState = newUi(FIRST_SCREEN)
+  ui: UiState
   readonly screens
   readonly #parts
 
   constructor(
     public data: ConsoleData,
     readonly size: Size,
+    first = 'partitions',
   ) {
+    this.ui = newUi(first)
     // Rendering asks the services for nothing.
     const services = {} as ConsoleServices
     this.screens = new Map(createScreens(services).map((screen) => [screen.id, screen]))
@@ -153,13 +154,14 @@ export class DrawnConsole {
 
   frame(): Frame {
     const layout = layoutOf({ ui: this.ui, data: this.data, size: this.size }, this.#parts)
-    const body = linesIn(layout.body, this.#parts.look.glyphs)
+    const body = linesIn(layout.body, this.#parts.look, this.size.columns)
     const plain = (lines: readonly Line[]) => lines.map((line) => plainText(line).trimEnd())
-    const lines = [...layout.header, ...body, ...layout.bottom]
+    const bottom = [...layout.bottom, ...(layout.dialog?.lines ?? [])]
+    const lines = [...layout.header, ...body, ...bottom]
     return {
       header: plain(layout.header),
       body: plain(body),
-      bottom: plain(layout.bottom),
+      bottom: plain(bottom),
       lines,
       text: plain(lines).join('\n'),
     }

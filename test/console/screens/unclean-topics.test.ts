@@ -17,8 +17,8 @@ describe('unclean elections on, the last leader down', () => {
     )
     expect(joined(body)).toContain('ALARM, unclean elections: enter: steps')
     const steps = joined(drawn.show('recovery').body)
-    expect(steps).toMatch(/DANGER With unclean election on.*> 1 ready Switch unclean leader election off/)
-    expect(steps).not.toContain('ready Start')
+    expect(steps).toMatch(/DANGER: .*With unclean election on.*> 1 Switch unclean leader election off for 2 topics now/)
+    expect(steps).not.toMatch(/Start broker [^│]* now/)
   })
 
   it('in the comparison: what happens if the last leader starts', async () => {

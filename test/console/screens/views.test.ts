@@ -90,6 +90,8 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
     const { overview, alarms } = data.diagnosis!
     for (const [name, { text, header }] of framesAt(columns)) {
       expect(text, name).toContain('SIMULATED')
+      // The Recovery screen has panels for the alarms and the brokers: first-screen.test.ts.
+      if (name === 'recovery') continue
       const spoken = header.join(' ').replace(/\s+/g, ' ')
       for (const alarm of alarms) expect(spoken, name).toContain(alarm.text)
       const missing = [...overview.brokers.down, ...overview.brokers.fenced]

@@ -22,7 +22,10 @@ test.each(listNamedScenarios().map(({ name }) => name))('on %s the console has t
   ])
   const steps: Step[] = documentOf(status).steps
   expect(told(data.steps.guide!.steps)).toEqual(told(steps))
-  const shown = new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body.join(' ').replace(/ +/g, ' ')
-  if (steps[0] === undefined) expect(shown).not.toContain('DO NOW')
-  else expect(shown).toContain(`DO NOW ${steps[0].title}`)
+  const shown = new DrawnConsole(data, { columns: 160, rows: 24 }, 'recovery')
+    .frame()
+    .body.join(' ')
+    .replace(/ +/g, ' ')
+  if (steps[0] === undefined) expect(shown).not.toContain('enter do step')
+  else expect(shown).toContain(`> 1 ${steps[0].title.slice(0, -1)} `)
 })

@@ -42,6 +42,8 @@ interface ConsoleStart extends ProgramOptions {
   readonly args?: readonly string[]
   /** What shows that it is there; null: it is not waited for. */
   readonly firstScreen?: string | null
+  /** True: it stays on the Recovery screen. Else a console with offline partitions goes on to the Partitions screen. */
+  readonly staysOnRecovery?: boolean
 }
 
 export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedConsoles> {
@@ -75,16 +77,18 @@ export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedCo
         ]),
       ),
     leaderOf: (topic, partition) => simulator.inspect().partition(topic, partition)?.leader,
-    async open({ env, firstScreen = FIRST_SCREEN, args, ...options } = {}) {
+    async open({ env, firstScreen = FIRST_SCREEN, staysOnRecovery = false, args, ...options } = {}) {
       const screen = startProgram(process.execPath, commandLine(args), { ...place(env), ...options })
       screens.push(screen)
       if (firstScreen !== null) await screen.waitFor(firstScreen)
+      if (firstScreen === FIRST_SCREEN && !staysOnRecovery) await showPartitions(screen)
       return screen
     },
-    async openJob({ env, firstScreen = FIRST_SCREEN, args, ...options } = {}) {
+    async openJob({ env, firstScreen = FIRST_SCREEN, staysOnRecovery = false, args, ...options } = {}) {
       const job = await startJob([process.execPath, ...commandLine(args)].join(' '), { ...place(env), ...options })
       screens.push(job)
       if (firstScreen !== null) await job.waitFor(firstScreen)
+      if (firstScreen === FIRST_SCREEN && !staysOnRecovery) await showPartitions(job)
       return job
     },
     async stop() {
@@ -93,6 +97,17 @@ export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedCo
       await rm(home, { recursive: true, force: true })
     },
   }
+}
+
+/** Goes to the Partitions screen, and waits until it is drawn. */
+export async function showPartitions(screen: ScreenProgram): Promise<void> {
+  screen.send('1')
+  await screen.waitFor('>[1]Partitions')
+}
+
+/** The lines of a screen without the borders of its panels and dialogs. */
+export function unboxed(lines: readonly string[]): string[] {
+  return lines.map((line) => line.replace(/^[│|] ?| *[│|]$/g, '').replace(/ ?[│|]{2} ?/, '  '))
 }
 
 /** Moves the cursor down to the row that matches, as an operator does; fails where the list ends before. */
@@ -121,7 +136,7 @@ export async function acknowledge(screen: ScreenProgram, last: string): Promise<
   const typed = new Set<string>()
   for (;;) {
     const asked = (lines: string[]) => {
-      const text = lines.join(' ').replace(/\s+/g, ' ')
+      const text = unboxed(lines).join(' ').replace(/\s+/g, ' ')
       if (text.includes(`Type: ${last}`)) return last
       const [, code] = /Type: (accept \w+ [\d,]+)/.exec(text) ?? []
       return code === undefined || typed.has(code) ? null : code

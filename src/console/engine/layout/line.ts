@@ -4,7 +4,7 @@ import type { Theme, Token } from '../terminal/theme.js'
 import { cutEnd } from './cut.js'
 
 /** A piece of a line: plain text, or text with a meaning that the theme gives a look to. */
-export type Span = string | { readonly text: string; readonly token: Token }
+export type Span = string | { readonly text: string; readonly token: Token; readonly isSelected?: true }
 
 /**
  * One line of a screen, before it is styled. Screens make these, never escape sequences: those come from the theme alone, and whatever is in
@@ -58,12 +58,21 @@ export function cutLine(line: Line, width: number, ellipsis: string): Line {
   return kept
 }
 
-/** The line as the terminal gets it: escaped, cut to `width`, with the theme's sequences. `over` is laid over the whole line (a selected row). */
-export function drawLine(line: Line, width: number, theme: Theme, over: Token = 'plain'): string {
-  const drawn = joined(spansOf(cutLine(line, width, theme.ellipsis)))
-    .map((part) => (typeof part === 'string' ? terminalText(part) : theme.style(part.token, terminalText(part.text))))
-    .join('')
-  return over === 'plain' ? drawn : theme.style(over, drawn)
+/** The row under the cursor, filled to `width` so that the eye can follow it. Its pieces keep their colours. */
+export function selectedLine(line: Line, width: number): Line {
+  const blanks = ' '.repeat(Math.max(0, width - lineWidth(line)))
+  return [...spansOf(line), blanks].map((part): Span => {
+    const token = tokenOf(part)
+    return { text: textOf(part), token: token === 'muted' ? 'plain' : token, isSelected: true }
+  })
+}
+
+/** The line as the terminal gets it: escaped, cut to `width`, with the theme's sequences. */
+export function drawLine(line: Line, width: number, theme: Theme): string {
+  const parts = joined(spansOf(cutLine(line, width, theme.ellipsis)))
+  const drawn = parts.map((part) => theme.style(tokenOf(part), terminalText(textOf(part)))).join('')
+  const [first] = parts
+  return typeof first === 'object' && first.isSelected === true ? theme.style('selected', drawn) : drawn
 }
 
 /** Neighbours of one meaning as one piece: each piece costs its sequences. */
@@ -97,5 +106,5 @@ function textOf(part: Span): string {
 }
 
 function withText(part: Span, text: string): Span {
-  return typeof part === 'string' ? text : { text, token: part.token }
+  return typeof part === 'string' ? text : { ...part, text }
 }

@@ -44,12 +44,6 @@ function sentenceWithin(text: string, width: number, most: number, ellipsis: str
   })
 }
 
-/** The line of the row under the cursor: laid over to the right edge, so that it can be followed on a wide screen. */
-export function cursorLine(parts: readonly Span[], width: number): Line {
-  const blanks = ' '.repeat(Math.max(0, width - lineWidth(parts)))
-  return [...parts, blanks].map((part) => span('selected', typeof part === 'string' ? part : part.text))
-}
-
 /**
  * As many whole sentences as fit into `most` lines, the weightiest first, and how many more there are: a sentence that breaks off may
  * mean something else. Where not even the first fits it is cut.

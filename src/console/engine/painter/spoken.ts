@@ -11,7 +11,7 @@ export function spokenLines(before: readonly string[] | null, after: readonly st
 }
 
 /** Blank, or a rule between two parts. */
-const DRAWN_ONLY = /^[\s\u2500-]*$/
+const DRAWN_ONLY = /^[\s\u2500-\u257f|+-]*$/
 
 /** The row that the cursor left is the same row: only the one that it came to is reported. */
 function withoutCursor(line: string): string {

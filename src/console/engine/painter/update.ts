@@ -49,7 +49,7 @@ function changedLines(
 const STYLES = /\x1b\[[\d;]*m/g
 
 /** ASCII, and what this program draws itself: every terminal agrees on their width. On emoji and many scripts they do not. */
-const SURE = /^[\x20-\x7e\u00b7\u2026\u2190-\u21ff\u2500-\u25ff]*$/
+const SURE = /^[\x20-\x7e\u00b7\u2026\u2190-\u21ff\u2500-\u25ff\u2713\u2717]*$/
 
 function isSure(line: string): boolean {
   return SURE.test(line.replace(STYLES, ''))

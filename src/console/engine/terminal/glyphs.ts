@@ -10,6 +10,8 @@ export interface Glyphs {
   readonly ellipsis: string
   readonly rule: string
   readonly vertical: string
+  /** Of a box: top left, top right, bottom left, bottom right. */
+  readonly corners: readonly [string, string, string, string]
   readonly barDone: string
   /** A second part of a bar, less grave than the first. */
   readonly barSome: string
@@ -32,6 +34,7 @@ const UNICODE: Glyphs = {
   ellipsis: '…',
   rule: '─',
   vertical: '│',
+  corners: ['╭', '╮', '╰', '╯'],
   barDone: '█',
   barSome: '▒',
   barLeft: '░',
@@ -51,6 +54,7 @@ const ASCII: Glyphs = {
   ellipsis: '...',
   rule: '-',
   vertical: '|',
+  corners: ['+', '+', '+', '+'],
   barDone: '#',
   barSome: '=',
   barLeft: '.',

@@ -12,6 +12,7 @@ export type Token =
   | 'marked'
   | 'offline'
   | 'danger'
+  | 'alarm'
   | 'warning'
   | 'ok'
   | 'unknown'
@@ -53,13 +54,14 @@ export const LOOKS: Readonly<Record<Token, TokenLook>> = {
   marked: { colour: 'blue', attributes: [] },
   offline: { colour: 'red', attributes: [] },
   danger: { colour: 'red', attributes: [BOLD] },
-  warning: { colour: 'magenta', attributes: [] },
+  alarm: { colour: 'whiteOnRed', attributes: [BOLD] },
+  warning: { colour: 'amber', attributes: [] },
   ok: { colour: 'green', attributes: [] },
-  unknown: { colour: 'magenta', attributes: [] },
+  unknown: { colour: 'amber', attributes: [] },
   key: { colour: 'blue', attributes: [] },
   input: { colour: null, attributes: [UNDERLINE] },
   caret: { colour: null, attributes: [INVERSE] },
-  simulated: { colour: 'violet', attributes: [BOLD] },
+  simulated: { colour: 'blue', attributes: [BOLD] },
   'label.red': { colour: 'whiteOnRed', attributes: [BOLD] },
   'label.yellow': { colour: 'blackOnYellow', attributes: [BOLD] },
   'label.green': { colour: 'whiteOnGreen', attributes: [BOLD] },

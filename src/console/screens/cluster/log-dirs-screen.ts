@@ -89,6 +89,13 @@ export function dirRows({ watched, noted }: Pick<ConsoleData, 'watched' | 'noted
   return known.rows
 }
 
+/** Failed directories, with those that had failed before their broker went down: a stop repairs nothing. */
+export function failedDirRows(data: Pick<ConsoleData, 'watched' | 'noted'>): readonly DirRow[] {
+  return dirRows(data).filter(
+    ({ standing, noted }) => standing === 'failed' || (standing === 'brokerDown' && noted?.lost != null),
+  )
+}
+
 function rowsFrom(snapshot: ClusterSnapshot, noted: readonly NotedDirectory[]): readonly DirRow[] {
   const told = snapshot.logDirs ?? []
   const remembered = new Map(noted.map((one) => [repairKey(one), one]))

@@ -8,11 +8,11 @@ import { partialEpochsText } from '../../../recovery/planning/truncation.js'
 import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
 import { capitalized } from '../../../text/wording.js'
 import type { Look } from '../../components/look.js'
-import { ruleLine } from '../../components/panel.js'
+import { ruleLine } from '../../components/section.js'
 import { bytesText, clockText, wholeNumber } from '../../engine/layout/amounts.js'
 import { type ColumnSpec, columnWidths, rowSpans, titleSpans } from '../../engine/layout/columns.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { cursorLine, sentenceLines } from '../../engine/layout/sentence.js'
+import { type Line, type Span, selectedLine, span } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { choiceText, sinceText } from '../listing/partition-cells.js'
 import { partitionNotes } from '../listing/partition-notes.js'
@@ -204,7 +204,7 @@ function replicaTable(
           ellipsis,
         ),
       ]
-      return here ? cursorLine(line, width) : line
+      return here ? selectedLine(line, width) : line
     }),
   ]
 }

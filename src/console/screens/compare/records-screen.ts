@@ -7,7 +7,7 @@ import { type RecordCells, recordCells } from '../../../salvage/show/record-cell
 import { brokerList, offsetsText } from '../../../text/wording.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, ConsoleControl, Screen } from '../../app/screen.js'
-import { panelLines } from '../../components/panel.js'
+import { sectionLines } from '../../components/section.js'
 import { ageText, wholeNumber } from '../../engine/layout/amounts.js'
 import { type Line, type Span, span } from '../../engine/layout/line.js'
 import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
@@ -155,7 +155,7 @@ function detailLines(row: RecordRow | null, { body, look }: AppView<ConsoleData>
           ['notes', cells.note],
         ]
   const lines = parts.flatMap(([name, text]) => (text === '' ? [] : sentenceLines(`${name}: ${text}`, body.columns)))
-  return panelLines(
+  return sectionLines(
     { title: cells === null ? '' : `offset ${cells.offset}, ${cells.time}`, lines, width: body.columns, height: 5 },
     look.glyphs,
   )

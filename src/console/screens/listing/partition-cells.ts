@@ -42,6 +42,18 @@ const SIGNS: Readonly<Record<ReplicaStanding, string>> = {
   notYet: '.',
 }
 
+/** What is known of a replica, in words. */
+export const STANDING_WORDS: Readonly<Record<ReplicaStanding, string>> = {
+  read: 'read',
+  empty: 'empty',
+  down: 'down',
+  fenced: 'fenced',
+  offlineLogDir: 'disk failed',
+  late: 'not read',
+  unread: 'not read',
+  notYet: 'not read yet',
+}
+
 /** What the signs behind the broker ids mean. */
 export const SIGNS_LEGEND = '+ read  e empty  x down  f fenced  d disk failed  ? unread'
 

@@ -6,11 +6,10 @@ import { lossWithChoices } from '../../../recovery/drafts/loss-with-choices.js'
 import { lossOver } from '../../../recovery/drafts/topic-roll-up.js'
 import { alarmSubject } from '../../../recovery/missing-brokers/alarm.js'
 import type { AppView } from '../../app/screen.js'
-import { ruleLine } from '../../components/panel.js'
+import { ruleLine } from '../../components/section.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { cutEnd, pad, sized } from '../../engine/layout/cut.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { cursorLine } from '../../engine/layout/sentence.js'
+import { type Line, type Span, selectedLine, span } from '../../engine/layout/line.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { cursorOf } from '../../state/list-state.js'
@@ -76,7 +75,8 @@ export function groupBlock(view: View, rows: Rows<OverviewRow>, lists: Partition
         'left',
         look.glyphs.ellipsis,
       )
-      lines.push(selected ? [span('selected', `${sign}${mark} ${text}`)] : [`${sign}${mark} `, span('danger', text)])
+      const line = [`${sign}${mark} `, span('danger', text)]
+      lines.push(selected ? selectedLine(line, body.columns) : line)
       return
     }
     const cell = cells[index]
@@ -87,7 +87,7 @@ export function groupBlock(view: View, rows: Rows<OverviewRow>, lists: Partition
     const before = `${sign}${mark} ${pad(cell.letter, 3, 'left')}`
     const numbers = `  ${pad(cell.count, countWidth, 'right')}  ${pad(cell.loss, lossWidth, 'right')}`
     const first: Span[] = [before, pad(label, labelWidth, 'left'), span(cell.open ? 'unknown' : 'plain', numbers)]
-    lines.push(selected ? cursorLine(first, body.columns) : first)
+    lines.push(selected ? selectedLine(first, body.columns) : first)
     lines.push(...more.map((text): Line => [span('muted', `      ${text}`)]))
   })
   return { lines: [...rule, title, ...lines], cursor: rule.length + 1 + at }

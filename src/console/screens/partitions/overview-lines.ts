@@ -1,7 +1,7 @@
 import type { PartitionState } from '../../../cluster/snapshot.js'
 import type { AppView } from '../../app/screen.js'
 import { listLines } from '../../components/list.js'
-import { ruleLine } from '../../components/panel.js'
+import { ruleLine } from '../../components/section.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { columnWidths, rowSpans, titleSpans } from '../../engine/layout/columns.js'
 import { type Line, span } from '../../engine/layout/line.js'

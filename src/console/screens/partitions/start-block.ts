@@ -1,5 +1,5 @@
 import type { AppView } from '../../app/screen.js'
-import { ruleLine } from '../../components/panel.js'
+import { ruleLine } from '../../components/section.js'
 import type { Line } from '../../engine/layout/line.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { nextStepLines } from '../../steps/step-lines.js'

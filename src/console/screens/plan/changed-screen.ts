@@ -5,7 +5,7 @@ import { changeCaveats, changedText, changeSummary } from '../../../rehearsal/wh
 import { capitalized } from '../../../text/wording.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
-import { ruleLine } from '../../components/panel.js'
+import { ruleLine } from '../../components/section.js'
 import { type Line, span } from '../../engine/layout/line.js'
 import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'

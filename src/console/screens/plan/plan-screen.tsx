@@ -6,8 +6,8 @@ import { displayWidth } from '../../../text/display-width.js'
 import { type ListColumn, type ListLook, ListScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { Lines } from '../../components/lines.js'
-import { panelLines } from '../../components/panel.js'
 import { partitionsPosition } from '../../components/partitions-position.js'
+import { sectionLines } from '../../components/section.js'
 import { ageText, wholeNumber } from '../../engine/layout/amounts.js'
 import { type Line, type Span, span } from '../../engine/layout/line.js'
 import { factLines, headingLines, sentenceLines } from '../../engine/layout/sentence.js'
@@ -210,8 +210,8 @@ function asManyAsFit(words: readonly string[], width: number): string {
 /** What is said of the row under the cursor, in whole sentences, as far as there is room; `i` shows all of it. */
 function detailLines(row: PlanRow | null, { body, look }: AppView<ConsoleData>): Line[] {
   if (row === null || row.kind === 'text')
-    return panelLines({ title: '', lines: [], width: body.columns, height: 1 }, look.glyphs)
+    return sectionLines({ title: '', lines: [], width: body.columns, height: 1 }, look.glyphs)
   const lines = rowDetails(row, body.columns)
   const height = Math.min(lines.length + 1, Math.max(3, Math.floor(body.rows * 0.3)))
-  return panelLines({ title: row.key, lines, width: body.columns, height }, look.glyphs)
+  return sectionLines({ title: row.key, lines, width: body.columns, height }, look.glyphs)
 }

@@ -3,24 +3,17 @@ import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
 import type { Alarm } from '../../../recovery/missing-brokers/alarm.js'
 import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
 import { errorText } from '../../../text/error-text.js'
-import type { ActionContext, ConsoleControl } from '../../app/screen.js'
+import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
+import { RECOVERY_SCREEN } from '../listing/open-recovery.js'
 import { openPlan } from '../plan/draft/open-plan.js'
 import { alarmedDirectory } from '../repair/alarm-repair.js'
 import { openRepair } from '../repair/repair-state.js'
 
 type Context = ActionContext<ConsoleData>
-
-export const RECOVERY_SCREEN = 'recovery'
-
-/** Opens the steps. `alarm`: the one that the keys p and r are about; absent: the gravest, else the last one. */
-export function openRecovery(control: ConsoleControl<ConsoleData>, alarm?: Alarm): void {
-  control.update((data) => ({ ...data, alarmOpened: alarm ?? data.diagnosis?.alarms[0] ?? data.alarmOpened }), 'now')
-  control.open(RECOVERY_SCREEN)
-}
 
 /** The alarm that the keys are about. Null: there is none, or it leaves nothing offline. */
 export function openedAlarm({ alarmOpened, diagnosis }: ConsoleData): Alarm | null {

@@ -7,7 +7,7 @@ import type { StepRun } from '../../model/steps-state.js'
 
 import { newList } from '../../state/list-state.js'
 import { topView } from '../../state/ui-state.js'
-import { RECOVERY_SCREEN } from './alarm-actions.js'
+import { RECOVERY_SCREEN } from '../listing/open-recovery.js'
 
 export interface StepResult {
   readonly isDone: boolean

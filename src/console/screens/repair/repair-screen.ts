@@ -8,8 +8,7 @@ import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { ageText, clockText } from '../../engine/layout/amounts.js'
 import { cutEnd } from '../../engine/layout/cut.js'
-import { type Line, lineWidth, span, spansOf, withRight } from '../../engine/layout/line.js'
-import { cursorLine } from '../../engine/layout/sentence.js'
+import { type Line, lineWidth, selectedLine, span, spansOf, withRight } from '../../engine/layout/line.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -222,7 +221,7 @@ function repairLines(view: AppView<ConsoleData>): Line[] {
     const from = lines.length
     const title = cutEnd(row.title, width - row.sign.length - 4, look.glyphs.ellipsis)
     const spans = [`${here ? look.glyphs.cursor : ' '} ${row.sign} `, span(row.token, title)]
-    lines.push(here ? cursorLine(spans, width) : spans)
+    lines.push(here ? selectedLine(spans, width) : spans)
     if (!here) return
     const told = row.lines(width - INDENT.length - 1, false, data)
     const room = roomBelow(height)

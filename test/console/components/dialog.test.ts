@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { dialogContent } from '../../../src/console/components/dialog.js'
 import { lookFor } from '../../../src/console/components/look.js'
-import { promptLines } from '../../../src/console/components/prompt.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { lineOf } from '../../../src/console/state/line-edit.js'
 
@@ -18,7 +18,9 @@ it('every line of a question can be scrolled to; the label and the line that is 
       const seen = new Set<string>()
       for (let step = 0; step <= length; step += 1) {
         const view = { question, edit: lineOf('elec'), note: null, window }
-        const lines = promptLines(view, 60, height, look).map(plainText)
+        const dialog = dialogContent(view, 60, height + 1, look)
+        const lines = [...dialog.lines, dialog.footer].map(plainText)
+        // The top border is the one row more.
         expect(lines.length).toBeLessThanOrEqual(height)
         expect(lines.slice(-3)).toEqual(['Type: elect 1 x', '> elec_', expect.stringContaining('enter: confirm')])
         for (const line of lines) seen.add(line)

@@ -1,0 +1,40 @@
+import { type Line, span } from '../engine/layout/line.js'
+import type { Glyphs } from '../engine/terminal/glyphs.js'
+
+/** A rule over the whole width, with a title in it if there is one. */
+export function ruleLine(title: string, width: number, glyphs: Glyphs): Line {
+  if (title === '') return [span('muted', glyphs.rule.repeat(width))]
+  const start = glyphs.rule.repeat(2)
+  const end = glyphs.rule.repeat(Math.max(0, width - title.length - 4))
+  return [span('muted', start), ' ', span('title', title), ' ', span('muted', end)]
+}
+
+interface Section {
+  readonly title: string
+  readonly lines: readonly Line[]
+  readonly width: number
+  /** The rule included. */
+  readonly height: number
+  /** First line that shows, where there are more than fit. */
+  readonly top?: number
+}
+
+/** A titled block that takes exactly `height` rows; it says where there is more above or below. */
+export function sectionLines({ title, lines, width, height, top = 0 }: Section, glyphs: Glyphs): Line[] {
+  const room = Math.max(0, height - 1)
+  const first = firstShown(top, lines.length, room)
+  const head = withMore(title, first, lines.length - first - room, glyphs)
+  const shown = lines.slice(first, first + room)
+  return [ruleLine(head, width, glyphs), ...shown, ...new Array<Line>(room - shown.length).fill('')].slice(0, height)
+}
+
+/** The first line to show so that a window of `room` rows is full. */
+export function firstShown(top: number, lines: number, room: number): number {
+  return Math.max(0, Math.min(top, lines - Math.max(0, room)))
+}
+
+/** A title, with the number of lines that are hidden above and below. */
+export function withMore(title: string, above: number, below: number, glyphs: Glyphs): string {
+  const more = [...(above > 0 ? [`${glyphs.above} ${above}`] : []), ...(below > 0 ? [`${glyphs.below} ${below}`] : [])]
+  return more.length === 0 ? title : `${title} (${more.join(' ')} more)`
+}

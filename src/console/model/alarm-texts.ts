@@ -1,0 +1,11 @@
+import { groupBy } from '../../lib/groups.js'
+import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
+import { brokerList } from '../../text/wording.js'
+
+/** One text for each kind of alarm: the gravest in full, and the other brokers by name. */
+export function alarmTexts(alarms: readonly Alarm[]): string[] {
+  return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
+    const brokers = others.flatMap(({ broker }) => broker ?? [])
+    return `${first?.text ?? ''}${brokers.length === 0 ? '' : ` Do the same for ${brokerList(brokers)}.`}`
+  })
+}

@@ -1,0 +1,46 @@
+import type { TopicPartition } from '../../cluster/snapshot.js'
+import type { Advice, Step } from '../../recovery/advice/step.js'
+
+/** A step with its number, counted from the first step of the incident. */
+export interface NumberedStep {
+  readonly step: Step
+  readonly number: number
+}
+
+/** The partitions that get a leader from a step. */
+export function recoveredBy({ action, partitions }: Step): readonly TopicPartition[] {
+  // A start lists the partitions that it recovers before those that it only makes electable.
+  if (action.kind === 'start') return partitions.slice(0, action.recovers)
+  return action.kind === 'elect' || action.kind === 'recreate' ? partitions : []
+}
+
+type ByPartition = ReadonlyMap<string, ReadonlyMap<number, NumberedStep>>
+
+const known = new WeakMap<Advice, ByPartition>()
+
+/** The step that an offline partition needs: the first that gives it a leader, or removes what blocks one. Null: none does. */
+export function neededStep(advice: Advice | null, { topic, partition }: TopicPartition): NumberedStep | null {
+  if (advice === null) return null
+  const steps = known.get(advice) ?? byPartition(advice)
+  known.set(advice, steps)
+  return steps.get(topic)?.get(partition) ?? null
+}
+
+function byPartition({ done, steps }: Advice): ByPartition {
+  const topics = new Map<string, Map<number, NumberedStep>>()
+  for (const [index, step] of steps.entries()) {
+    const numbered = { step, number: done.length + index + 1 }
+    for (const { topic, partition } of step.kind === 'chooseLeader' ? step.partitions : recoveredBy(step)) {
+      const partitions = topics.get(topic) ?? new Map<number, NumberedStep>()
+      topics.set(topic, partitions)
+      if (!partitions.has(partition)) partitions.set(partition, numbered)
+    }
+  }
+  return topics
+}
+
+/** "broker 1 (step 4)" */
+export function needText({ step, number }: NumberedStep): string {
+  const others: Partial<Record<Step['kind'], string>> = { elect: 'an election', recreate: 'an empty log' }
+  return `${step.kind === 'start' ? `broker ${step.broker}` : (others[step.kind] ?? 'your choice')} (step ${number})`
+}

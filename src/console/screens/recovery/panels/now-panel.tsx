@@ -1,0 +1,172 @@
+import type { ReactElement } from 'react'
+import { leftBrokersText } from '../../../../guide/left-brokers.js'
+import type { Step } from '../../../../recovery/advice/step.js'
+import { alarmsSentence } from '../../../../recovery/diagnosis/overview.js'
+import type { Alarm } from '../../../../recovery/missing-brokers/alarm.js'
+import { brokerList, counted } from '../../../../text/wording.js'
+import type { AppView } from '../../../app/screen.js'
+import { Meter } from '../../../components/meter.js'
+import { Panel, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
+import { type Line, span } from '../../../engine/layout/line.js'
+import { sentenceLines } from '../../../engine/layout/sentence.js'
+import type { Token } from '../../../engine/terminal/theme.js'
+import { alarmTexts } from '../../../model/alarm-texts.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import type { StepRun } from '../../../model/steps-state.js'
+import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
+import { everyLeader } from '../../partitions/health-lines.js'
+import { headline, NEXT } from './step-rows.js'
+
+type Text = readonly [Token, string]
+
+/** What matters now. The screen needs its height to share out the other rows. */
+export interface Now {
+  readonly title: Line
+  readonly tone: Tone
+  readonly lines: readonly Line[]
+  readonly footer: Line
+  /** How much of the running step is done, 0 to 1. Null: there is no bar. */
+  readonly share: number | null
+}
+
+/** Lines of a step's output or notes. The Activity screen has all. */
+const RUN_LINES = 3
+
+/** The danger or the next step, its reason, and the result of the last one. */
+export function NowPanel({
+  now,
+  width,
+  height,
+}: {
+  readonly now: Now
+  readonly width: number
+  readonly height: number
+}): ReactElement {
+  const { share, ...panel } = now
+  const room = panelRows(height) - (share === null ? 0 : 1)
+  const hidden = now.lines.length - room + 1
+  const lines =
+    hidden > 1 && room > 1
+      ? [...now.lines.slice(0, room - 1), [span('muted', `and ${counted(hidden, 'more line')}: see [1] and [5]`)]]
+      : now.lines
+  return (
+    <Panel {...panel} lines={lines} width={width} height={height}>
+      {share !== null && (
+        <Meter label="Done" share={share} text={`${Math.floor(share * 100)} %`} width={panelColumns(width)} />
+      )}
+    </Panel>
+  )
+}
+
+export function nowOf(view: AppView<ConsoleData>, width: number): Now {
+  const { data, look } = view
+  const { guide, isCurrent } = data.steps
+  const running = data.stepRun?.state === 'running' ? data.stepRun : null
+  const alarms = data.diagnosis?.alarms ?? []
+  const [next] = guide?.steps ?? []
+  const urgent = isCurrent ? guide?.steps.find(({ isUrgent }) => isUrgent) : undefined
+  const dangers = [
+    ...(urgent === undefined ? [] : [urgent.reason]),
+    ...alarmTexts(alarms.filter((alarm) => urgent === undefined || !answers(urgent, alarm))),
+  ]
+  const { heading, tone, texts } = running === null ? standing(data) : underWay(running)
+  const isNextUrgent = running === null && urgent !== undefined && urgent === next
+  const all: readonly Text[] = [
+    ...dangers.map((text): Text => ['danger', text]),
+    ...(dangers.length > 0 && !isNextUrgent ? [['title', `${heading}.`] as const] : []),
+    ...(guide?.view.isLive === false
+      ? [['warning', 'No broker answers. These steps come from the incident record.'] as const]
+      : []),
+    ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
+    ...(data.stepRun === null || running !== null ? [] : resultTexts(data.stepRun, look.glyphs.ok)),
+  ]
+  const danger = isNextUrgent ? ` DANGER: ${headline(urgent.title)} now ` : ' DANGER '
+  return {
+    title: dangers.length > 0 ? [span('alarm', danger)] : heading,
+    tone: dangers.length > 0 ? 'offline' : tone,
+    lines: all.flatMap(([token, text]) => sentenceLines(text, panelColumns(width), token, '')),
+    footer: footerOf(view),
+    share: running?.share ?? null,
+  }
+}
+
+/** Whether a step's reason already says what an alarm says. */
+function answers({ kind, broker }: Step, alarm: Alarm): boolean {
+  return kind === 'stop' ? alarm.broker === broker : kind === 'disableUnclean' && alarm.code === 'uncleanElection'
+}
+
+interface Standing {
+  readonly heading: string
+  readonly tone: Tone
+  readonly texts: readonly Text[]
+}
+
+function underWay({ title, text, lines }: StepRun): Standing {
+  return { heading: `RUNNING: ${headline(title)}`, tone: 'warning', texts: [['plain', text], ...outputTexts(lines)] }
+}
+
+function standing({ steps, diagnosis }: ConsoleData): Standing {
+  const { guide, problem } = steps
+  const notCurrent = notCurrentText(steps)
+  if (diagnosis === null) {
+    return { heading: 'Reading the cluster', tone: 'muted', texts: [['muted', 'What is offline is not known yet.']] }
+  }
+  if (notCurrent !== null || guide === null) {
+    const tone = problem === null ? 'muted' : 'warning'
+    return { heading: problem === null ? 'One moment' : 'No steps', tone, texts: [[tone, notCurrent ?? '']] }
+  }
+  const [next] = guide.steps
+  if (next === undefined) {
+    const { offline, partitions, reachability } = diagnosis.overview
+    const unanswered = reachability.ledByUnreachable.length
+    const isWell = offline + unanswered === 0
+    const state =
+      offline === 0
+        ? everyLeader(partitions, unanswered)
+        : `No step recovers the ${counted(offline, 'offline partition')}.`
+    return {
+      heading: isWell ? (guide.done.length > 0 ? 'Recovered' : 'Nothing to recover') : 'No step can help',
+      tone: isWell ? 'ok' : 'warning',
+      texts: [
+        [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(diagnosis.overview)}`],
+        ['plain', leftBrokersText(guide) ?? ''],
+      ],
+    }
+  }
+  const stopped = keptStopped(steps)
+  const offline = next.action.kind === 'stop' ? next.action.goOffline : 0
+  const cautions = [
+    ...(next.kind === 'stop' && next.isUrgent
+      ? [`Keep systemd or Kubernetes from restarting broker ${next.broker}.`]
+      : []),
+    ...(stopped.length === 0 ? [] : [`Do NOT start ${brokerList(stopped)} yet.`]),
+    ...(offline === 0 ? [] : [`The stop takes ${counted(offline, 'more partition')} offline.`]),
+  ]
+  return {
+    heading: `Step ${stepNumber(steps, next)}: ${headline(next.title)}`,
+    tone: next.kind === 'wait' ? 'warning' : 'key',
+    texts: [
+      ['plain', next.reason],
+      ['warning', cautions.join(' ')],
+    ],
+  }
+}
+
+function resultTexts({ title, state, text, lines }: StepRun, doneSign: string): Text[] {
+  const result: Text = state === 'done' ? ['ok', `${doneSign} ${text}`] : ['offline', `NOT DONE: ${title} ${text}`]
+  return [result, ...outputTexts(lines)]
+}
+
+function outputTexts(lines: readonly string[]): Text[] {
+  const more = lines.length > RUN_LINES ? [`and ${counted(lines.length - RUN_LINES, 'more line')}: see [5]`] : []
+  return [...lines.slice(0, RUN_LINES), ...more].map((line): Text => ['muted', line])
+}
+
+/** The key that acts on this panel's step. */
+function footerOf({ data: { steps, stepRun }, list, ui }: AppView<ConsoleData>): Line {
+  if (stepRun?.state === 'running') return [span('key', 'ctrl-c'), ' stop this step']
+  const [next] = steps.guide?.steps ?? []
+  if (!steps.isCurrent || next === undefined || list.cursor !== NEXT || ui.overlay !== null) return ''
+  if (next.kind === 'wait') return [span('muted', 'This step ends by itself')]
+  return [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]
+}

@@ -1,0 +1,68 @@
+import { partitionName } from '../../../../cluster/snapshot.js'
+import type { DiagnosedPartition } from '../../../../recovery/diagnosis/diagnosed-partition.js'
+import { findPartition } from '../../../../recovery/diagnosis/diagnosis.js'
+import { lastOf } from '../../../app/list-screen.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import { type NumberedStep, neededStep } from '../../../model/recovering-steps.js'
+import { cursorOf, type ListState } from '../../../state/list-state.js'
+import type { Rows } from '../../../state/rows.js'
+import { listOf, type UiState, type ViewEntry } from '../../../state/ui-state.js'
+
+/** The offline partitions of one topic that need the same step. */
+export interface OfflineRow {
+  /** The first of them, which stands for the row. */
+  readonly partition: DiagnosedPartition
+  readonly count: number
+  readonly need: NumberedStep | null
+  readonly isAtRisk: boolean
+}
+
+/** The list of the panel, which has a cursor of its own beside that of the steps. */
+export const OFFLINE_LIST: ViewEntry = { screen: 'recovery-offline', params: {} }
+
+const remembered = lastOf<OfflineRow>()
+
+/** Those at risk first, then in the order of their steps. */
+export function offlineRows(data: ConsoleData): Rows<OfflineRow> {
+  const { diagnosis, steps } = data
+  const rows = remembered([diagnosis?.partitions, diagnosis?.alarms, steps.guide], () => rowsOf(data))
+  const keyAt = (index: number): string => {
+    const row = rows[index]
+    return row === undefined ? '' : partitionName(row.partition)
+  }
+  return { rows, length: rows.length, total: rows.length, sort: null, sorts: [], markable: false, keyAt }
+}
+
+function rowsOf({ diagnosis, steps }: ConsoleData): OfflineRow[] {
+  if (diagnosis === null) return []
+  const atRisk = new Set(
+    diagnosis.alarms.flatMap(({ partitions }) => partitions.map((named) => findPartition(diagnosis.partitions, named))),
+  )
+  const rows: { -readonly [Key in keyof OfflineRow]: OfflineRow[Key] }[] = []
+  // The partitions come by topic, so only the rows from this index on can be of the same one.
+  let firstOfTopic = 0
+  for (const partition of diagnosis.partitions) {
+    if (rows[firstOfTopic]?.partition.topic !== partition.topic) firstOfTopic = rows.length
+    const need = neededStep(steps.guide, partition)
+    const isAtRisk = atRisk.has(partition)
+    let at = firstOfTopic
+    while (at < rows.length && (rows[at]?.need !== need || rows[at]?.isAtRisk !== isAtRisk)) at += 1
+    const row = rows[at]
+    if (row === undefined) rows.push({ partition, count: 1, need, isAtRisk })
+    else row.count += 1
+  }
+  const place = ({ need }: OfflineRow): number => need?.number ?? Number.MAX_SAFE_INTEGER
+  return rows.sort((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk) || place(a) - place(b))
+}
+
+/** The panel's list. Its cursor is on the first row until it is moved, and again once its partition has a leader. */
+export function offlineList(ui: UiState, rows: Rows<OfflineRow>): ListState {
+  const list = listOf(ui, OFFLINE_LIST)
+  return rows.length === 0 || cursorOf(list, rows).key !== null ? list : { ...list, cursor: rows.keyAt(0), index: 0 }
+}
+
+/** The row whose replicas are shown. Null: nothing is offline. */
+export function selectedOffline({ data, ui }: { readonly data: ConsoleData; readonly ui: UiState }): OfflineRow | null {
+  const rows = offlineRows(data)
+  return rows.rows[cursorOf(offlineList(ui, rows), rows).index] ?? null
+}

@@ -1,0 +1,50 @@
+import type { ReactElement } from 'react'
+import type { Progress } from '../../../../recovery/incident/record.js'
+import { type IncidentTotals, totalsOf } from '../../../../recovery/incident/totals.js'
+import { count, counted } from '../../../../text/wording.js'
+import { Lines } from '../../../components/lines.js'
+import { Meter } from '../../../components/meter.js'
+import { PANEL_EDGES, Panel, panelColumns } from '../../../components/panel.js'
+import { type Line, span } from '../../../engine/layout/line.js'
+import { clauseWithin } from '../../../engine/layout/sentence.js'
+import { sentSoFar } from '../../plan/run/sent-so-far.js'
+import type { PanelPlace } from './panel-place.js'
+
+export const PROGRESS_HEIGHT = 2 + PANEL_EDGES
+
+/** Every frame asks, and the record can name 10,000 partitions. */
+const known = new WeakMap<Progress, IncidentTotals>()
+
+/** How much is online, and what the incident has cost so far. */
+export function ProgressPanel({ view: { data, look }, width, height }: PanelPlace): ReactElement {
+  const columns = panelColumns(width)
+  const { offline = 0, partitions = 0 } = data.diagnosis?.overview ?? {}
+  const online = partitions - offline
+  const { lesson } = data.place
+  const note = lesson === null ? sentSoFar(data) : clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis)
+  return (
+    <Panel title="Progress" footer={[span('muted', note)]} width={width} height={height}>
+      <Meter
+        label="Online "
+        share={partitions === 0 ? 0 : online / partitions}
+        text={data.diagnosis === null ? '?' : `${count(online)} of ${counted(partitions, 'partition')}`}
+        width={columns}
+      />
+      <Lines lines={[totalsLine(data.steps.guide?.incident.progress)]} width={columns} />
+    </Panel>
+  )
+}
+
+function totalsLine(progress: Progress | undefined): Line {
+  if (progress === undefined) return 'Records  ?'
+  const totals = known.get(progress) ?? totalsOf(progress)
+  known.set(progress, totals)
+  const { cut, saved, produced, unknown } = totals
+  return [
+    'Records  ',
+    span(cut > saved ? 'offline' : 'plain', `${count(cut)} cut`),
+    cut === 0 ? '' : `, ${count(saved)} of them saved`,
+    `, ${count(produced)} produced again`,
+    span('unknown', unknown === 0 ? '' : `, loss unknown in ${counted(unknown, 'partition')}`),
+  ]
+}

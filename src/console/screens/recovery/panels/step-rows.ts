@@ -1,0 +1,39 @@
+import type { Step } from '../../../../recovery/advice/step.js'
+import type { StepSummary } from '../../../../recovery/incident/record.js'
+import { lastOf } from '../../../app/list-screen.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import type { Rows } from '../../../state/rows.js'
+
+export interface StepRow {
+  readonly key: string
+  readonly number: number
+  /** Null: the row that says that no step is left. */
+  readonly summary: StepSummary | null
+  /** Null: it is done. */
+  readonly step: Step | null
+}
+
+/** The key of the first ready row, whichever step that is: the cursor stays on what is next. */
+export const NEXT = 'next'
+
+const remembered = lastOf<StepRow>()
+
+/** All steps of the incident, those that are done first. */
+export function stepRows({ steps: { guide } }: ConsoleData): Rows<StepRow> {
+  const { done = [], steps = [] } = guide ?? {}
+  const rows = remembered([guide], () =>
+    [
+      ...done.map((summary, index) => ({ key: `done ${index}`, summary, step: null })),
+      ...steps.map((step, index) => ({ key: index === 0 ? NEXT : step.id, summary: step, step })),
+      ...(steps.length === 0 && done.length > 0 ? [{ key: NEXT, summary: null, step: null }] : []),
+    ].map((row, index) => ({ ...row, number: index + 1 })),
+  )
+  const { length } = rows
+  const keyAt = (index: number): string => rows[index]?.key ?? ''
+  return { rows, length, total: length, sort: null, sorts: [], markable: false, start: done.length, keyAt }
+}
+
+/** A step's title as a heading or a row, without its full stop. */
+export function headline(title: string): string {
+  return title.replace(/\.$/, '')
+}

@@ -1,0 +1,83 @@
+import { beforeAll, describe, expect, it } from 'vitest'
+import { partitionName } from '../../../src/cluster/snapshot.js'
+import type { ConsoleData } from '../../../src/console/model/console-data.js'
+import { neededStep } from '../../../src/console/model/recovering-steps.js'
+import { FIRST_SCREEN } from '../../../src/console/screens/all.js'
+import { offlineRows } from '../../../src/console/screens/recovery/panels/offline-rows.js'
+import { topView } from '../../../src/console/state/ui-state.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { NightConsole } from '../app/night-console.js'
+import { DrawnConsole, dataOf } from './shown-scenario.js'
+
+function shown(data: ConsoleData, columns: number, rows: number): string {
+  return new DrawnConsole(data, { columns, rows }, FIRST_SCREEN).frame().text.replace(/[│\s]+/g, ' ')
+}
+
+describe('the first screen of the default night', () => {
+  let data: ConsoleData
+  beforeAll(async () => {
+    data = await dataOf(loadNamedScenario('night-shift'))
+  })
+
+  it.each([
+    [60, 20],
+    [80, 24],
+    [100, 30],
+    [200, 60],
+  ])('shows the danger whole, the steps, the offline count and the failed disk at %ix%i', (columns, rows) => {
+    const text = shown(data, columns, rows)
+    expect(text).toContain('DANGER: Stop broker 6 now')
+    expect(text).toContain(data.steps.guide!.steps[0]!.reason)
+    expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
+    expect(text).toMatch(/> 1 Stop broker 6 now.* 2 Save /)
+    expect(text).toContain('16 OFFLINE of 74')
+    expect(text).toMatch(/ 3 (b )?✗ \/data\/b failed/)
+  })
+
+  it('draws the replicas of the partition at risk, and the progress, where there is room', () => {
+    const text = shown(data, 100, 30)
+    expect(text).toMatch(/Replicas of ledger-0 .* broker 6 empty 0 .* broker 4 █{16} 48,210 .* broker 5 █{15} 48,190/)
+    expect(text).toMatch(/Best copy read broker 4 .* Kafka's pick broker 6/)
+    expect(text).toMatch(/Online █+░+ 58 of 74 partitions Records 0 cut/)
+  })
+
+  it('names for every offline partition the step that recovers it', () => {
+    const { guide } = data.steps
+    const needs = new Map(data.diagnosis!.partitions.map((one) => [partitionName(one), neededStep(guide, one)?.step]))
+    expect([...needs].filter(([, step]) => step === undefined)).toEqual([])
+    expect(needs.get('ledger-0')?.title).toBe('Elect broker 4 for ledger-0.')
+    expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 1 })
+    expect(needs.get('payments-0')).toMatchObject({ kind: 'start', broker: 3 })
+    expect(offlineRows(data).rows.reduce((sum, { count }) => sum + count, 0)).toBe(16)
+  })
+
+  it('shows the alarm itself, and offers no step, while the steps are outdated', () => {
+    const text = shown({ ...data, steps: { ...data.steps, isCurrent: false } }, 80, 24)
+    expect(text).toContain(data.diagnosis!.alarms[0]!.text)
+    expect(text).not.toMatch(/do step|do this step|Stop broker 6 now/)
+  })
+
+  it('shows a running step with its progress', () => {
+    const stepRun = { title: 'Stop broker 6.', state: 'running', text: 'Halfway.', lines: [], share: 0.5 } as const
+    expect(shown({ ...data, stepRun }, 100, 30)).toMatch(/RUNNING: Stop broker 6.* Halfway\. Done █{20}░{20} 50 %/)
+  })
+})
+
+it('shows an alarm whole where no step is urgent', async () => {
+  const data = await dataOf(loadNamedScenario('designated'))
+  expect(shown(data, 80, 24)).toContain(data.diagnosis!.alarms[0]!.text)
+})
+
+it('opens the selected partition with c, and n and N move the selection round', async () => {
+  const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, { 1: 5, 2: 5 }).add('b', 0, { 1: 5, 2: 5 })
+  const console = new NightConsole(night)
+  await console.read()
+  const compared: (string | undefined)[] = []
+  for (const keys of ['', 'n', 'n', 'N']) {
+    await console.press(`0${keys}c`)
+    compared.push(topView(console.ui).params.partition)
+  }
+  expect(compared).toEqual(['a-0', 'b-0', 'a-0', 'b-0'])
+  await console.close()
+})
