@@ -142,14 +142,14 @@ function effectOf(
   if (winner.kind === 'none') return { kind: 'staysOffline' }
   if (winner.kind === 'unknown') return winner
   const { broker, by } = winner
-  const others = eligibleLogs(evidence, { brokers: context.brokers, strategy: 'rank' }).filter(
-    (log) => log.broker !== broker,
-  )
   const log = leaderLog(broker, evidence, context, returning)
   if (log === null) {
     const holds = lastLeader(evidence.state) === broker ? 'ledLast' : 'unknown'
     return { kind: 'leads', broker, by, holds, mayLose: [] }
   }
+  const others = eligibleLogs(evidence, { brokers: context.brokers, strategy: 'rank' }).filter(
+    (log) => log.broker !== broker,
+  )
   const mayLose = others.filter((other) => isCut(other, log)).map((other) => other.broker)
   // The best log may well end a divergence: that costs something, but is what ranking would choose.
   const best = [log, ...others].sort(rankOrder(evidence.state, 'rank'))[0]

@@ -46,24 +46,20 @@ function withoutRanges(broker: number, offsets: 0 | null): ReplicaLoss {
 /** [from, end) of a log, split where its epoch changes. */
 export function byEpoch(log: EpochHistory, from: number, end: number): LostRange[] {
   const ranges: LostRange[] = []
-  const add = (epoch: number | null, start: number, stop: number) => {
-    const first = Math.max(start, from)
-    const last = Math.min(stop, end) - 1
-    if (last >= first) ranges.push({ from: first, to: last, epoch })
+  const { epochs, logStartOffset, logEndOffset } = log
+  // Index -1 stands for the records before the first epoch.
+  for (let index = -1; index < epochs.length; index += 1) {
+    const entry = index < 0 ? undefined : epochs[index]
+    const first = Math.max(entry?.startOffset ?? logStartOffset, logStartOffset, from)
+    const last = Math.min(epochs[index + 1]?.startOffset ?? logEndOffset, end) - 1
+    if (last >= first) ranges.push({ from: first, to: last, epoch: entry?.epoch ?? null })
   }
-  add(null, log.logStartOffset, log.epochs[0]?.startOffset ?? log.logEndOffset)
-  log.epochs.forEach((entry, index) => {
-    add(
-      entry.epoch,
-      Math.max(entry.startOffset, log.logStartOffset),
-      log.epochs[index + 1]?.startOffset ?? log.logEndOffset,
-    )
-  })
   return ranges
 }
 
 /** The number of distinct (epoch, offset) in these ranges, by interval arithmetic. */
 export function distinctOffsets(ranges: readonly LostRange[]): number {
+  if (ranges.length === 0) return 0
   let count = 0
   for (const same of groupBy(ranges, ({ epoch }) => epoch).values()) {
     same.sort((a, b) => a.from - b.from)

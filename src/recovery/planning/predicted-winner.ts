@@ -46,8 +46,8 @@ export function predictedWinner(
     if (elr === null || lastKnownElr === null) return unknownWinner(order.filter(acceptable), cause)
     const inElr = order.find((broker) => elr.includes(broker) && acceptable(broker))
     if (inElr !== undefined) return { kind: 'broker', broker: inElr, by: 'elr' }
-    const [last, ...others] = lastKnownElr
-    if (elr.length === 0 && last !== undefined && others.length === 0 && acceptable(last)) {
+    const last = lastKnownElr[0]
+    if (elr.length === 0 && last !== undefined && lastKnownElr.length === 1 && acceptable(last)) {
       return { kind: 'broker', broker: last, by: 'lastKnownLeader' }
     }
   }

@@ -94,10 +94,9 @@ export type RankCriterion = 'class' | 'epoch' | 'end' | 'start' | 'role' | 'orde
 
 /** Compares two logs of one partition for sorting: the better one first. */
 export function rankOrder(state: PartitionState, strategy: Strategy): Comparison {
-  const all = criteria(state, strategy).map(([, compare]) => compare)
   return (a, b) => {
-    for (const compare of all) {
-      const decision = compare(a, b)
+    for (const { compare } of criteria(strategy)) {
+      const decision = compare(a, b, state)
       if (decision !== 0) return decision
     }
     return 0
@@ -111,22 +110,28 @@ export function decisiveCriterion(
   state: PartitionState,
   strategy: Strategy,
 ): RankCriterion | null {
-  return criteria(state, strategy).find(([, compare]) => compare(a, b) !== 0)?.[0] ?? null
+  return criteria(strategy).find(({ compare }) => compare(a, b, state) !== 0)?.name ?? null
 }
 
-function criteria(state: PartitionState, strategy: Strategy): readonly (readonly [RankCriterion, Comparison])[] {
-  const byRank: readonly (readonly [RankCriterion, Comparison])[] = [
-    ['class', (a, b) => logClass(a) - logClass(b)],
-    ['epoch', (a, b) => writtenEpoch(b) - writtenEpoch(a)],
-    ['end', byEndDescending],
-    ['start', (a, b) => a.logStartOffset - b.logStartOffset],
-    ['role', (a, b) => role(a.broker, state) - role(b.broker, state)],
-    ['order', (a, b) => state.replicas.indexOf(a.broker) - state.replicas.indexOf(b.broker)],
-  ]
-  return strategy === 'rank' ? byRank : [['end', byEndDescending], ...byRank]
+interface Criterion {
+  readonly name: RankCriterion
+  readonly compare: (a: ReplicaLog, b: ReplicaLog, state: PartitionState) => number
 }
 
-const byEndDescending: Comparison = (a, b) => b.logEndOffset - a.logEndOffset
+const BY_END: Criterion = { name: 'end', compare: (a, b) => b.logEndOffset - a.logEndOffset }
+const BY_RANK: readonly Criterion[] = [
+  { name: 'class', compare: (a, b) => logClass(a) - logClass(b) },
+  { name: 'epoch', compare: (a, b) => writtenEpoch(b) - writtenEpoch(a) },
+  BY_END,
+  { name: 'start', compare: (a, b) => a.logStartOffset - b.logStartOffset },
+  { name: 'role', compare: (a, b, state) => role(a.broker, state) - role(b.broker, state) },
+  { name: 'order', compare: (a, b, { replicas }) => replicas.indexOf(a.broker) - replicas.indexOf(b.broker) },
+]
+const END_FIRST = [BY_END, ...BY_RANK]
+
+function criteria(strategy: Strategy): readonly Criterion[] {
+  return strategy === 'rank' ? BY_RANK : END_FIRST
+}
 
 /** Records with epochs, then records without, then nothing. */
 function logClass(log: ReplicaLog): number {
