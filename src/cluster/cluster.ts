@@ -79,6 +79,8 @@ export interface SnapshotOptions {
   readonly logDirs: boolean
   /** With logDirs: which replicas lie in each directory, not just how many. Some 100 bytes of memory for each. */
   readonly placements?: boolean
+  /** With logDirs: keep `offlinePlacements`, for logs that are read right afterwards. */
+  readonly offlinePlacements?: boolean
   /** ELR of topics with something wrong (DescribeTopicPartitions), where offered. */
   readonly elr: boolean
   /** Configuration of topics with something wrong (DescribeConfigs). */
@@ -96,6 +98,8 @@ export interface ReplicaLogOptions {
   readonly history: boolean
   /** Log directory and size of each replica, too (DescribeLogDirs). Default: with the history. */
   readonly placements?: boolean
+  /** The `offlinePlacements` of the snapshot that the partitions come from: what they give is not asked again. */
+  readonly offlinePlacements?: ClusterSnapshot['offlinePlacements']
   /** What was read before (a plan's evidence): the epochs are looked for there first, which saves rounds. Never believed. */
   readonly expected?: readonly PartitionEvidence[]
   /** A broker has answered, or will not. */

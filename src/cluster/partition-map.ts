@@ -38,3 +38,12 @@ export class PartitionMap<Value> {
     return size
   }
 }
+
+/** Entries by the partition of their state; of several for one partition the last counts. */
+export function byPartition<Entry extends { readonly state: TopicPartition }>(
+  entries: readonly Entry[],
+): PartitionMap<Entry> {
+  const found = new PartitionMap<Entry>()
+  for (const entry of entries) found.set(entry.state, entry)
+  return found
+}

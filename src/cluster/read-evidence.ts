@@ -14,8 +14,10 @@ import { sameEpochs, sameRead } from './same-reads.js'
 import type { ClusterSession } from './session.js'
 import { isCountedOn, type LogDir, type PartitionState } from './snapshot.js'
 
-/** So many logs of a broker are searched at once: a search takes several times the memory of what it finds. */
-const LOGS_AT_ONCE = 2_500
+/** Logs that are searched at once, shared among the brokers: a search takes several times the memory of what it finds. */
+const LOGS_AT_ONCE = 50_000
+/** The least share of one broker: each further pass over its logs repeats every round trip. */
+const LOGS_OF_ONE_BROKER = 2_500
 
 /** What one broker reported of its replicas, or why it reported nothing. */
 interface BrokerAnswer {
@@ -53,9 +55,10 @@ export async function readEvidence(
   const answers = new Map<number, BrokerAnswer>()
   const asked = [...byBroker.keys()].filter((broker) => !isDown(session, broker)).length
   const turns = { answered: 0, failed: 0, notAsked: 0 }
+  const atOnce = Math.max(LOGS_OF_ONE_BROKER, Math.floor(LOGS_AT_ONCE / Math.max(1, asked)))
   await Promise.all(
     [...byBroker].map(async ([broker, group]) => {
-      const answer = await readBroker(session, broker, group, options, expected, deadline)
+      const answer = await readBroker(session, broker, group, options, { expected, deadline, atOnce })
       answers.set(broker, answer)
       turns[answer.turn] += 1
       const { answered, failed } = turns
@@ -80,9 +83,10 @@ export async function readEvidence(
 function shareReads(replicas: readonly OwnRead[], before: readonly ReplicaRead[] | undefined): readonly ReplicaRead[] {
   let asBefore = before?.length === replicas.length
   const reads = replicas.map((replica, index): ReplicaRead => {
-    const old = before?.[index]
-    if (old !== undefined && sameRead(replica, old)) return old
-    asBefore = false
+    const old = before?.find(({ broker }) => broker === replica.broker)
+    const isSame = old !== undefined && sameRead(replica, old)
+    asBefore &&= isSame && old === before?.[index]
+    if (isSame) return old
     if (replica.kind === 'notRead') return replica
     for (let other = 0; other < index; other++) {
       const known = replicas[other]
@@ -124,13 +128,20 @@ function fencedReason(broker: number): string {
   return `broker ${broker} is fenced: it answers, but the controller does not count on it`
 }
 
+/** What the brokers of one reading have in common. */
+interface Shared {
+  readonly expected: PartitionMap<PartitionEvidence>
+  readonly deadline: number
+  /** Logs of one broker that are searched at once. */
+  readonly atOnce: number
+}
+
 async function readBroker(
   session: ClusterSession,
   broker: number,
   partitions: readonly PartitionState[],
   options: ReplicaLogOptions,
-  expected: PartitionMap<PartitionEvidence>,
-  deadline: number,
+  { expected, deadline, atOnce }: Shared,
 ): Promise<BrokerAnswer> {
   const state = session.brokerState(broker)
   const fenced = state === 'fenced'
@@ -169,12 +180,15 @@ async function readBroker(
         replicaLogInfo: session.replicaLogInfo,
         before: (partition) => logBefore(expected.get(partition), partition, broker),
       }
-      for (const some of chunks(partitions, LOGS_AT_ONCE)) {
+      const known = options.offlinePlacements?.filter((dir) => dir.broker === broker) ?? []
+      for (const some of chunks(partitions, atOnce)) {
+        const unplaced = known.length === 0 ? some : some.filter(({ leader }) => leader !== null)
+        const isAsked = (options.placements ?? options.history) && unplaced.length > 0
         const [logDirs] = await Promise.all([
-          (options.placements ?? options.history) ? readPlacements(link, broker, some, deadline) : [],
+          isAsked ? readPlacements(link, broker, unplaced, deadline) : [],
           readBrokerLogs(link, some, readOptions, results),
         ])
-        notePlacements(results, logDirs)
+        notePlacements(results, [...known, ...logDirs])
       }
     })
     const otherwise = nothing('error', `broker ${broker} left this partition out of its answer`, 'answered')

@@ -6,6 +6,7 @@ import { counted } from '../text/wording.js'
 import type { BrokerLink } from './broker-link.js'
 import type { SnapshotOptions } from './cluster.js'
 import { hiddenTopicsProblem } from './hidden-topics.js'
+import { PartitionMap } from './partition-map.js'
 import { listedBrokers, PROBE_TIMEOUT_MS, readBrokers, unreachableBy } from './read-brokers.js'
 import { readElr } from './read-elr.js'
 import { readLogDirs } from './read-log-dirs.js'
@@ -55,9 +56,9 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
   if (elr !== null) problems.push(...elr.problems)
   const answered = new Map(brokers.map((broker) => [broker.id, broker]))
   const onDisk = { names: new Set<string>(), brokers: new Set<number>() }
-  const logDirs = options.logDirs
-    ? await readAllLogDirs(session, answered, options.placements === true, problems, onDisk)
-    : null
+  const offline = options.offlinePlacements === true && options.placements !== true ? offlineAmong(states) : null
+  const placements = offline ?? options.placements === true
+  const logDirs = options.logDirs ? await readAllLogDirs(session, answered, placements, problems, onDisk) : null
   const reported = { names: onDisk.names, complete: onDisk.brokers.size === answered.size }
   const hidden = await hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs)
   if (hidden !== null) problems.push(hidden)
@@ -84,12 +85,20 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
       ...INTERNAL_TOPICS,
       ...metadata.topics.filter((topic) => topic.internal).map((topic) => topic.name),
     ]),
-    logDirs,
+    ...(offline === null || logDirs === null
+      ? { logDirs }
+      : { logDirs: logDirs.map((dir) => ({ ...dir, replicas: null })), offlinePlacements: logDirs }),
     topicConfigs: configs,
     quorum: options.quorum && known.kind === 'read' ? known.quorum : null,
     controllerHeardAt: session.controllerHeardAt,
     problems,
   }
+}
+
+function offlineAmong(states: readonly PartitionState[]): PartitionMap<true> {
+  const offline = new PartitionMap<true>()
+  for (const state of states) if (state.leader === null) offline.set(state, true)
+  return offline
 }
 
 function activeController(read: QuorumRead, named: number | null): ClusterSnapshot['controller'] {
@@ -164,7 +173,7 @@ async function readConfigs(
 async function readAllLogDirs(
   session: ClusterSession,
   brokers: Map<number, Broker>,
-  placements: boolean,
+  placements: boolean | PartitionMap<unknown>,
   problems: ReadProblem[],
   onDisk: { readonly names: Set<string>; readonly brokers: Set<number> },
 ): Promise<LogDir[]> {

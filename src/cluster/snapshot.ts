@@ -158,6 +158,8 @@ export interface ClusterSnapshot {
   readonly internalTopics: ReadonlySet<string>
   /** Null: log directories were not asked for. */
   readonly logDirs: readonly LogDir[] | null
+  /** The log directories, each listing only its replicas of offline partitions. Absent: not asked for. */
+  readonly offlinePlacements?: readonly LogDir[]
   /** Only topics whose configuration was asked for. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   /** Null: not asked or not allowed. */
@@ -208,7 +210,7 @@ export function hasRole(
   broker: number,
   { isr, elr, lastKnownElr }: Pick<PartitionState, 'isr' | 'elr' | 'lastKnownElr'>,
 ): boolean {
-  return [isr, elr, lastKnownElr].some((role) => role?.includes(broker))
+  return isr.includes(broker) || elr?.includes(broker) === true || lastKnownElr?.includes(broker) === true
 }
 
 /** The form of most requests: each topic once, with its partitions. Keeps the order of first mention. */
@@ -222,8 +224,7 @@ export function groupByTopic<T extends TopicPartition>(partitions: readonly T[])
 
 /** The last leader, where the metadata shows one: the last known leader, or without ELR the only ISR member. */
 export function lastLeader(state: Pick<PartitionState, 'isr' | 'lastKnownElr'>): number | null {
-  const [known, ...othersKnown] = state.lastKnownElr ?? []
-  if (known !== undefined) return othersKnown.length === 0 ? known : null
-  const [member, ...others] = state.isr
-  return member !== undefined && others.length === 0 ? member : null
+  const { isr, lastKnownElr } = state
+  const known = lastKnownElr === null || lastKnownElr.length === 0 ? isr : lastKnownElr
+  return known.length === 1 ? (known[0] ?? null) : null
 }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { PartitionEvidence } from '../cluster/replica-log.js'
 import type { ClusterStore } from '../recovery/files/cluster-store.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
 import type { Incident, Progress } from '../recovery/incident/record.js'
@@ -27,18 +28,41 @@ export async function record(
   clusterId: string,
   ...events: readonly IncidentEvent[]
 ): Promise<Incident> {
+  const before = await loadIncident(stores, clusterId)
+  return recordApplied(stores, clusterId, events, { before, after: events.reduce(update, before) })
+}
+
+/** As `record`, where the events were applied already. They are applied again only if the stored record differs. */
+export async function recordApplied(
+  stores: IncidentStores,
+  clusterId: string,
+  events: readonly IncidentEvent[],
+  applied: { readonly before: Incident; readonly after: Incident },
+): Promise<Incident> {
   const unlessSame = <T>(kept: T, next: T): T => (isDeepStrictEqual(kept, next) ? kept : next)
-  let before = await loadIncident(stores, clusterId)
-  let after = events.reduce(update, before)
+  // The safety facts also follow from the progress, which another writer may have changed meanwhile.
+  const stored = await stores.progress.load(clusterId)
+  let { before, after } = applied
   const rebase = (current: Incident): Incident => {
     if (!isDeepStrictEqual(current, before)) [before, after] = [current, events.reduce(update, current)]
     return after
   }
   const remembered = await stores.memory.update(clusterId, (kept) =>
-    unlessSame(kept, rebase({ ...before, remembered: kept }).remembered),
+    unlessSame(kept, rebase({ remembered: kept, progress: stored }).remembered),
   )
   const progress = await stores.progress.update(clusterId, (kept) =>
     unlessSame(kept, rebase({ ...before, progress: kept }).progress),
   )
   return { remembered, progress }
+}
+
+/** The logs that brokers last reported of the watched partitions. */
+export function recordedLogs({ partitions }: Progress): PartitionEvidence[] {
+  const readAt = new Date(0)
+  const found: PartitionEvidence[] = []
+  for (const { state, logs } of partitions) {
+    if (state === null || logs.length === 0) continue
+    found.push({ state, readAt, replicas: logs.filter(({ source }) => source === 'broker').map(({ log }) => log) })
+  }
+  return found
 }

@@ -10,15 +10,16 @@ import { WATCH_LIMIT } from '../recovery/incident/observe-partitions.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../recovery/incident/record.js'
 import { isOpen, update } from '../recovery/incident/update.js'
 import type { ClusterView } from '../recovery/incident/view.js'
+import type { WellLed } from '../recovery/live/read-led-logs.js'
 import type { Alarm } from '../recovery/missing-brokers/alarm.js'
 import { contradictionAlarms, declaredBrokers } from '../recovery/missing-brokers/declarations.js'
 import { unavailable } from '../recovery/missing-brokers/led-to-read.js'
 import { type Situation, situationContext } from '../recovery/missing-brokers/situation.js'
 import { electionsBy } from '../recovery/planning/election-method.js'
 import { reportsReassignments } from '../recovery/use-cases/plan-recovery.js'
-import { readConsistently, type SituationCluster } from '../recovery/use-cases/read-situation.js'
+import { readConsistently, type SituationCluster, takeSnapshot } from '../recovery/use-cases/read-situation.js'
 import { errorText } from '../text/error-text.js'
-import { type IncidentStores, record } from './incident-stores.js'
+import { type IncidentStores, recordApplied, recordedLogs } from './incident-stores.js'
 
 export type GuideCluster = SituationCluster & Pick<Cluster, 'capabilities' | 'pendingMoves'>
 
@@ -38,6 +39,11 @@ export interface GuideOptions {
   readonly snapshot?: ClusterSnapshot
   /** Logs that were read already. Those of offline partitions that have not changed are not read again. */
   readonly known?: readonly PartitionEvidence[]
+  /** Logs as they were at some earlier time, beside those in the record: they save round trips. */
+  readonly expected?: readonly PartitionEvidence[]
+  /** An earlier snapshot that is still in memory: its unchanged partitions are not kept twice. */
+  readonly previous?: ClusterSnapshot
+  readonly wellLed?: WellLed
   readonly capabilities?: Capabilities
 }
 
@@ -55,23 +61,22 @@ export interface LiveGuide extends Guide {
 
 /** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
 export async function readGuide(cluster: GuideCluster, ports: GuidePorts, options: GuideOptions): Promise<LiveGuide> {
-  const { durationMs, snapshot: given, known = [] } = options
-  const parts = { logDirs: true, elr: true, configs: true, quorum: true }
-  const first = given?.logDirs == null ? await cluster.snapshot(parts) : given
+  const { snapshot: given, previous = given, capabilities: offered, ...reading } = options
+  const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous) : given
   const stored = await ports.progress.load(first.clusterId).then(
     (progress) => ({ progress, trouble: null }),
     (error: unknown) => ({ progress: NO_PROGRESS, trouble: errorText(error) }),
   )
   const alsoRead = (snapshot: ClusterSnapshot): PartitionState[] => toRead(snapshot, stored.progress)
-  const read = await readConsistently(cluster, first, { durationMs, memory: ports.memory, known, alsoRead })
+  const expected = [...(options.expected ?? []), ...recordedLogs(stored.progress)]
+  const read = await readConsistently(cluster, first, { ...reading, memory: ports.memory, expected, alsoRead })
   const { snapshot, situation } = read
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const { withoutRecords } = declaredBrokers(situation.remembered.declarations)
   const mayMove = snapshot.partitions.filter(
     ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
   )
-  const capabilities =
-    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
+  const capabilities = offered ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
   const [moveTargets, left, missingFolders] = await Promise.all([
     capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
       ? readMoveTargets(cluster, mayMove).catch(() => NO_MOVES)
@@ -137,7 +142,9 @@ export async function guideOf(
   if (advice.steps.length === 0 && !isOpen(before.progress)) {
     return { ...advice, view, incident: { ...incident, progress: before.progress } }
   }
-  return record(ports, view.snapshot.clusterId, observed, { type: 'advised', next: advice.steps[0] ?? null, at }).then(
+  const advised: IncidentEvent = { type: 'advised', next: advice.steps[0] ?? null, at }
+  const applied = { before, after: update(incident, advised) }
+  return recordApplied(ports, view.snapshot.clusterId, [observed, advised], applied).then(
     (recorded) => ({ ...advice, view, incident: recorded }),
     (error: unknown) => troubled(errorText(error)),
   )

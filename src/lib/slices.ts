@@ -50,3 +50,8 @@ export async function runInSlices<T>(work: Generator<void, T>, slices: Slices): 
     if (slices.due()) await slices.pause()
   }
 }
+
+/** Runs a generator to its end without a pause. */
+export function runAtOnce<T>(work: Generator<void, T>): T {
+  for (let next = work.next(); ; next = work.next()) if (next.done === true) return next.value
+}

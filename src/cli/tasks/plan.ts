@@ -1,16 +1,18 @@
+import { recordedLogs } from '../../guide/incident-stores.js'
 import type { LiveGuide } from '../../guide/read-guide.js'
 import { viewIsOld } from '../../recovery/diagnosis/reachability.js'
 import { withSituation } from '../../recovery/diagnosis/situation-warnings.js'
 import { ACCEPTABLE_CODES, isLedAsWanted, type RecoveryPlan } from '../../recovery/planning/plan.js'
 import { planInSituation, refuseOtherCluster } from '../../recovery/use-cases/plan-from-file.js'
 import { type PlannedRecovery, type PlanningOptions, planPartitions } from '../../recovery/use-cases/plan-recovery.js'
+import { takeSnapshot } from '../../recovery/use-cases/read-situation.js'
 import type { Selection } from '../../recovery/use-cases/select-partitions.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { noteProblems } from '../text/noted.js'
 import type { Connected } from './connected.js'
-import { guideFor } from './guide-session.js'
+import { guideFor, guidePortsOf } from './guide-session.js'
 import { startProgress } from './progress.js'
 
 type Further = Pick<PlanningOptions, 'choices' | 'readLed' | 'placement'>
@@ -39,7 +41,17 @@ export async function planFor(
   further: Further = {},
 ): Promise<GuidedPlan> {
   const progress = startProgress(context.output)
-  const planning = { ...planningOptions(options), ...further, logDirs: true, onProgress: progress.readingLogs }
+  const planning: PlanningOptions = {
+    ...planningOptions(options),
+    ...further,
+    logDirs: true,
+    // A damaged record is reported with the steps.
+    earlierLogs: (clusterId) =>
+      guidePortsOf(connected)
+        .progress.load(clusterId)
+        .then(recordedLogs, () => []),
+    onProgress: progress.readingLogs,
+  }
   const read = async (): Promise<GuidedPlan> => {
     const { evidences: known, ...made } = await planPartitions(connected.cluster, selection, planning)
     const { snapshot, capabilities } = made
@@ -62,10 +74,11 @@ export async function savedPlanFor(
 ): Promise<GuidedPlan> {
   const { cluster } = connected
   const [snapshot, capabilities] = await interruption.whileReading(
-    Promise.all([cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true }), cluster.capabilities()]),
+    Promise.all([takeSnapshot(cluster, true), cluster.capabilities()]),
   )
   refuseOtherCluster(saved, snapshot)
-  const guide = await interruption.whileReading(guideFor(connected, { durationMs, snapshot, capabilities }))
+  const expected = saved.partitions.map(({ evidence }) => evidence)
+  const guide = await interruption.whileReading(guideFor(connected, { durationMs, snapshot, capabilities, expected }))
   return { ...planInSituation(saved, { snapshot, capabilities, situation: guide.situation }, method, accepted), guide }
 }
 

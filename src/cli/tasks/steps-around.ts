@@ -35,7 +35,7 @@ export async function printStepAfterElection(
   interruption.deferTo(null)
   const guide = interruption.signal.aborted
     ? null
-    : await interruption.whileReading(guideFor(connected)).catch(() => null)
+    : await interruption.whileReading(guideFor(connected, { previous: before.view.snapshot })).catch(() => null)
   const width = screenWidth(columns)
   const dangerOf = (read: Guide): string[] => dangerLines(read, width).map(plainText)
   const shown = guide !== null && dangerOf(guide).join() === dangerOf(before).join() ? dangerOf(guide) : []

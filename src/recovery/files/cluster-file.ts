@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
-import { open, readFile, rename, rm } from 'node:fs/promises'
+import { open, readFile, rename, rm, writeFile } from 'node:fs/promises'
 
 /** Files of which there is one for each cluster: drafts, what was seen of a cluster before. */
 
@@ -17,12 +17,12 @@ export async function readIfThere(path: string): Promise<Buffer | null> {
 }
 
 /** Replaces a file whole or not at all; for its owner alone. */
-export async function replaceFile(path: string, text: string): Promise<void> {
+export async function replaceFile(path: string, text: string | Iterable<Uint8Array>): Promise<void> {
   const written = `${path}.${randomBytes(6).toString('hex')}`
   try {
     const file = await open(written, 'wx', 0o600)
     try {
-      await file.writeFile(text)
+      await writeFile(file, text)
       await file.sync()
     } finally {
       await file.close()

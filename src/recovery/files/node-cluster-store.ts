@@ -1,4 +1,5 @@
-import { readdir, rm, stat } from 'node:fs/promises'
+import { createHash, type Hash } from 'node:crypto'
+import { open, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { makeFolder } from '../../folders/make-folder.js'
 import { isJsonObject } from '../../lib/strict-json.js'
@@ -25,8 +26,8 @@ export interface StoredFormat<T> {
   readonly nothing: T
   /** Null: some part of the file cannot be understood. */
   parse(bytes: Uint8Array, path: string): Stored<T> | null | Promise<Stored<T> | null>
-  /** Null: the value needs no file. */
-  text(clusterId: string, value: T): string | null | Promise<string>
+  /** Whole, or in pieces that are made as they are written. Null: the value needs no file. */
+  text(clusterId: string, value: T): string | Iterable<string> | null | Promise<string>
   /** Runs under the lock, before the file at `path` changes. */
   beforeWrite?(path: string, kept: T, next: T): Promise<void>
 }
@@ -36,17 +37,18 @@ export interface StoredFormat<T> {
  * readers take no lock. A file that cannot be understood is reported and never replaced: it may hold safety facts.
  */
 export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): ClusterStore<T> {
-  // The console reads every few seconds, and parsing a large file takes far longer than comparing it.
-  let last: { readonly clusterId: string; readonly bytes: Buffer; readonly value: T } | null = null
+  // The console reads every few seconds, and parsing a large file takes far longer than hashing it.
+  let last: { readonly path: string; readonly digest: string; readonly value: T } | null = null
 
   async function load(clusterId: string): Promise<T> {
     const path = join(folder, fileName(format, clusterId))
+    const known = last
+    if (known?.path === path && known.digest === (await digestOfFile(path))) return known.value
     const bytes = await readStored(path)
     if (bytes === null) return format.nothing
-    if (last?.clusterId === clusterId && last.bytes.equals(bytes)) return last.value
     const stored = await format.parse(bytes, path)
     if (stored?.clusterId !== clusterId) throw new Error(`${path} ${whyUnreadable(bytes, format.version)}`)
-    last = { clusterId, bytes, value: stored.value }
+    last = { path, digest: createHash('sha256').update(bytes).digest('hex'), value: stored.value }
     return stored.value
   }
 
@@ -55,8 +57,9 @@ export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): Cl
     const text = await format.text(clusterId, next)
     await format.beforeWrite?.(path, kept, next)
     if (text === null) return rm(path, { force: true })
-    await replaceFile(path, text)
-    last = { clusterId, bytes: Buffer.from(text), value: next }
+    const hash = createHash('sha256')
+    await replaceFile(path, hashed(typeof text === 'string' ? [text] : text, hash))
+    last = { path, digest: hash.digest('hex'), value: next }
   }
 
   async function update(clusterId: string, change: (kept: T) => T): Promise<T> {
@@ -80,7 +83,7 @@ export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): Cl
 }
 
 /** The values of all clusters in the folder, by file name. Files that cannot be read are left out. */
-export async function allStored<T>(folder: string, format: StoredFormat<T>): Promise<Stored<T>[]> {
+async function allStored<T>(folder: string, format: StoredFormat<T>): Promise<Stored<T>[]> {
   const names = await readdir(folder).catch(() => [])
   const found: Stored<T>[] = []
   for (const name of names.filter((name) => name.startsWith(format.prefix) && name.endsWith('.json')).sort()) {
@@ -91,6 +94,15 @@ export async function allStored<T>(folder: string, format: StoredFormat<T>): Pro
     if (stored !== null && fileName(format, stored.clusterId) === name) found.push(stored)
   }
   return found
+}
+
+/** As `allStored`, of the clusters that were reached at one of these servers. */
+export async function storedAt<T extends { readonly servers: readonly string[] }>(
+  folder: string,
+  format: StoredFormat<T>,
+  servers: readonly string[],
+): Promise<Stored<T>[]> {
+  return (await allStored(folder, format)).filter(({ value }) => value.servers.some((at) => servers.includes(at)))
 }
 
 /** The clusters of which the folder holds a file of any kind, ascending. A damaged file counts by its name. */
@@ -118,6 +130,37 @@ async function readStored(path: string): Promise<Buffer | null> {
   return readIfThere(path).catch((error: unknown) => {
     throw new Error(`${path}: ${errorText(error)}`)
   })
+}
+
+function* hashed(pieces: Iterable<string>, hash: Hash): Generator<Buffer> {
+  for (const piece of pieces) {
+    const bytes = Buffer.from(piece)
+    hash.update(bytes)
+    yield bytes
+  }
+}
+
+const HASHED_AT_ONCE = 1024 * 1024
+
+/** Null: the file cannot be read; `readStored` says why. */
+async function digestOfFile(path: string): Promise<string | null> {
+  const found = await stat(path).catch(() => null)
+  if (found === null || !found.isFile() || found.size > MAX_FILE_BYTES) return null
+  const file = await open(path).catch(() => null)
+  if (file === null) return null
+  try {
+    const hash = createHash('sha256')
+    const buffer = Buffer.allocUnsafe(Math.min(found.size + 1, HASHED_AT_ONCE))
+    for (;;) {
+      const { bytesRead } = await file.read(buffer)
+      if (bytesRead === 0) return hash.digest('hex')
+      hash.update(buffer.subarray(0, bytesRead))
+    }
+  } catch {
+    return null
+  } finally {
+    await file.close()
+  }
 }
 
 function whyUnreadable(bytes: Buffer, { key, newest }: StoredFormat<unknown>['version']): string {

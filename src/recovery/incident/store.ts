@@ -1,7 +1,7 @@
 import { copyFile } from 'node:fs/promises'
 import { freeName } from '../../folders/free-name.js'
 import type { ClusterStore } from '../files/cluster-store.js'
-import { allStored, nodeClusterStore, type StoredFormat } from '../files/node-cluster-store.js'
+import { nodeClusterStore, type StoredFormat, storedAt } from '../files/node-cluster-store.js'
 import { NO_PROGRESS, type Progress } from './record.js'
 import { PROGRESS_FORMAT, progressOf, progressText } from './record-file.js'
 
@@ -18,12 +18,16 @@ const FORMAT: StoredFormat<Progress> = {
   },
 }
 
+/** A store keeps what it has parsed, so the parts of one command share theirs: a record can take many megabytes. */
+let last: { readonly folder: string; readonly store: ClusterStore<Progress> } | null = null
+
 /**
  * The current or last incident of each cluster, in `incident-<cluster>.json`. The file of an incident that another
  * replaces stays as `incident-<cluster>.<time at which it began>.json`.
  */
 export function nodeProgressStore(folder: string): ClusterStore<Progress> {
-  return nodeClusterStore(folder, FORMAT)
+  if (last?.folder !== folder) last = { folder, store: nodeClusterStore(folder, FORMAT) }
+  return last.store
 }
 
 /** The records of clusters that were reached at one of these servers. Files that cannot be read are left out. */
@@ -31,7 +35,5 @@ export async function progressAt(
   folder: string,
   servers: readonly string[],
 ): Promise<{ readonly clusterId: string; readonly progress: Progress }[]> {
-  return (await allStored(folder, FORMAT))
-    .filter(({ value }) => value.servers.some((server) => servers.includes(server)))
-    .map(({ clusterId, value }) => ({ clusterId, progress: value }))
+  return (await storedAt(folder, FORMAT, servers)).map(({ clusterId, value }) => ({ clusterId, progress: value }))
 }

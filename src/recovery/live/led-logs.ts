@@ -4,7 +4,7 @@ import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
 import { leadersToAsk, rememberedAndLed } from '../missing-brokers/led-to-read.js'
 import type { Remembered } from '../missing-brokers/remembered.js'
 import { situationContext } from '../missing-brokers/situation.js'
-import { type LedCluster, readLedLogs } from './read-led-logs.js'
+import { type LedCluster, readLedLogs, type WellLed } from './read-led-logs.js'
 
 /**
  * The logs of partitions that have a leader, where an emptied log may lead: read when such a partition appears or changes, and with each
@@ -12,7 +12,7 @@ import { type LedCluster, readLedLogs } from './read-led-logs.js'
  */
 export class LedLogs {
   #reading: LedReading = NO_LED
-  readonly #well = new WeakSet<PartitionState>()
+  readonly wellLed: WellLed = new WeakSet()
   #asked: readonly PartitionState[] = []
   #arrived = false
   #underWay: Promise<void> | null = null
@@ -38,7 +38,7 @@ export class LedLogs {
   /** Starts a read where one is due. `again`: even of what is unchanged. */
   look(snapshot: ClusterSnapshot, remembered: Remembered, again: boolean): void {
     const { brokers } = situationContext(snapshot)
-    const inQuestion = leadersToAsk(snapshot, brokers).filter((state) => !this.#well.has(state))
+    const inQuestion = leadersToAsk(snapshot, brokers).filter((state) => !this.wellLed.has(state))
     const toReadAgain = rememberedAndLed(snapshot, remembered.seenEmpty)
     const states = [...inQuestion, ...toReadAgain]
     const changed = states.length !== this.#asked.length || states.some((state, index) => state !== this.#asked[index])
@@ -49,13 +49,13 @@ export class LedLogs {
     }
     if (this.#underWay !== null || (!changed && !again)) return
     this.#asked = states
-    this.#underWay = readLedLogs(this.cluster, snapshot, remembered, this.durationMs, this.#well)
+    this.#underWay = readLedLogs(this.cluster, snapshot, remembered, this.durationMs, this.wellLed)
       .then(
         (reading) => {
           // Where no leader is in doubt, as mostly, nothing is to be decided again.
           if (reading.suspects.length + this.#reading.suspects.length > 0) this.#arrived = true
           this.#reading = reading
-          this.#asked = [...inQuestion.filter((state) => !this.#well.has(state)), ...toReadAgain]
+          this.#asked = [...inQuestion.filter((state) => !this.wellLed.has(state)), ...toReadAgain]
         },
         // Asked again with the next full read; until then what was read before is what is known.
         () => undefined,

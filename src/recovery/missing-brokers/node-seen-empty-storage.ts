@@ -1,4 +1,4 @@
-import { allStored, nodeClusterStore, type StoredFormat } from '../files/node-cluster-store.js'
+import { nodeClusterStore, type StoredFormat, storedAt } from '../files/node-cluster-store.js'
 import { isNothing, NOTHING_REMEMBERED, type Remembered, type SeenEmptyStorage } from './remembered.js'
 import { rememberedOf, rememberedText, SEEN_EMPTY_FORMAT } from './seen-empty-file.js'
 
@@ -34,7 +34,5 @@ export async function rememberedAt(
   folder: string,
   servers: readonly string[],
 ): Promise<{ readonly clusterId: string; readonly remembered: Remembered }[]> {
-  return (await allStored(folder, FORMAT))
-    .filter(({ value }) => value.servers.some((server) => servers.includes(server)))
-    .map(({ clusterId, value }) => ({ clusterId, remembered: value }))
+  return (await storedAt(folder, FORMAT, servers)).map(({ clusterId, value }) => ({ clusterId, remembered: value }))
 }

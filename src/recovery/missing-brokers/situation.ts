@@ -2,24 +2,22 @@ import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
-  isCountedOn,
   type PartitionState,
   partitionName,
   type TopicPartition,
 } from '../../cluster/snapshot.js'
-import { acceptableAsLeader } from '../planning/predicted-winner.js'
-import { isEmptyLog, rankReplicas } from '../planning/rank.js'
+import { runAtOnce } from '../../lib/slices.js'
 import { type Alarm, forbidsStarts } from './alarm.js'
 import { alarmsAndDoubts, logsDecide } from './alarms.js'
-import { allEmptyBrokers, upAndInSyncWithNone } from './all-empty.js'
-import { touchFindings } from './broker-alarms.js'
+import { upAndInSyncWithNone } from './all-empty.js'
 import { isWhollyLost } from './declarations.js'
 import type { LedReading, UnsureLeaders } from './led-by-emptied.js'
+import { type OfflineSummary, summarizing } from './offline-summary.js'
 import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
 import { refillsOnStart, type SeenEmpty, seenEmptyAway, seenEmptyNames } from './seen-empty.js'
 import type { ShownEmpty } from './sightings.js'
-import { type StartAdvice, startAdviceCollector, startFindings } from './start-advice.js'
-import { uncleanByController, uncleanTopics } from './unclean-elections.js'
+import type { StartAdvice } from './start-advice.js'
+import { uncleanTopics } from './unclean-elections.js'
 import { cutByStart, type UnreadDisk } from './unread-disks.js'
 
 /** What an operator must know of the whole cluster before anything is started or elected in any part of it. */
@@ -91,8 +89,12 @@ export interface SituationReading {
 }
 
 /** What is to be remembered follows from this. Pure. */
-export function shownEmpty(snapshot: ClusterSnapshot, reading: SituationReading): ShownEmpty {
-  const { alarms, unsure } = findingsOf(snapshot, reading)
+export function shownEmpty(
+  snapshot: ClusterSnapshot,
+  reading: SituationReading,
+  summary = summaryOf(snapshot, reading),
+): ShownEmpty {
+  const { alarms, unsure } = alarmsOf(snapshot, reading, summary)
   return { alarms, doubtful: doubtfulAmong(unsure) }
 }
 
@@ -101,79 +103,44 @@ export function doubtfulAmong(unsure: readonly UnsureLeaders[]): readonly TopicP
   return unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
 }
 
-function findingsOf(snapshot: ClusterSnapshot, { offline, led, remembered }: SituationReading) {
-  const context = situationContext(snapshot)
-  const touches = touchFindings(offline, context)
-  const allEmpty = allEmptyBrokers(offline, snapshot.partitions, context.brokers)
-  const found = alarmsAndDoubts(snapshot, { touches, offline, led, allEmpty, remembered }, context)
-  return { context, ...found, emptyBrokers: new Set(allEmpty.keys()) }
+function summaryOf(snapshot: ClusterSnapshot, { offline }: SituationReading): OfflineSummary {
+  return runAtOnce(summarizing(snapshot, offline, situationContext(snapshot)))
 }
 
-/** Over every partition of the cluster, whatever was chosen. Pure. */
-export function situationOf(snapshot: ClusterSnapshot, reading: SituationReading): Situation {
-  const { offline, remembered } = reading
-  const { context, alarms, unsure, emptyBrokers } = findingsOf(snapshot, reading)
-  const read = new Map(offline.map((evidence) => [partitionName(evidence.state), evidence]))
-  const advice = startAdviceCollector(context)
-  const noneAlive = new Set<string>()
-  const onlyEmpty = new Set<string>()
-  const byController = new Set<string>()
-  for (const state of snapshot.partitions) {
-    if (state.leader !== null) continue
-    const name = partitionName(state)
-    if (uncleanByController(state, context, snapshot)) byController.add(state.topic)
-    const evidence = read.get(name)
-    const findings = startFindings(evidence ?? unreadEvidence(state, context, snapshot.readAt), context)
-    advice.add(state, findings)
-    const outlook = electionOutlook(state, evidence ?? null, context)
-    if (outlook === 'onlyEmpty') onlyEmpty.add(name)
-    if (outlook === 'noneAlive') noneAlive.add(name)
-  }
+function alarmsOf(
+  snapshot: ClusterSnapshot,
+  reading: SituationReading,
+  { context, touches, allEmpty }: OfflineSummary,
+): ReturnType<typeof alarmsAndDoubts> {
+  return alarmsAndDoubts(snapshot, { ...reading, touches, allEmpty }, context)
+}
+
+/** Over every partition of the cluster, whatever was chosen. Pure. `summary`: where it was made already. */
+export function situationOf(
+  snapshot: ClusterSnapshot,
+  reading: SituationReading,
+  summary = summaryOf(snapshot, reading),
+): Situation {
+  const { remembered } = reading
+  const { context, allEmpty, starts, noneAlive, onlyEmpty } = summary
+  const { alarms, unsure } = alarmsOf(snapshot, reading, summary)
   const seenEmpty = seenEmptyAway(remembered.seenEmpty, snapshot)
   const isLost = (broker: number): boolean =>
     remembered.declarations?.some((fact) => fact.broker === broker && isWhollyLost(fact)) === true
   return {
     alarms,
     uncleanTopics: uncleanTopics(unsure, snapshot, context),
-    uncleanByController: [...byController].sort(),
+    uncleanByController: summary.uncleanByController,
     brokers: snapshot.brokers,
-    starts: forbidsStarts(alarms) ? [] : advice.advice(new Set(seenEmpty.map(({ broker }) => broker))),
+    starts: forbidsStarts(alarms) ? [] : starts.advice(new Set(seenEmpty.map(({ broker }) => broker))),
     seenEmpty,
     refills: refillsOnStart(remembered.seenEmpty, snapshot),
     unreadDisks: cutByStart(remembered.unreadDisks, snapshot).filter(({ broker }) => !isLost(broker)),
     remembered,
     unsureLeaders: unsure,
-    emptyBrokers,
+    emptyBrokers: new Set(allEmpty.keys()),
     brokersUp: new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : []))),
     noneAlive,
     onlyEmpty,
-  }
-}
-
-/** Whether someone could be elected before any start; `evidence` null: its logs were not read. */
-function electionOutlook(
-  state: PartitionState,
-  evidence: PartitionEvidence | null,
-  context: SituationContext,
-): 'noneAlive' | 'onlyEmpty' | 'notRead' | 'somebody' {
-  if (!state.replicas.some(acceptableAsLeader(state, context.brokers))) return 'noneAlive'
-  if (evidence === null) return 'notRead'
-  const { eligible } = rankReplicas(evidence, { ...context, strategy: 'rank' })
-  // Frozen, late or refused: what they hold is unknown.
-  if (eligible.length === 0) return 'notRead'
-  return eligible.every(isEmptyLog) ? 'onlyEmpty' : 'somebody'
-}
-
-/** As if no log had been reported: enough where no broker that answers may become leader. */
-function unreadEvidence(state: PartitionState, { brokers }: SituationContext, readAt: Date): PartitionEvidence {
-  return {
-    state,
-    replicas: state.replicas.map((broker) => ({
-      kind: 'notRead',
-      broker,
-      cause: brokers.get(broker) === 'fenced' ? 'fenced' : isCountedOn(brokers.get(broker)) ? 'connection' : 'down',
-      reason: 'not asked for',
-    })),
-    readAt,
   }
 }

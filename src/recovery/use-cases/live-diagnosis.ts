@@ -13,6 +13,7 @@ import { LedLogs } from '../live/led-logs.js'
 import { type Arrived, type ClusterToRead, LogSchedule, type ScheduleOptions } from '../live/log-schedule.js'
 import { changedBrokers, leaderNotices, logDirNotices, type Notice } from '../live/notices.js'
 import { OpenAlarms } from '../live/open-alarms.js'
+import type { WellLed } from '../live/read-led-logs.js'
 import { changesOf, NO_CHANGES, sameSurroundings } from '../live/snapshot-changes.js'
 import { takeUpLogs } from '../live/take-up.js'
 import { mergeOffline, type Tracked } from '../live/tracked.js'
@@ -37,6 +38,7 @@ interface SettledRead {
   readonly snapshot: ClusterSnapshot
   /** The logs of offline partitions that have not changed since they were read. */
   readonly known: readonly PartitionEvidence[]
+  readonly wellLed: WellLed
   readonly capabilities?: Capabilities
 }
 
@@ -153,7 +155,7 @@ class RunningDiagnosis implements LiveDiagnosis {
       evidence !== null && version === readVersion ? [evidence] : [],
     )
     const { capabilities } = this.#decisions
-    return { snapshot, known, ...(capabilities === null ? {} : { capabilities }) }
+    return { snapshot, known, wellLed: this.#led.wellLed, ...(capabilities === null ? {} : { capabilities }) }
   }
 
   async readNow(): Promise<void> {

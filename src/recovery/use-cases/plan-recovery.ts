@@ -12,7 +12,7 @@ import { makePlan } from '../planning/make-plan.js'
 import type { AcceptableCode, Placement, RecoveryPlan, Strategy } from '../planning/plan.js'
 import { type LeaderChoice, skippedAsLed } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
-import { readSituation } from './read-situation.js'
+import { readSituation, takeSnapshot } from './read-situation.js'
 import { type Selection, selectPartitions } from './select-partitions.js'
 
 export interface PlanningOptions {
@@ -29,6 +29,8 @@ export interface PlanningOptions {
   readonly readLed?: boolean
   /** Read the log directories, too: the steps can then use the plan's snapshot. */
   readonly logDirs?: boolean
+  /** A cluster's logs as they were at some earlier time: they save round trips. */
+  readonly earlierLogs?: (clusterId: string) => Promise<readonly PartitionEvidence[]>
   readonly onProgress?: (progress: LogReadProgress) => void
 }
 
@@ -67,7 +69,7 @@ export async function planPartitions(
   options: PlanningOptions,
 ): Promise<Planned & { readonly evidences: readonly PartitionEvidence[] }> {
   const [snapshot, capabilities] = await Promise.all([
-    cluster.snapshot({ logDirs: options.logDirs === true, elr: true, configs: true, quorum: true }),
+    takeSnapshot(cluster, options.logDirs === true),
     cluster.capabilities(),
   ])
   const { found, missing } = selectPartitions(selection, snapshot)
@@ -77,6 +79,7 @@ export async function planPartitions(
   const elections = electionsBy(options.method, capabilities)
   const selected = new Set(toRead.map(partitionName))
   const others = toReadForSituation(snapshot).filter((state) => !selected.has(partitionName(state)))
+  const expected = (await options.earlierLogs?.(snapshot.clusterId)) ?? []
   const asked =
     toRead.length + others.length === 0
       ? Promise.resolve([new Set<string>(), []] as const)
@@ -89,6 +92,8 @@ export async function planPartitions(
           cluster.readReplicaLogs([...toRead, ...others], {
             durationMs: options.durationMs,
             history: true,
+            expected,
+            offlinePlacements: snapshot.offlinePlacements,
             ...(options.onProgress ? { onProgress: options.onProgress } : {}),
           }),
         ])

@@ -1,12 +1,15 @@
 import type { Cluster } from '../../cluster/cluster.js'
+import { byPartition } from '../../cluster/partition-map.js'
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import { sameState } from '../../cluster/same-reads.js'
-import { type ClusterSnapshot, isCountedOn, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, isCountedOn, type PartitionState } from '../../cluster/snapshot.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
 import { findOvertaken, keepLogs, proofOfWipe } from '../live/overtaken-logs.js'
-import { type LedCluster, readLedLogs } from '../live/read-led-logs.js'
+import { type LedCluster, readLedLogs, type WellLed } from '../live/read-led-logs.js'
 import type { LogsOfReading } from '../missing-brokers/held-logs.js'
 import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
+import { summarizing } from '../missing-brokers/offline-summary.js'
 import { recall, remember, rememberAll, type SeenEmptyStorage } from '../missing-brokers/remembered.js'
 import {
   type Situation,
@@ -21,6 +24,10 @@ export interface SituationOptions {
   readonly durationMs: number
   /** What was read already, of any partitions. */
   readonly known?: readonly PartitionEvidence[]
+  /** Logs as they were at some earlier time: they save round trips (ReplicaLogOptions.expected). */
+  readonly expected?: readonly PartitionEvidence[]
+  /** Partitions whose leaders need not be asked again for the start of their logs. */
+  readonly wellLed?: WellLed
   /** Partitions whose logs are wanted beside those that decide the alarms. */
   readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
   /** Absent: nothing is remembered from run to run. */
@@ -62,8 +69,13 @@ export async function readSituationNow(
   return readConsistently(cluster, snapshot, { ...options, known: known.filter((log) => isUnchanged(log, snapshot)) })
 }
 
-function takeSnapshot(cluster: SituationCluster, logDirs: boolean): Promise<ClusterSnapshot> {
-  return cluster.snapshot({ logDirs, elr: true, configs: true, quorum: true })
+/** A snapshot with all that a situation needs. `previous`: its unchanged partitions are not kept twice. */
+export function takeSnapshot(
+  cluster: Pick<Cluster, 'snapshot'>,
+  logDirs: boolean,
+  previous: ClusterSnapshot | null = null,
+): Promise<ClusterSnapshot> {
+  return cluster.snapshot({ logDirs, offlinePlacements: logDirs, elr: true, configs: true, quorum: true, previous })
 }
 
 /** As readSituation, with the snapshot and the logs that the situation rests on. */
@@ -72,17 +84,20 @@ export async function readConsistently(
   first: ClusterSnapshot,
   options: SituationOptions,
 ): Promise<SituationRead> {
-  const { durationMs, memory = null } = options
+  const { durationMs, memory = null, expected = [], wellLed } = options
   let snapshot = first
   let known = options.known ?? []
   let before = await recall(memory, snapshot.clusterId)
   for (let reads = 1; ; reads += 1) {
-    const have = new Set(known.map(({ state }) => partitionName(state)))
+    const have = byPartition(known)
     const wanted = new Set([...toReadForSituation(snapshot, before), ...(options.alsoRead?.(snapshot) ?? [])])
-    const missing = [...wanted].filter((state) => !have.has(partitionName(state)))
+    const missing = [...wanted].filter((state) => have.get(state) === undefined)
+    const { offlinePlacements } = snapshot
     const [read, led] = await Promise.all([
-      missing.length === 0 ? [] : cluster.readReplicaLogs(missing, { durationMs, history: true }),
-      readLedLogs(cluster, snapshot, before, durationMs),
+      missing.length === 0
+        ? []
+        : cluster.readReplicaLogs(missing, { durationMs, history: true, expected, offlinePlacements }),
+      readLedLogs(cluster, snapshot, before, durationMs, wellLed),
     ])
     const all = [...known.filter(({ state }) => state.leader === null), ...read]
     const { overtaken, brokersUp } = await findOvertaken(cluster, all)
@@ -94,7 +109,7 @@ export async function readConsistently(
     }
     const again =
       reads < MAX_READS && (overtaken.size > 0 || hasUnlistedLeader(snapshot) || hasLostBroker(snapshot, brokersUp))
-    const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null).catch(() => null) : null
+    const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null, snapshot).catch(() => null) : null
     if (next !== null) {
       known = all.filter(
         (evidence) => evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next),
@@ -105,14 +120,15 @@ export async function readConsistently(
     const checked = all.map((evidence) => (overtaken.has(evidence) ? keepLogs(evidence, () => false) : evidence))
     const offline = checked.filter(({ state }) => state.leader === null)
     const logs = logsOf(offline, led)
+    const summary = await runInSlices(summarizing(snapshot, offline, situationContext(snapshot)), sharedSlices)
     const { remembered } = await rememberAll(
       memory,
       before,
-      (last) => shownEmpty(snapshot, { offline, led, remembered: last }),
+      (last) => shownEmpty(snapshot, { offline, led, remembered: last }, summary),
       () => logs,
       snapshot,
     )
-    const situation = situationOf(snapshot, { offline, led, remembered })
+    const situation = situationOf(snapshot, { offline, led, remembered }, summary)
     return { snapshot, situation, logs: [...led.suspects, ...checked] }
   }
 }
@@ -134,6 +150,6 @@ function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapsh
 }
 
 function logsOf(offline: readonly PartitionEvidence[], led: LedReading): LogsOfReading {
-  const byName = new Map([...led.suspects, ...offline].map((evidence) => [partitionName(evidence.state), evidence]))
-  return { evidenceOf: (partition) => byName.get(partitionName(partition)), offline: () => offline }
+  const logs = byPartition([...led.suspects, ...offline])
+  return { evidenceOf: (partition) => logs.get(partition), offline: () => offline }
 }

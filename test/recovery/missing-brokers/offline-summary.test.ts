@@ -1,0 +1,35 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
+import { logsDecide } from '../../../src/recovery/missing-brokers/alarms.js'
+import { startFindingsOnce } from '../../../src/recovery/missing-brokers/offline-summary.js'
+import { emptyLog } from '../../../src/recovery/missing-brokers/return-effect.js'
+import { startFindings } from '../../../src/recovery/missing-brokers/start-advice.js'
+import { offlinePartitions } from '../evidences.js'
+import { histories } from '../histories.js'
+import { toldLog } from '../record-by-record.js'
+import { notRead } from '../scenario-evidence.js'
+
+it('gives each partition its own start findings, whatever the logs of another in the same state were', () => {
+  let shared = 0
+  const partitions = offlinePartitions().filter(({ evidence, context }) => !logsDecide(evidence.state, context))
+  fc.assert(
+    fc.property(fc.oneof(partitions, offlinePartitions()), histories(), ({ evidence, context }, others) => {
+      const withLogs = (logOf: (broker: number) => PartitionEvidence['replicas'][number]): PartitionEvidence => ({
+        ...evidence,
+        replicas: evidence.replicas.map((log) => (log.kind === 'read' ? logOf(log.broker) : log)),
+      })
+      const once = startFindingsOnce(context)
+      if (!logsDecide(evidence.state, context)) shared += 1
+      for (const variant of [
+        evidence,
+        withLogs((broker) => toldLog(broker, others[broker]!)),
+        withLogs(emptyLog),
+        withLogs((broker) => notRead(broker, 'late')),
+      ]) {
+        expect(once(variant)).toEqual(startFindings(variant, context))
+      }
+    }),
+  )
+  expect(shared).toBeGreaterThan(0)
+})
