@@ -33,13 +33,13 @@ export function adminConfigOption(commandConfig: Option): Option {
 export function withConnection(command: Command): Command {
   const commandConfig = option(
     '--command-config <file>',
-    'Java client properties: security.protocol, sasl.*, ssl.*, ...',
+    'read Java client properties: security.protocol, sasl.*, ssl.*, ...',
   )
   return command
-    .addOption(option('--bootstrap-server <host:port,...>', 'bootstrap brokers; IPv6 as [::1]:9092'))
+    .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers; write IPv6 as [::1]:9092'))
     .addOption(commandConfig)
     .addOption(adminConfigOption(commandConfig))
-    .addOption(option('--profile <profile>', 'a saved cluster (see kafka-recovery profiles)'))
+    .addOption(option('--profile <profile>', 'connect to this saved cluster (see kafka-recovery profiles)'))
     .addOption(
       option(
         '--broker-endpoint <id=host:port>',
@@ -47,14 +47,14 @@ export function withConnection(command: Command): Command {
       ).argParser(repeatable),
     )
     .addOption(option('--verbose', 'print every request and its broker on stderr'))
-    .addOption(option('--read-only', 'refuse every writing request'))
+    .addOption(option('--read-only', 'refuse every write to the cluster'))
     .addOption(
-      option('--request-timeout-ms <n>', 'deadline of each request (default: 10000)').argParser(
+      option('--request-timeout-ms <n>', 'give up on a request after this time (default: 10000)').argParser(
         integer(1, 2_147_483_647),
       ),
     )
 }
 
 export function withJson(command: Command): Command {
-  return command.addOption(option('--json', 'one JSON document on stdout'))
+  return command.addOption(option('--json', 'print JSON on stdout'))
 }

@@ -77,7 +77,10 @@ export interface SelectionOptions extends TopicOptions {
 
 export function withRecoveryDuration(command: Command): Command {
   return command.addOption(
-    option('--recovery-duration-ms <n>', 'a broker that does not report its logs within this time is not a candidate')
+    option(
+      '--recovery-duration-ms <n>',
+      'wait this long for a broker to report its logs; a slower broker is not a candidate',
+    )
       .argParser(milliseconds)
       .default(RECOVERY_DEFAULTS.recoveryDurationMs),
   )
@@ -85,7 +88,7 @@ export function withRecoveryDuration(command: Command): Command {
 
 export function withElectionMethod(command: Command): Command {
   return command.addOption(
-    option('--election-method <method>', 'how leaders are elected')
+    option('--election-method <method>', 'elect by this method; auto detects what the cluster supports')
       .choices(['auto', 'designated', 'reorder', 'unclean'])
       .default(RECOVERY_DEFAULTS.electionMethod),
   )
@@ -94,28 +97,28 @@ export function withElectionMethod(command: Command): Command {
 export function withRecovery(command: Command): Command {
   return withElectionMethod(withRecoveryDuration(command))
     .addOption(
-      option('--recovery-election-attempts <n>', 'retries of transient failures of election requests')
+      option('--recovery-election-attempts <n>', 'retry an election request this often after a transient failure')
         .argParser(integer(0, 1000))
         .default(RECOVERY_DEFAULTS.recoveryElectionAttempts),
     )
     .addOption(
-      option('--strategy <strategy>', 'how replicas are ranked')
+      option('--strategy <strategy>', 'rank replicas by leader epoch and then log end (rank), or by log end first')
         .choices(['rank', 'longest-log'])
         .default(RECOVERY_DEFAULTS.strategy),
     )
     .addOption(acceptOption())
     .addOption(option('--time-limit-ms <n>', 'start no new batch after this time').argParser(milliseconds))
-    .addOption(option('--dry-run', 'show what would be done; send nothing that writes'))
+    .addOption(option('--dry-run', 'show what would be done; write nothing to the cluster'))
 }
 
 /** --consumers, for plan and elect. */
 export function consumersOption() {
-  return option('--consumers', 'also what it means for consumer groups and open transactions (asks their coordinators)')
+  return option('--consumers', 'show the effect on consumer groups and open transactions')
 }
 
 /** --accept, for every command that elects or plans. */
 export function acceptOption() {
-  return option('--accept <code,...>', `acknowledge these: ${ACKNOWLEDGED_CODES.join(', ')}`).argParser(
+  return option('--accept <code,...>', `accept these risks: ${ACKNOWLEDGED_CODES.join(', ')}`).argParser(
     codesAmong(ACKNOWLEDGED_CODES),
   )
 }

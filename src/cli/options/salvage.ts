@@ -17,7 +17,10 @@ export interface SalvageBeforeOption extends SalvageOptions {
 const ID = integer(0, 2_147_483_647)
 
 export function maxBytesOption(): Option {
-  return option('--max-bytes-per-second <n>', 'read at most so much from each broker; 0: no limit')
+  return option(
+    '--max-bytes-per-second <n>',
+    'limit the rate at which records are read from each broker; 0 is no limit',
+  )
     .argParser(integer(0, 999_999_999_999))
     .default(DEFAULT_MAX_BYTES_PER_SECOND)
 }
@@ -29,7 +32,7 @@ export function withSalvageLimits(command: Command): Command {
     .addOption(
       option(
         '--read-failing-broker <id>',
-        'read this broker although a log directory of it has failed, which may take others offline; repeatable',
+        'read this broker despite its failed log directory, which may take its other directories offline; repeatable',
       ).argParser((text: string, before: readonly number[] | undefined) => [...(before ?? []), ID(text)]),
     )
 }
@@ -38,7 +41,9 @@ export function withSalvageBefore(command: Command): Command {
   return withSalvageLimits(
     command.addOption(
       // Absolute, since the report names it, and is read from other folders.
-      option('--salvage <dir>', 'first save what the election cuts into this new folder', (dir) => resolve(dir)),
+      option('--salvage <dir>', 'before electing, save the records that will be cut to this new folder', (dir) =>
+        resolve(dir),
+      ),
     ),
   )
 }

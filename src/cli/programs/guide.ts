@@ -13,12 +13,13 @@ type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Option
 const DECLARE_HELP = `
 States:
   intact    the broker can start with its original data
-  emptied   it can start, and the data is lost
-  readable  it cannot start, and its disk can be read
+  emptied   the broker can start, and its data is lost
+  readable  the broker cannot start, and its disk can be read
   gone      neither broker nor data will return
 
-Not sure whether a disk was replaced? On the broker's host, run "ls -l" in a
-directory of log.dirs. The original has partition folders from before the outage.`
+For a running broker, the state describes its failed directory.
+Not sure whether a disk was replaced? Run "ls -l" in each directory of log.dirs.
+The original disk has partition folders from before the outage.`
 
 /** A script joins a step's `accept` with commas, and most steps have none. */
 function stepCodes(text: string, before: readonly StepCode[] | undefined): readonly StepCode[] {
@@ -29,18 +30,21 @@ function stepCodes(text: string, before: readonly StepCode[] | undefined): reado
 export function guideCommands(program: Command, run: Run): void {
   run(
     withAll(withJson(withConnection(program.command('recover'))))
-      .description('walk through the steps that status lists, from any point')
-      .addOption(option('--dry-run', 'print the whole path; send nothing that writes'))
-      .addOption(option('--yes', 'do not ask; stop at the first step that needs a decision'))
-      .addOption(option('--accept <code,...>', `acknowledge these: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
+      .description('do the steps that status lists, one at a time')
+      .addOption(option('--dry-run', 'print all steps; write nothing to the cluster'))
+      .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
+      .addOption(option('--accept <code,...>', `accept these risks: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
       .addOption(option('--step <step-id>', 'do only this step, if it is the next one'))
-      .addOption(option('--skip', 'with --step: leave this optional step out'))
+      .addOption(option('--skip', 'with --step: skip this optional step'))
       .addOption(
         option('--salvage <dir>', 'save records below this folder, not in the state folder', (dir) => resolve(dir)),
       )
       .addOption(maxBytesOption())
       .addOption(
-        option('--time-limit-ms <n>', "time limit of a profile's command, and with --yes of a wait")
+        option(
+          '--time-limit-ms <n>',
+          "stop a profile's command after this time, and each wait under --yes or without a terminal",
+        )
           .argParser(milliseconds)
           .default(COMMAND_TIME_LIMIT_MS),
       ),
@@ -49,12 +53,20 @@ export function guideCommands(program: Command, run: Run): void {
   run(
     withJson(withConnection(program.command('declare')))
       .description("record the state of a broker's disks; writes nothing to the cluster")
-      .addOption(option('--broker <id>', 'the broker').argParser(integer(0, 2_147_483_647)).makeOptionMandatory())
-      .addOption(option('--disks <state>', 'the state of its disks').choices(DISK_STATES).makeOptionMandatory())
+      .addOption(
+        option('--broker <id>', 'the broker that the declaration is about')
+          .argParser(integer(0, 2_147_483_647))
+          .makeOptionMandatory(),
+      )
+      .addOption(
+        option('--disks <state>', "the state of the broker's disks, as below")
+          .choices(DISK_STATES)
+          .makeOptionMandatory(),
+      )
       .addOption(
         option(
           '--log-dir <path>',
-          'the one directory that failed or was emptied, or where this machine can read the disk; repeatable',
+          'name the directory that failed or was emptied, or the path at which this machine reads the disk; repeatable',
         ).argParser(repeatable),
       )
       .addOption(

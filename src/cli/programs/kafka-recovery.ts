@@ -36,11 +36,12 @@ import { salvageCommands } from './salvage.js'
  */
 export const kafkaRecovery: BuildProgram = (context, finish) => {
   const program = new Command('kafka-recovery')
-    .description('See, compare, choose and elect: recovery of offline Kafka partitions and failed log directories.')
+    .description('Recover offline Kafka partitions and failed log directories. Without a command, open the console.')
     .version(packageVersion())
     .argument('[command]')
     .usage('[options] | COMMAND [options]')
-    .helpCommand(true)
+    // With their arguments, the names of the commands would leave no room for the descriptions.
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     // The console's options are the program's own. Before a command they count for that command.
     .enablePositionalOptions()
   const run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) =>
@@ -56,90 +57,101 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     },
   )
 
+  program.commandsGroup('Guided recovery:')
   run(
     withAll(withJson(withConnection(program.command('status'))))
-      .description('what is wrong, and the steps back to a healthy cluster')
+      .description('show what is wrong, and the steps to recover')
       .addOption(option('--watch', 'refresh until interrupted'))
-      .addOption(option('--until-healthy', 'refresh until --exit-code would exit 0'))
+      .addOption(option('--until-healthy', 'refresh until the cluster is healthy, as --exit-code defines it'))
       .addOption(option('--exit-code', 'exit 1 on any problem except under-replication at or above min ISR'))
-      .addOption(option('--acknowledge-wiped', 'stop reporting wiped partitions: their loss is known'))
+      .addOption(option('--acknowledge-wiped', 'accept the loss of wiped partitions, and stop reporting them'))
       .addOption(
         option(
           '--acknowledge-unsaved <broker>',
-          'give up what only the disk of this broker holds; repeatable',
+          "give up the records that only this broker's disk holds; repeatable",
         ).argParser(repeatableBroker),
       ),
     async () => (await import('../commands/status.js')).status,
   )
   guideCommands(program, run)
+  program.commandsGroup('Recovery by hand:')
   run(
     withRecoveryDuration(withAll(withJson(withConnection(withSelection(program.command('replicas'))))))
-      .description("every replica's log of the chosen partitions, side by side")
+      .description('compare the logs of all replicas of the chosen partitions')
       .addOption(
         option(
           '--records <n>',
-          'also the first and last records of each replica where the logs part; brokers read their disks for it',
+          "show each replica's first and last n records from where the logs diverge; reads the brokers' disks",
         ).argParser(integer(1, 1000)),
       )
-      .addOption(option('--times', "also when each replica's last record was written; brokers read their disks for it"))
+      .addOption(option('--times', "show the time of each replica's last record; reads the brokers' disks"))
       .addArgument(partitions()),
     async () => (await import('../commands/replicas.js')).replicas,
   )
   run(
     withPlacement(withRecovery(withAll(withJson(withConnection(withSelection(program.command('plan')))))))
-      .description('choose leaders for the chosen partitions; sends nothing that writes')
+      .description('choose the best leaders and show what each loses; writes nothing to the cluster')
       .addOption(option('--output <file>', 'write the plan to this new file (for elect --plan); - is stdout'))
       .addOption(consumersOption())
-      .addOption(option('--output-runbook <dir>', "write it as commands for Kafka's own tools, into this new folder"))
+      .addOption(
+        option('--output-runbook <dir>', "write the plan to this new folder as commands for Kafka's own tools"),
+      )
       .addArgument(partitions()),
     async () => (await import('../commands/plan.js')).plan,
   )
   run(
     withSalvageBefore(withRecovery(withAll(withJson(withConnection(program.command('elect'))))))
-      .description('apply a plan: elect its leaders')
-      .addOption(option('--plan <file>', "a plan, or KIP-1275's plain file of designated leaders; - is stdin"))
+      .description('elect the leaders of a plan')
+      .addOption(option('--plan <file>', 'apply this plan, or a KIP-1275 file of designated leaders; - is stdin'))
       .addOption(
-        option('--leader <topic-partition=broker>', 'a leader chosen by hand, instead of a file; repeatable').argParser(
+        option('--leader <topic-partition=broker>', 'elect this broker, without a plan file; repeatable').argParser(
           repeatable,
         ),
       )
       .addOption(
         option(
           '--wait-for-better <time>',
-          'elect last what a missing replica may hold more of, if that one does not return within 90s, 10m, 1h',
+          'wait this long (90s, 10m, 1h) for missing replicas that may hold more; elect the other partitions first',
         ).argParser(duration),
       )
       .addOption(consumersOption())
-      .addOption(option('--rehearse', 'elect on a simulated copy of this cluster instead; only reads the real one'))
+      .addOption(option('--rehearse', 'elect on a simulated copy of the cluster; the real one is only read'))
       .addOption(
         option(
           '--then <change>',
-          'after the rehearsal "start 3" on the copy, "start 3 empty" (with new disks) or "stop 3"; repeatable',
+          'with --rehearse: then start or stop a broker of the copy: "start 3", "start 3 empty", "start 3 killed" or "stop 3"; repeatable',
         ).argParser(changes),
       )
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/elect.js')).elect,
   )
-  salvageCommands(program.command('salvage').description('records that an election cuts: what was saved of them'), run)
+  salvageCommands(
+    program.command('salvage').description('save, show and produce again the records that an election cuts'),
+    run,
+  )
   run(
     withAll(withJson(withConnection(program.command('log-dirs')))).description(
-      "every broker's log directories: state, space, what is offline because of them",
+      'list all log directories with their state, space and offline partitions',
     ),
     async () => (await import('../commands/log-dirs.js')).logDirs,
   )
   const repairMethod = option(
     '--method <method>',
-    'keep the directory, replace the disk, or remove it from log.dirs',
+    'keep the directory, replace its disk, or remove the directory from log.dirs',
   ).choices(['keep', 'replace', 'remove'])
   run(
     withSalvageBefore(withAll(withJson(withConnection(program.command('repair')))))
       .description('guide the repair of a failed log directory, step by step')
-      .addOption(option('--broker <id>', 'the broker').argParser(integer(0, 2_147_483_647)).makeOptionMandatory())
-      .addOption(option('--log-dir <path>', 'its log directory; without it, all its failed ones are listed'))
+      .addOption(
+        option('--broker <id>', 'the broker to repair').argParser(integer(0, 2_147_483_647)).makeOptionMandatory(),
+      )
+      .addOption(
+        option('--log-dir <path>', "the directory to repair; leave out to list the broker's failed directories"),
+      )
       .addOption(repairMethod)
       .addOption(formerName('--way <method>', repairMethod))
       .addOption(
-        option('--run <step>', "run this step: the profile's command for it, or the election").choices([
+        option('--run <step>', "run the election, or the profile's command for this step").choices([
           'checkDisk',
           'stop',
           'elect',
@@ -150,15 +162,15 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(
         option(
           '--write-off <topic-partition>',
-          'give this partition up: it no longer keeps the gate shut; repeatable',
+          "give up ALL records of this partition, so that it no longer blocks the broker's start; repeatable",
         ).argParser(repeatable),
       )
       .addOption(acceptOption())
-      .addOption(option('--watch', 'watch the return until all is in sync'))
+      .addOption(option('--watch', 'show progress until every replica is in sync again'))
       .addOption(option('--dry-run', 'with --run: show what would be done'))
       .addOption(option('--yes', 'do not ask for confirmation'))
       .addOption(
-        option('--time-limit-ms <n>', 'with --run: time limit of the step')
+        option('--time-limit-ms <n>', 'with --run: stop the step after this time')
           .argParser(milliseconds)
           .default(COMMAND_TIME_LIMIT_MS),
       ),
@@ -166,7 +178,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   run(
     withJson(withConnection(program.command('check'))).description(
-      'what this cluster offers and allows, and which permissions are missing',
+      'check what the cluster supports, and which permissions are missing',
     ),
     async () => (await import('../commands/check.js')).check,
   )
@@ -176,18 +188,19 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/restore.js')).restore,
   )
+  program.commandsGroup('Practice:')
   run(
     withRecoveryDuration(withJson(withConnection(program.command('capture'))))
-      .description('save the present state as a file for demo --scenario: metadata and logs, no records')
+      .description("save the cluster's state, without records, as a file for demo --scenario")
       .addOption(option('--anonymize', 'replace the names of the cluster, its topics, racks and directories'))
-      .addArgument(new Argument('<file>', 'the new file')),
+      .addArgument(new Argument('<file>', 'the file to create')),
     async () => (await import('../commands/capture.js')).capture,
   )
   run(
     withJson(program.command('simulate'))
-      .description('start a simulated cluster and run it until interrupted')
-      .requiredOption('--scenario <name|file>', 'the cluster: a scenario file, or a name of demo --list')
-      .addOption(option('--request-log <file>', 'append one JSON line for each request'))
+      .description('run a simulated cluster until interrupted')
+      .requiredOption('--scenario <name|file>', 'simulate this scenario: a file, or a name from demo --list')
+      .addOption(option('--request-log <file>', 'append one JSON line for each request to this file'))
       .addOption(option('--port <n>', 'port of the first broker; the others follow').argParser(integer(1, 65_535)))
       .addOption(
         option('--control-port <n>', 'port for simulate-control (default: a free one)').argParser(integer(1, 65_535)),
@@ -196,97 +209,101 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   run(
     withJson(program.command('simulate-control'))
-      .description('control a simulated cluster that runs in another shell')
+      .description('change a simulated cluster that runs in another shell')
       .requiredOption('--control <127.0.0.1:port>', 'the control port, as simulate printed it')
-      .addArgument(new Argument('<action>', 'the action').choices(CONTROL_ACTIONS.map(({ name }) => name)))
-      .addArgument(new Argument('[values...]', 'its values'))
+      .addArgument(
+        new Argument('<action>', 'one of the actions below').choices(CONTROL_ACTIONS.map(({ name }) => name)),
+      )
+      .addArgument(new Argument('[values...]', 'the values that the action takes'))
       .addHelpText('after', controlHelp()),
     async () => (await import('../commands/simulate-control.js')).simulateControl,
   )
   run(
     withScreen(withJson(program.command('demo')))
-      .description('a recovery from beginning to end on a simulated cluster')
-      .addOption(option('--scenario <name|file>', 'which simulated cluster'))
-      .addOption(option('--list', 'name the scenarios that come with this program')),
+      .description('practise a whole recovery on a simulated cluster')
+      .addOption(option('--scenario <name|file>', 'play this scenario: a file, or a name from --list'))
+      .addOption(option('--list', 'list the built-in scenarios')),
     async () => (await import('../commands/demo.js')).demo,
   )
+  program.commandsGroup('Records and setup:')
   incidentCommands(program.command('incident'), run)
   const history = program.command('history')
   run(
-    withJson(history).description('earlier elections of this machine, newest first; asks no broker'),
+    withJson(history).description('list the elections made from this machine, newest first'),
     async () => (await import('../commands/history.js')).listHistory,
   )
   run(
     withJson(history.command('show'))
-      .description('one of them: who, when, the logs that were compared, what was lost and saved')
-      .addArgument(new Argument('<run>', 'its name in the list, or last'))
-      .addOption(option('--markdown', 'as Markdown, for a post-mortem')),
+      .description('print the report of an election: who, when, the compared logs, and what was lost and saved')
+      .addArgument(new Argument('<run>', 'a name from the list, or "last"'))
+      .addOption(option('--markdown', 'print Markdown, for a post-mortem')),
     async () => (await import('../commands/history.js')).showHistory,
   )
   profiles(program.command('profiles').description('manage saved clusters; secrets are never saved'), run)
   run(
     program
       .command('completion')
-      .description('print shell completions, to be sourced')
-      .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish'])),
+      .description('print the completion script for a shell')
+      .addArgument(new Argument('<shell>', 'the shell').choices(['bash', 'zsh', 'fish'])),
     async () => (await import('../commands/completion.js')).completion,
   )
   // Last, for commands inherit it: a word that is no command is reported as such, whatever follows it.
-  return program.allowExcessArguments()
+  return program.helpCommand(true).allowExcessArguments()
 }
 
 /** How the console reads and looks. */
 function withScreen(command: Command): Command {
   return command
-    .addOption(option('--refresh-ms <n>', 'time between refreshes').argParser(integer(200, 3_600_000)))
-    .addOption(option('--ascii', 'ASCII characters only'))
+    .addOption(option('--refresh-ms <n>', 'refresh the console at this interval').argParser(integer(200, 3_600_000)))
+    .addOption(option('--ascii', 'draw with ASCII characters only'))
 }
 
 /** Of `profiles add`. */
 const REPAIR_COMMANDS_HELP = `
-Commands for repair are run on this machine, without a shell, after they were shown whole and confirmed.
-{host}, {broker} and {logDir} are filled in. Words are split at spaces; where one contains a space or a
-quote, give a JSON list. Never a secret: let the command read it itself.
+The console, recover and repair run these commands on this machine, without a
+shell, after you confirm them. {host}, {broker} and {logDir} are filled in.
+A command is split at spaces; give a JSON list if a word has a space or a quote.
+Never put a secret in a command: let the command read the secret itself.
   --repair-stop 'ssh {host} sudo systemctl stop kafka'
   --repair-check-disk '["ssh","{host}","sudo dmesg | tail; df {logDir}"]'`
 
 type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
 
 function profiles(group: Command, run: Run): void {
-  const profile = () => new Argument('<profile>', 'its name')
-  const commandConfig = option('--command-config <file>', 'path of the properties file; only the path is saved')
+  const profile = () => new Argument('<profile>', 'the name of the profile')
+  const commandConfig = option('--command-config <file>', 'use these Java client properties; only the path is saved')
   run(
-    withJson(group.command('list')).description('all saved clusters'),
+    withJson(group.command('list')).description('list the saved clusters'),
     async () => (await import('../commands/profiles.js')).listProfiles,
   )
   run(
-    withJson(group.command('show')).description('one saved cluster').addArgument(profile()),
+    withJson(group.command('show')).description('show a saved cluster').addArgument(profile()),
     async () => (await import('../commands/profiles.js')).showProfile,
   )
   run(
     withJson(group.command('add'))
       .description('save a cluster')
-      .addArgument(new Argument('<name>', 'a new name'))
-      .addOption(option('--bootstrap-server <host:port,...>', 'bootstrap brokers'))
+      .addArgument(new Argument('<name>', 'a name for the new profile'))
+      .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers'))
       .addOption(commandConfig)
       .addOption(adminConfigOption(commandConfig))
-      .addOption(option('--label <text>', 'shown instead of the name'))
-      .addOption(option('--color <color>', 'shown with the name'))
-      .addOption(option('--read-only', 'refuse every writing request'))
+      .addOption(option('--label <text>', 'show this text instead of the name'))
+      .addOption(option('--color <color>', 'show the name in this color'))
+      .addOption(option('--read-only', 'refuse every write to this cluster'))
       .addOption(
         option('--broker-endpoint <id=host:port>', 'reach this broker at another address; repeatable').argParser(
           repeatable,
         ),
       )
-      .addOption(option('--repair-check-disk <command>', "for repair --run checkDisk: looks at a broker's disk"))
-      .addOption(option('--repair-stop <command>', 'for repair --run stop: stops a broker'))
-      .addOption(option('--repair-start <command>', 'for repair --run start: starts it again'))
-      .addOption(option('--repair-restart <command>', 'for repair --run restart: restarts it'))
+      .addOption(option('--repair-check-disk <command>', "check a broker's disk with this command"))
+      .addOption(option('--repair-stop <command>', 'stop a broker with this command'))
+      .addOption(option('--repair-start <command>', 'start a broker with this command'))
+      .addOption(option('--repair-restart <command>', 'restart a broker with this command'))
       .addHelpText('after', REPAIR_COMMANDS_HELP),
     async () => (await import('../commands/profiles.js')).addProfile,
   )
   run(
-    withJson(group.command('remove')).description('forget a saved cluster').addArgument(profile()),
+    withJson(group.command('remove')).description('remove a saved cluster').addArgument(profile()),
     async () => (await import('../commands/profiles.js')).removeProfile,
   )
 }

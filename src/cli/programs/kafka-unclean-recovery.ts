@@ -13,9 +13,9 @@ export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>
       withRecovery(withAll(withJson(withConnection(withSelection(new Command('kafka-unclean-recovery')))))),
     ),
   )
-    .description('Elect leaders for partitions without one, by what their replicas hold (KIP-1275).')
+    .description('Elect the replica with the best log for each offline partition (KIP-1275).')
     .version(packageVersion())
-    .addOption(option('--show-replica-info', "print a table of every replica's log; combines with the others"))
+    .addOption(option('--show-replica-info', "print a table of every replica's log; combines with the other modes"))
     .addOption(
       option('--manual-recovery-output-file <file>', 'write the designated leaders to this new file').conflicts(
         'automatedRecovery',

@@ -14,27 +14,29 @@ export function salvageCommands(group: Command, run: Run): void {
   run(
     withSalvageLimits(withAll(withJson(withConnection(group.command('take')))))
       .description('save the records that an election cuts; writes nothing to the cluster')
-      .addOption(option('--plan <file>', 'the plan: what it loses is read from the brokers'))
+      .addOption(option('--plan <file>', 'read the records that this plan cuts from the brokers'))
       .addOption(
         option(
           '--log-dir <dir>',
-          "a dead broker's mounted log directory: saves what an election has cut; repeatable, or a comma list",
+          "read the records that an election has cut from a dead broker's mounted log directory; repeatable, or a comma list",
         ).argParser(repeatable),
       )
       .addOption(
         option('--report <file>', 'with --log-dir: the report of that election, or the plan.json of its runbook'),
       )
-      .addOption(option('--output <dir>', 'a new folder, or that of an interrupted take').makeOptionMandatory())
-      .addOption(option('--time-limit-ms <n>', 'read nothing more after this time').argParser(milliseconds)),
+      .addOption(
+        option('--output <dir>', 'save to this new folder, or resume an interrupted save there').makeOptionMandatory(),
+      )
+      .addOption(option('--time-limit-ms <n>', 'stop reading after this time').argParser(milliseconds)),
     async () => (await import('../commands/salvage-take.js')).salvageTake,
   )
   run(
     withJson(withSaved(group.command('show').argument('<dir>', 'the folder of a salvage')))
-      .description('the saved records: offset, epoch, time, key, value, headers; asks no broker')
-      .addOption(option('--broker <id>', 'only what was saved from this replica').argParser(ID))
-      .addOption(option('--from <offset>', 'from this offset on').argParser(OFFSET))
-      .addOption(option('--to <offset>', 'up to this offset').argParser(OFFSET))
-      .addOption(option('--limit <n>', 'at most so many records (default: 100; with --json all)').argParser(OFFSET)),
+      .description('print saved records: offset, epoch, time, key, value and headers')
+      .addOption(option('--broker <id>', 'show only the records saved from this broker').argParser(ID))
+      .addOption(option('--from <offset>', 'start at this offset').argParser(OFFSET))
+      .addOption(option('--to <offset>', 'stop after this offset').argParser(OFFSET))
+      .addOption(option('--limit <n>', 'show at most n records (default: 100; with --json, all)').argParser(OFFSET)),
     async () => (await import('../commands/salvage-show.js')).salvageShow,
   )
   run(
@@ -44,14 +46,14 @@ export function salvageCommands(group: Command, run: Run): void {
         'salvage folders; each record is produced once, in the order of writing',
       ),
     )
-      .description('produce the saved records again: they come after all that is in their topics now')
-      .addOption(option('--to <topic>', 'to the same partitions of another topic').argParser(topicName))
-      .addOption(option('--include-uncommitted', 'also of transactions that were aborted, or whose end was not saved'))
+      .description('produce saved records again, at the end of their partitions')
+      .addOption(option('--to <topic>', 'produce to the same partitions of this topic instead').argParser(topicName))
+      .addOption(option('--include-uncommitted', 'include transactions that were aborted, or whose outcome is unknown'))
       .addOption(
-        option('--include-deleted', 'also records that retention, DeleteRecords or a tombstone may have deleted'),
+        option('--include-deleted', 'include records that retention, DeleteRecords or a tombstone may have deleted'),
       )
-      .addOption(option('--dry-run', 'show what would be done; send nothing that writes'))
-      .addOption(option('--yes', 'do not ask')),
+      .addOption(option('--dry-run', 'show what would be done; write nothing to the cluster'))
+      .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/salvage-produce.js')).salvageProduce,
   )
 }
@@ -59,6 +61,6 @@ export function salvageCommands(group: Command, run: Run): void {
 /** Options that choose among the saved partitions. */
 function withSaved(command: Command): Command {
   return command
-    .addOption(option('--topic <topic>', 'only of this topic; repeatable').argParser(repeatable))
-    .addOption(option('--partition <n>', 'only of this partition; repeatable').argParser(partitionNumbers))
+    .addOption(option('--topic <topic>', 'choose only this topic; repeatable').argParser(repeatable))
+    .addOption(option('--partition <n>', 'choose only this partition; repeatable').argParser(partitionNumbers))
 }
