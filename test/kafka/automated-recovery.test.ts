@@ -1,17 +1,18 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { connectCluster } from '../../src/cluster/connect.js'
 import { LATEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
 import { captureCluster } from '../../src/rehearsal/capture/capture-cluster.js'
 import { openCopy } from '../../src/rehearsal/open-copy.js'
 import { documentOf, ownFolder, recovery, unclean } from '../cli/harness.js'
 import { diagnosisOf } from '../rehearsal/diagnosis.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { leaveLongerLogOnOlderEpoch, leaveTwoBehind } from './harness/diverge.js'
 import { reachEmptiedLeader } from './harness/emptied-leader.js'
 import type { DivergedPartition } from './harness/partition-writer.js'
 import { listOffset } from './harness/raw-reads.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 import { runWithTools } from './harness/tools-in-path.js'
 
 // The main job, end to end, by the real executables on real brokers.
@@ -19,10 +20,7 @@ import { runWithTools } from './harness/tools-in-path.js'
 const folder = ownFolder()
 let kafka: TestCluster
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
-})
-afterAll(async () => {
-  await kafka?.dispose()
+  kafka = await reusedCluster()
 })
 
 const server = () => ['--bootstrap-server', kafka.bootstrapServers]

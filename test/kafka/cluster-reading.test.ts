@@ -2,7 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Cluster } from '../../src/cluster/cluster.js'
 import { connectCluster } from '../../src/cluster/connect.js'
 import type { Exchange } from '../../src/protocol/transport/settings.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 
 const values = (count: number, name: string) => Array.from({ length: count }, (_, i) => `${name}-${i}`)
 const exchanges: Exchange[] = []
@@ -21,7 +22,7 @@ function connect(servers = kafka.brokers.map(({ port }) => ({ host: '127.0.0.1',
 
 // Logs of topic `lags`, partition by partition: 3 has least, then 2, then 1, which dies last. Then 2 and 3 come back.
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   await kafka.createTopic('lags', [
     [1, 2, 3],
     [3, 2, 1],
@@ -43,7 +44,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await cluster?.close()
-  await kafka?.dispose()
 })
 
 describe('reading a real cluster', () => {

@@ -4,9 +4,10 @@ import { afterAll, beforeAll, expect, inject, it } from 'vitest'
 import { ownFolder } from '../cli/harness.js'
 import { type ScreenProgram, startProgram } from '../terminal/harness/screen-program.js'
 import { acknowledge, moveTo } from '../terminal/harness/simulated-console.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { leaveTwoBehind } from './harness/diverge.js'
 import type { DivergedPartition } from './harness/partition-writer.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 
 // Proves: on real brokers the console, in a real pty, finds what is offline, compares the logs, plans, elects and reports; order and records are as before.
 
@@ -28,12 +29,11 @@ let kafka: TestCluster
 let partitions: DivergedPartition[]
 let screen: ScreenProgram | null = null
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   partitions = await leaveTwoBehind(kafka, TOPICS)
 })
 afterAll(async () => {
   await screen?.dispose()
-  await kafka?.dispose()
 })
 
 /** All that an election or a reassignment could change. */

@@ -1,11 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import pLimit from 'p-limit'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import { ownFolder } from '../cli/harness.js'
 import { toldByJournals } from '../crash/journal-lines.js'
 import { type CutMode, type CutPoint, cutPointsOf, Home, type Power } from '../crash/run-program.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { leaveTwoBehind } from './harness/diverge.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 
 // Proves, on real brokers, with SIGKILL at ten points of an election run: the next start says so, nothing more is elected until restore has put every
 // order back, no one leads which broker no one chose, and a second run finishes the job. At every point, on the simulator: test/crash/kill.long.test.ts.
@@ -53,14 +54,11 @@ const topics = [UNDISTURBED, ...CUTS.map((_, n) => `cut-${n}`)]
 const folder = ownFolder()
 let kafka: TestCluster
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   await leaveTwoBehind(
     kafka,
     topics.map((name) => ({ name, assignment: ASSIGNMENT })),
   )
-})
-afterAll(async () => {
-  await kafka?.dispose()
 })
 
 async function planned(topic: string): Promise<{ readonly home: Home; readonly elect: readonly string[] }> {

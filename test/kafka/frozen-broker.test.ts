@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import { ACCEPT_LOSS, documentOf, ownFolder, recovery } from '../cli/harness.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { leaveTwoBehind } from './harness/diverge.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 import { until } from './harness/until.js'
 
 // A broker that freezes (SIGSTOP) between the plan and the election holds the worse log: nothing of the plan depends on it.
@@ -10,11 +11,7 @@ import { until } from './harness/until.js'
 const folder = ownFolder()
 let kafka: TestCluster
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
-})
-afterAll(async () => {
-  kafka?.broker(3).thaw()
-  await kafka?.dispose()
+  kafka = await reusedCluster()
 })
 
 const PARTITIONS = 6

@@ -68,6 +68,7 @@ describe('the jars', () => {
       await expect(kafkaJars('4.4.0')).rejects.toThrow(/mvn is not installed\. .*apt-get install maven/)
       expect(readdirSync(cache)).toEqual([])
     } finally {
+      vi.unstubAllEnvs()
       rmSync(cache, { recursive: true })
     }
   })

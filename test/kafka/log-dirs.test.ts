@@ -1,9 +1,10 @@
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { LATEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 import { listOffset } from './harness/raw-reads.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 
 // Failed log directories of real brokers: what `repair` says against what happens, and the repair of a partition's last leader in the safe
 // order, against Kafka's own way, which loses all of it.
@@ -12,7 +13,7 @@ ownFolder()
 let kafka: TestCluster
 let disk = ''
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   // The first directory is the metadata log's: without it the broker exits.
   disk = kafka.broker(1).logDirs[1]!
   await kafka.createTopics([
@@ -20,9 +21,6 @@ beforeAll(async () => {
     { name: 'ledger', assignment: Array.from({ length: 4 }, () => [1, 2, 3]) },
   ])
   for (const partition of [0, 1, 2, 3]) await kafka.produce('alone', partition, ['a', 'b'], { acks: -1 })
-})
-afterAll(async () => {
-  await kafka?.dispose()
 })
 
 const server = () => ['--bootstrap-server', kafka.bootstrapServers]

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { connectCluster } from '../../src/cluster/connect.js'
 import { systemClock } from '../../src/lib/clock.js'
 import { ListPartitionReassignments } from '../../src/protocol/rpc/list-partition-reassignments.js'
@@ -7,8 +7,9 @@ import type { ClusterToRecover } from '../../src/recovery/apply/ports.js'
 import { planPartitions } from '../../src/recovery/use-cases/plan-recovery.js'
 import { OPTIONS } from '../recovery/apply/recovery-bench.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { leaveTwoBehind } from './harness/diverge.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 
 // Somebody else changes assignments between our last look and our write, on real brokers: what Kafka lets through, and what is reported about it.
 
@@ -17,14 +18,11 @@ const TOPICS = ['reordered', 'shrunk']
 
 let kafka: TestCluster
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   await leaveTwoBehind(
     kafka,
     TOPICS.map((name) => ({ name, assignment: ASSIGNMENT })),
   )
-})
-afterAll(async () => {
-  await kafka?.dispose()
 })
 
 /** Elects all of a topic, with `theirs` done for each partition right before our first write. */

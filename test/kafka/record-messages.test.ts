@@ -14,6 +14,12 @@ import { startCluster, type TestCluster } from './harness/cluster.js'
 
 const recorded = vi.hoisted(() => new Map<string, { api: string; version: number; side: string; base64: string }>())
 
+// Files share a process: neither this one nor the next one keeps modules of the other.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => {
+  vi.doUnmock('../../src/protocol/schema/rpc.js')
+  vi.resetModules()
+})
 vi.mock('../../src/protocol/schema/rpc.js', async (original) => {
   const real = await original<typeof import('../../src/protocol/schema/rpc.js')>()
   const record = (side: string, { name }: { name: string }, version: number, bytes: Buffer) => {

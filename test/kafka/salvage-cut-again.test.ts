@@ -1,13 +1,14 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { recordsOf } from '../../src/records/read-records.js'
 import { JOURNAL_NAME } from '../../src/salvage/produce/produce-journal.js'
 import { ACCEPT_ALL, documentOf, ownFolder, recovery, start } from '../cli/harness.js'
-import { startCluster, type TestCluster } from './harness/cluster.js'
+import type { TestCluster } from './harness/cluster.js'
 import { produceWithJava } from './harness/java-producer.js'
 import { connectTo, replicaBatches } from './harness/replica-records.js'
+import { reusedCluster } from './harness/reused-cluster.js'
 
 // On real brokers: another unclean election cuts a part of what `salvage produce` has produced, and others write to the topic then.
 
@@ -28,7 +29,7 @@ async function kill(broker: number): Promise<void> {
 
 beforeAll(async () => {
   folder = own.path('saved')
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   // Some hundred batches, from 2023.
   const config = { 'retention.ms': '-1', 'max.message.bytes': '250000' }
   await kafka.createTopics([{ name: TOPIC, assignment: [[1, 2, 3]], config }])
@@ -40,8 +41,6 @@ beforeAll(async () => {
   await kafka.start(2, 3)
   await kafka.untilAlive([2, 3])
 })
-
-afterAll(() => kafka?.dispose())
 
 async function elect(broker: number, ...options: string[]): Promise<void> {
   const args = ['--leader', `${TOPIC}-0=${broker}`, ...options, ...ACCEPT_ALL, '--yes', ...server()]

@@ -82,4 +82,14 @@ export const DeleteRecords = rpc({
   },
 })
 
-export const HARNESS_RPCS = [CreateTopics, DeleteRecords]
+export const DeleteTopics = rpc({
+  name: 'DeleteTopics',
+  apiKey: 20,
+  versions: [4, 4],
+  flexibleFrom: 4,
+  writes: true,
+  request: { topicNames: array(string), timeoutMs: int32 },
+  response: { throttleTimeMs: int32, responses: arrayOf({ name: string, errorCode: int16 }) },
+})
+
+export const HARNESS_RPCS = [CreateTopics, DeleteRecords, DeleteTopics]

@@ -1,5 +1,6 @@
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
-import { startCluster, type TestCluster } from '../harness/cluster.js'
+import { afterEach, beforeAll, expect, it } from 'vitest'
+import type { TestCluster } from '../harness/cluster.js'
+import { reusedCluster } from '../harness/reused-cluster.js'
 import { Twins } from './twins.js'
 
 // DeleteRecords and kill -9 before the log start is checkpointed, on the simulator and on real brokers: the same logs, the same unknown loss, and after the
@@ -8,14 +9,11 @@ import { Twins } from './twins.js'
 let kafka: TestCluster
 let twins: Twins | null = null
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
 })
 afterEach(async () => {
   await twins?.dispose()
   twins = null
-})
-afterAll(async () => {
-  await kafka?.dispose()
 })
 
 it('a log that starts below its epochs is read and elected the same on both', async () => {

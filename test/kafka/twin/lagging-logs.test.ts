@@ -1,5 +1,6 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { startCluster, type TestCluster } from '../harness/cluster.js'
+import { afterEach, beforeAll, describe, expect, it } from 'vitest'
+import type { TestCluster } from '../harness/cluster.js'
+import { reusedCluster } from '../harness/reused-cluster.js'
 import type { TwinTopic } from './twin.js'
 import { Twins } from './twins.js'
 
@@ -9,14 +10,11 @@ import { Twins } from './twins.js'
 let kafka: TestCluster
 let twins: Twins | null = null
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
 })
 afterEach(async () => {
   await twins?.dispose()
   twins = null
-})
-afterAll(async () => {
-  await kafka?.dispose()
 })
 
 async function open(topics: readonly TwinTopic[]): Promise<Twins> {

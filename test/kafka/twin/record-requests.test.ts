@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { FetchRecords } from '../../../src/protocol/rpc/fetch.js'
 import { Produce } from '../../../src/protocol/rpc/produce.js'
 import type { AnyRpc, RequestInput, ResponseOf } from '../../../src/protocol/schema/rpc.js'
@@ -7,14 +7,15 @@ import { encodeBatch } from '../../../src/records/encode-batch.js'
 import { batchesIn } from '../../../src/records/read-batches.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { ask, log, scenarioOf } from '../../simulator/client.js'
-import { startCluster, type TestCluster } from '../harness/cluster.js'
+import type { TestCluster } from '../harness/cluster.js'
+import { reusedCluster } from '../harness/reused-cluster.js'
 import { until } from '../harness/until.js'
 
 // Fetch and Produce, asked in every way that this program or a test of it may: a simulated broker answers what a real one does.
 
 let kafka: TestCluster
 beforeAll(async () => {
-  kafka = await startCluster({ version: '4.4.0' })
+  kafka = await reusedCluster()
   await kafka.createTopics([
     { name: 'lags', assignment: [[1, 2]] },
     { name: 'led', assignment: [[2, 3]] },
@@ -30,7 +31,6 @@ beforeAll(async () => {
   await kafka.untilAlive([1, 2, 3])
   await kafka.untilDescribed('led', 'led by 3, followed by 2', ([view]) => view?.leader === 3 && view.isr.length === 2)
 })
-afterAll(() => kafka?.dispose())
 
 type Ask = <R extends AnyRpc>(broker: number, rpc: R, version: number, body: RequestInput<R>) => Promise<ResponseOf<R>>
 
