@@ -1,12 +1,10 @@
 import { defineConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { FileOrder } from './test/file-order.js'
+import { scratchInMemory } from './test/scratch.js'
+import { SAMPLED_FILES, SLOW_FILES } from './test/slow-files.js'
 import { STARTS_PROGRAMS } from './test/starts-programs.js'
 
-// One command for each project: `npm test` needs Node alone, `test:fast` is the part of it that starts no program, `test:long` is
-// what takes longer, `test:kafka` starts real brokers (Java and Maven), `test:ssh` a real sshd (root, and Debian's openssh-server and tmux),
-// `test:packages` makes and installs packages (root),
-// `soak` leaves the console open for 20 minutes.
-// Real-broker files run one after the other: two cores. `screenshots` is no test: it makes the pictures of screenshots/.
+// CONTRIBUTING.md names the command of each project. Real-broker files run one after the other: two cores.
 
 /** How long `expect.poll` waits for a condition, in ms. One second, the default, is less than a machine with other work may need. */
 const expect = { poll: { timeout: 30_000 } }
@@ -17,58 +15,58 @@ const chaiConfig = { truncateThreshold: 1_500 }
 /** Against real brokers, servers and packages, command cases start the executable. Elsewhere they run in process. */
 const EXECUTABLES = { TEST_EXECUTABLES: '1' }
 
-/** These take minutes each. On a clean checkout Vitest knows no times, and the one that came last kept a single worker busy for six minutes. */
-const LONGEST = ['crash/kill', 'faults/campaign', 'secrets/secrets', 'terminal/fuzz', 'guide/robot']
+/** Sources are transformed again only when they have changed. */
+const TRANSFORM_CACHE = { fsModuleCache: true, fsModuleCachePath: '.cache/transformed' }
 
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const place = ({ moduleId }: TestSpecification) => {
-      const index = LONGEST.findIndex((name) => moduleId.endsWith(`${name}.long.test.ts`))
-      return index === -1 ? LONGEST.length : index
-    }
-    return (await super.sort(files)).sort((a, b) => place(a) - place(b))
-  }
+const SCRATCH = scratchInMemory()
+
+/** What the projects that need Node.js alone and run for each change have in common. */
+const unit = {
+  expect,
+  chaiConfig,
+  // One process for many files: loading the sources for each file again took half of the processor time.
+  isolate: false,
+  // Each worker loads all sources, so a third one on two cores only adds work.
+  maxWorkers: 2,
+  // Fewer collections of short-lived objects.
+  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
+  experimental: TRANSFORM_CACHE,
+  env: { FC_RUNS: process.env.FC_RUNS ?? '0.1', ...SCRATCH },
+  setupFiles: ['test/seed.ts', 'test/restore-environment.ts'],
+  include: ['test/**/*.test.ts', 'test/**/*.test.tsx'],
+  // More than a wait for one thing on a screen: that one tells what it saw instead.
+  testTimeout: 90_000,
+  // Ending a pty's program can take as long as a test on a busy machine.
+  hookTimeout: 90_000,
 }
+const NOT_UNIT = ['test/kafka/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts']
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: FileOrder },
     projects: [
+      // `quick` and `slow` together, for running any of their files by name.
+      { test: { ...unit, name: 'unit', globalSetup: ['test/build.ts'], exclude: NOT_UNIT } },
       {
         test: {
-          name: 'unit',
-          expect,
-          chaiConfig,
-          // One process for many files: loading the sources for each file again took half of the processor time.
-          isolate: false,
-          env: { FC_RUNS: process.env.FC_RUNS ?? '0.25' },
+          ...unit,
+          name: 'quick',
           globalSetup: ['test/build.ts'],
-          setupFiles: ['test/seed.ts'],
-          include: ['test/**/*.test.ts', 'test/**/*.test.tsx'],
-          exclude: ['test/kafka/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts'],
-          // More than a wait for one thing on a screen: that one tells what it saw instead.
-          testTimeout: 90_000,
-          // Ending a pty's program can take as long as a test on a busy machine: the default of 10 s failed there once.
-          hookTimeout: 90_000,
-          // Most of them wait for programs that they have started: one more than there are cores keeps two busy.
-          maxWorkers: 3,
+          exclude: [...NOT_UNIT, ...SLOW_FILES],
+          env: { ...unit.env, TEST_SAMPLE: '1' },
         },
       },
       {
         test: {
-          // A part of `unit`: what needs no program, and so no build.
-          name: 'fast',
-          expect,
-          chaiConfig,
-          isolate: false,
-          env: { FC_RUNS: process.env.FC_RUNS ?? '0.25' },
-          setupFiles: ['test/seed.ts'],
-          include: ['test/**/*.test.ts', 'test/**/*.test.tsx'],
-          exclude: ['test/kafka/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts', ...STARTS_PROGRAMS],
-          maxWorkers: 2,
-          testTimeout: 90_000,
+          ...unit,
+          name: 'slow',
+          globalSetup: ['test/build.ts'],
+          include: [...SLOW_FILES, ...SAMPLED_FILES],
+          env: { ...unit.env, FC_RUNS: process.env.FC_RUNS ?? '0.25' },
         },
       },
+      // A part of `unit`: what needs no program, and so no build.
+      { test: { ...unit, name: 'fast', exclude: [...NOT_UNIT, ...STARTS_PROGRAMS] } },
       {
         test: {
           name: 'long',
@@ -76,7 +74,8 @@ export default defineConfig({
           chaiConfig,
           globalSetup: ['test/build.ts'],
           include: ['test/**/*.long.test.ts'],
-          // As above; each waits for programs most of the time.
+          experimental: TRANSFORM_CACHE,
+          // Each waits for programs most of the time.
           maxWorkers: 3,
           testTimeout: 600_000,
           hookTimeout: 120_000,
@@ -84,13 +83,14 @@ export default defineConfig({
       },
       {
         test: {
-          // Random runs of `unit`, sixteen times as many, and all cases of what runs some there.
+          // Random runs of `unit`, forty times as many, and all cases of what runs some there.
           name: 'long-properties',
           expect,
           chaiConfig,
           isolate: false,
-          env: { FC_RUNS: process.env.FC_RUNS ?? '4' },
-          setupFiles: ['test/seed.ts'],
+          experimental: TRANSFORM_CACHE,
+          env: { FC_RUNS: process.env.FC_RUNS ?? '4', ...SCRATCH },
+          setupFiles: ['test/seed.ts', 'test/restore-environment.ts'],
           include: [
             'test/**/*.property.test.ts',
             'test/console/screens/compare-empty.test.ts',
@@ -102,6 +102,8 @@ export default defineConfig({
             'test/recovery/use-cases/one-diagnosis.test.ts',
             'test/rehearsal/capture/captured-cluster.test.ts',
             'test/repair/both-front-ends.test.ts',
+            'test/recovery/files/plan-file.test.ts',
+            'test/simulator/invariants.test.ts',
           ],
           maxWorkers: 2,
           // After `long`, whose number of workers is another.
@@ -116,6 +118,9 @@ export default defineConfig({
           chaiConfig,
           env: EXECUTABLES,
           globalSetup: ['test/build.ts', 'test/kafka/harness/class-archive.ts'],
+          // One process, so that files can hand a cluster on (test/kafka/harness/reused-cluster.ts).
+          isolate: false,
+          setupFiles: ['test/restore-environment.ts'],
           include: ['test/kafka/**/*.test.ts'],
           testTimeout: 900_000,
           hookTimeout: 600_000,

@@ -1,5 +1,5 @@
 /**
- * How hard random runs look, against what their files say: `npm test` draws less than half, `npm run test:long` four times as many
+ * How hard random runs look, against what their files say: `npm test` draws a tenth, `npm run test:long` four times as many
  * (vitest.config.ts). `FC_RUNS=20` looks twenty times as hard, FC_SEED=N elsewhere.
  */
 export const RUNS = Number(process.env.FC_RUNS ?? 1)
@@ -12,6 +12,11 @@ export function runs(count: number): number {
 /** Of cases that are alike, every third one in `npm test`, and all in `npm run test:long`. */
 export function someOf<T>(cases: readonly T[]): readonly T[] {
   return cases.filter((_, index) => RUNS > 1 || index % 3 === 0)
+}
+
+/** In `npm test` every third case, beginning with `first`; all elsewhere. Its file belongs in SAMPLED_FILES. */
+export function sampleOf<T>(cases: readonly T[], first = 0): readonly T[] {
+  return cases.filter((_, index) => process.env.TEST_SAMPLE !== '1' || index % 3 === first)
 }
 
 /** Without the cases of these names, that wait for brokers or controllers that never answer: `npm run test:long` has them. */

@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { SAMPLED_FILES, SLOW_FILES } from '../slow-files.js'
 import { STARTS_PROGRAMS } from '../starts-programs.js'
 import { parseBelow } from './imports.js'
 
@@ -29,5 +31,15 @@ describe('npm run test:fast', () => {
     const fast = tests.filter((path) => !isListed(path))
     expect(fast.length).toBeGreaterThan(100)
     expect(fast.filter((path) => [...reached(path)].some(startsPrograms))).toEqual([])
+  })
+})
+
+describe('npm run test:slow', () => {
+  it('names files that exist, and every file of which npm test runs a sample', () => {
+    expect(SLOW_FILES.filter((path) => !parsed.has(path))).toEqual([])
+    const sampled = [...parsed.keys()].filter(
+      (path) => path.endsWith('.test.ts') && /\bsampleOf\(/.test(readFileSync(path, 'utf8')),
+    )
+    expect(sampled.sort()).toEqual(SAMPLED_FILES)
   })
 })

@@ -296,7 +296,7 @@ describe('identity', () => {
           }
         },
       ),
-      { numRuns: runs(15), seed: 20_251_130 },
+      { numRuns: Math.max(4, runs(15)), seed: 20_251_130 },
     )
     // Else nothing would be proven of them.
     expect(elections).toBeGreaterThan(RUNS)

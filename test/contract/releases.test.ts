@@ -5,9 +5,11 @@ import { fullName } from '../../src/cli/programs/ignored-options.js'
 import { nodeDraftStorage } from '../../src/recovery/drafts/node-draft-storage.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
+import { type Ran, runMain } from '../cli/run-main.js'
+import { sampleOf } from '../runs.js'
 import { CORRECTIONS, withAcknowledgements } from './corrections.js'
 import { readFiles, writeFiles } from './files.js'
-import type { Call, RecordedStory, Recording } from './recording.js'
+import type { RecordedStory, Recording } from './recording.js'
 import { missingFrom, shapeOf, valueAt } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
@@ -15,11 +17,11 @@ import { replayWrite } from './writes.js'
 const RELEASES = ['22750e41', 'a1a74a9f']
 const FOLDER = new URL('releases/', import.meta.url)
 
-/** The executable reports errors and receives signals; everything else is quicker in this process. */
-async function execute({ exit }: Call, words: readonly string[]) {
-  if (exit < 2) return runInProcess(words)
-  const { exitCode, stdout, stderr } = await startExecutable(inject('packageRoot'), words)
-  return { exit: exitCode, stdout, stderr }
+/** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
+async function execute([program = '', ...args]: readonly string[]): Promise<Ran> {
+  if (args[0] !== 'simulate') return runMain(program, args)
+  const { exitCode, stdout, stderr } = await startExecutable(inject('packageRoot'), [program, ...args])
+  return { exit: exitCode ?? -1, stdout, stderr }
 }
 
 /** Parses a stored file without the sentences in it, which may change. */
@@ -54,7 +56,10 @@ describe.each(RELEASES)('release %s', (release) => {
     }
   })
 
-  for (const story of stories.filter(({ steps }) => steps.length > 0)) {
+  for (const story of sampleOf(
+    stories.filter(({ steps }) => steps.length > 0),
+    RELEASES.indexOf(release),
+  )) {
     // macOS has no XDG folders.
     const skipped = process.platform === 'darwin' && 'XDG_STATE_HOME' in story.env
     test.skipIf(skipped)(`exit codes, JSON and effects stay: ${story.name}`, async () => {
@@ -64,7 +69,7 @@ describe.each(RELEASES)('release %s', (release) => {
           await stage.simulator.apply(step)
           continue
         }
-        const { exit, stdout, stderr } = await execute(step, stage.words(withAcknowledgements(release, step.line)))
+        const { exit, stdout, stderr } = await execute(stage.words(withAcknowledgements(release, step.line)))
         const document = lastDocument(stage.anonymize(stdout))
         const differences = [
           ...(exit === step.exit ? [] : [`exit ${exit}, was ${step.exit}`]),

@@ -15,6 +15,7 @@ import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { endOfEpoch, type ReplicaLog } from '../../src/simulator/model/replica-log.js'
 import { storedBatches } from '../../src/simulator/model/stored-batches.js'
 import type { ScenarioEvent } from '../../src/simulator/scenario.js'
+import { runs } from '../runs.js'
 import { scenarioOf } from './client.js'
 
 /** Whatever happens to a simulated cluster, in whatever order: what no cluster can be, it never is. */
@@ -122,7 +123,7 @@ test('one leader at most, always in sync and in the assignment; roles within it;
         }
       },
     ),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   )
 })
 
@@ -199,7 +200,7 @@ test('a follower is cut to what it shares with its new leader, record by record'
       expect(cut.logEndOffset).toBe(agreement)
       soundLog(cut)
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   )
 })
 

@@ -6,6 +6,7 @@ import { parseElectFile } from '../../../src/recovery/files/elect-file.js'
 import { parsePartitionFile } from '../../../src/recovery/files/partition-file.js'
 import { designatedLeadersText, planFileText } from '../../../src/recovery/files/plan-json.js'
 import type { RankedReplica, RecoveryPlan } from '../../../src/recovery/planning/plan.js'
+import { runs } from '../../runs.js'
 
 const id = fc.integer({ min: 0, max: 2 ** 31 - 1 })
 const offset = fc.maxSafeNat()
@@ -152,7 +153,7 @@ describe('a plan file', () => {
         const read = await parseElectFile(Buffer.from(planFileText(written)), 'plan.json')
         expect(read).toEqual({ kind: 'plan', plan: written })
       }),
-      { numRuns: 200 },
+      { numRuns: runs(200) },
     )
   })
 
@@ -177,7 +178,7 @@ describe('a plan file', () => {
           `${topic}-${partition} was already named at line 1`,
         )
       }),
-      { numRuns: 50 },
+      { numRuns: runs(50) },
     )
   })
 
@@ -190,7 +191,7 @@ describe('a plan file', () => {
           written.partitions.map(({ topic, partition, designatedLeader }) => ({ topic, partition, designatedLeader })),
         )
       }),
-      { numRuns: 50 },
+      { numRuns: runs(50) },
     )
   })
 
@@ -205,7 +206,7 @@ describe('a plan file', () => {
           })),
         })
       }),
-      { numRuns: 50 },
+      { numRuns: runs(50) },
     )
   })
 })

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/cluster/snapshot.js'
 import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
 import { makePlan } from '../../../src/recovery/planning/make-plan.js'
+import { runs } from '../../runs.js'
 import { settled, WatchedNight } from './watched-night.js'
 
 type Happening = (night: WatchedNight) => void
@@ -112,7 +113,7 @@ describe('whatever happens', () => {
         expect(JSON.parse(timeless(diagnosis.plan))).toEqual(JSON.parse(timeless(fresh)))
         expect(night.mostReadsUnderWay).toBeLessThanOrEqual(1)
       }),
-      { numRuns: 150 },
+      { numRuns: runs(150) },
     )
   })
 })

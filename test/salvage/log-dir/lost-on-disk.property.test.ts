@@ -11,7 +11,8 @@ import { runs } from '../../runs.js'
 import { batchesFrom, contentOf, TOPIC } from '../take/played-cluster.js'
 import { salvageFolder, savedValues, take } from '../take/salvage-bench.js'
 
-const PARTITIONS = runs(300)
+// Fewer would hardly lose a record, and prove nothing.
+const PARTITIONS = Math.max(75, runs(300))
 const DISK = 1
 
 /** The log as a broker leaves it: a new segment after some batches, one more that is empty, half a batch at the end. */
