@@ -272,3 +272,9 @@ describe('TLS', () => {
     expect(warnings).toEqual([expect.stringMatching(/:2: ssl\.cipher\.suites: not offered .* used: TLS_NOPE$/)])
   })
 })
+
+test.each(['pss-signed', 'pss-key'])('%s.p12: a certificate of RSA-PSS keeps its bytes, and its key', async (name) => {
+  const tls = await tlsOf([...trust(`${name}.p12`), ...identity(`${name}.p12`, 'store-secret', null)])
+  expect(tls.trustedCertificates).toEqual([stored(`${name}.pem`)])
+  expect(tls.identity?.certificateChain).toBe(stored(`${name}.pem`))
+})

@@ -20,12 +20,9 @@ export function readPkcs12(bytes: Buffer, password: string): StoreContent {
   for (const bag of pfx.safeContents.flatMap((contents) => contents.safeBags)) {
     const keyId = attribute(bag, 'localKeyId')
     if (bag.type === forge.pki.oids.certBag) {
-      // What node-forge cannot read (EC keys) it leaves as ASN.1.
-      const asn1 = bag.cert ? forge.pki.certificateToAsn1(bag.cert) : bag.asn1
-      certificates.push({ der: derOf(asn1), trusted: attribute(bag, 'trustedKeyUsage') !== null, keyId })
+      certificates.push({ der: derOf(bag.asn1), trusted: attribute(bag, 'trustedKeyUsage') !== null, keyId })
     } else if (bag.type === forge.pki.oids.pkcs8ShroudedKeyBag || bag.type === forge.pki.oids.keyBag) {
-      const asn1 = bag.key ? forge.pki.wrapRsaPrivateKey(forge.pki.privateKeyToAsn1(bag.key)) : bag.asn1
-      keys.push({ der: derOf(asn1), keyId })
+      keys.push({ der: derOf(bag.asn1), keyId })
     }
   }
   const others = certificates.filter(({ keyId, trusted }) => keyId === null && !trusted).map(({ der }) => der)
@@ -47,7 +44,7 @@ function parse(bytes: Buffer, password: string): forge.pkcs12.Pkcs12Pfx {
     throw new StoreError('store', 'it is neither a JKS nor a PKCS12 store')
   }
   try {
-    return forge.pkcs12.pkcs12FromAsn1(asn1, password)
+    return withUnparsedBags(() => forge.pkcs12.pkcs12FromAsn1(asn1, password))
   } catch (error) {
     // Its messages are its own words, but not for an operator; only what they tell apart is used.
     const message = error instanceof Error ? error.message : ''
@@ -61,6 +58,23 @@ function parse(bytes: Buffer, password: string): forge.pkcs12.Pkcs12Pfx {
       throw new StoreError('store', 'its encryption is not supported: convert it with keytool -importkeystore')
     }
     throw new StoreError('store', 'it is neither a JKS nor a PKCS12 store, or it is damaged')
+  }
+}
+
+/**
+ * node-forge keeps the ASN.1 only of certificates and keys that it fails to parse. The others it would have to encode again,
+ * which changes those of RSA-PSS. So its two parsers fail while `read` runs.
+ */
+function withUnparsedBags<T>(read: () => T): T {
+  const { certificateFromAsn1, privateKeyFromAsn1 } = forge.pki
+  const fail = (): never => {
+    throw new Error('left as ASN.1')
+  }
+  Object.assign(forge.pki, { certificateFromAsn1: fail, privateKeyFromAsn1: fail })
+  try {
+    return read()
+  } finally {
+    Object.assign(forge.pki, { certificateFromAsn1, privateKeyFromAsn1 })
   }
 }
 
