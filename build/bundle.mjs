@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
 import { billOfMaterials, licencesText, packagesIn } from './contents.mjs'
+import { copyNativeModule } from './native.mjs'
 
 const dist = resolve(process.argv[2] ?? fileURLToPath(new URL('../dist', import.meta.url)))
 const folder = join(dist, 'bundle')
@@ -40,7 +41,7 @@ const SHORTENED = [
 const unused = new Set([...SETTLED.keys(), ...SHORTENED.map(({ file }) => file)])
 
 const { output } = await build({
-  input: join(dist, 'cli/main.js'),
+  input: [join(dist, 'cli/main.js'), join(dist, 'cluster/logins/kerberos-helper.js')],
   platform: 'node',
   // jsonc-parser's `main` requires its parts in a way that no bundler can follow.
   resolve: { mainFields: ['module', 'main'] },
@@ -99,6 +100,7 @@ if (unused.size > 0) throw new Error(`the bundle has no ${[...unused].join(' and
 const made = new Set(output.map(({ fileName }) => fileName))
 for (const name of await readdir(folder)) if (!made.has(name)) await rm(join(folder, name), { recursive: true })
 
-const packages = packagesIn(output.flatMap(({ moduleIds = [] }) => moduleIds))
+const native = await copyNativeModule(join(dist, 'native'))
+const packages = packagesIn([...output.flatMap(({ moduleIds = [] }) => moduleIds), ...native])
 await writeFile(join(dist, 'licences.txt'), licencesText(packages))
 await writeFile(join(dist, 'sbom.json'), `${JSON.stringify(billOfMaterials(version, packages), null, 2)}\n`)

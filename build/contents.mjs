@@ -13,8 +13,10 @@ export function packagesIn(modules) {
   }
   const packages = Array.from(folders, (folder) => {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-    const file = readdirSync(folder).find((one) => /^licen[sc]e/i.test(one))
-    return { name, version, license, text: file === undefined ? '' : readFileSync(join(folder, file), 'utf8').trim() }
+    // The Apache License also asks for a package's NOTICE.
+    const files = readdirSync(folder).filter((file) => /^(?:licen[sc]e|notice)/i.test(file))
+    const texts = files.sort().map((file) => readFileSync(join(folder, file), 'utf8').trim())
+    return { name, version, license, text: texts.join('\n\n') }
   })
   const once = new Map(packages.map((one) => [`${one.name} ${one.version}`, one]))
   return [...once.values()].sort((a, b) => (a.name < b.name ? -1 : 1))

@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { inject } from 'postject'
+import { nativeName } from './native.mjs'
 
 /** The newest that needs no libatomic, which small hosts lack: 25 and newer do. */
 const NODE = '24.24.0'
@@ -17,7 +18,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const dist = join(root, 'dist')
 const { values, positionals } = parseArgs({ options: { output: { type: 'string' } }, allowPositionals: true })
 const target = resolve(values.output ?? join(root, 'packages'))
-const { version, description } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'))
+const { version, description, devDependencies } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'))
 const wanted = positionals.length > 0 ? positionals : Object.keys(PLATFORMS)
 
 const work = await mkdtemp(join(tmpdir(), 'kafka-recovery-package-'))
@@ -31,10 +32,10 @@ try {
   const contents = JSON.parse(await readFile(join(dist, 'sbom.json'), 'utf8'))
   contents.components.push({ type: 'platform', name: 'node', version: NODE, purl: `pkg:generic/node@${NODE}` })
   await writeFile(join(target, `kafka-recovery-${version}.cdx.json`), JSON.stringify(contents, null, 2))
-  const blob = await makeBlob(node)
   for (const platform of wanted) {
     const file = join(target, `kafka-recovery-${version}-${platform}`)
     await copyFile(await nodeFor(platform), file)
+    const blob = await makeBlob(node, platform)
     // It warns of section names of Node.js's own that it cannot read, which changes nothing.
     await inject(file, 'NODE_SEA_BLOB', blob, { sentinelFuse: 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2' })
     await makeDebianPackage(file, PLATFORMS[platform])
@@ -49,24 +50,32 @@ async function nodeFor(platform) {
   const folder = join(work, platform)
   const node = join(folder, 'package/bin/node')
   if ((await readdir(work)).includes(platform)) return node
-  await mkdir(folder)
-  const archive = execFileSync('npm', ['pack', '--silent', `node-${platform}@${NODE}`], {
-    cwd: folder,
-    encoding: 'utf8',
-  })
-  execFileSync('tar', ['-xzf', archive.trim(), 'package/bin/node', 'package/LICENSE'], { cwd: folder })
+  await unpack(`node-${platform}@${NODE}`, ['package/bin/node', 'package/LICENSE'], folder)
   await chmod(node, 0o755)
   return node
 }
 
-/** The program as data: the same for every platform. */
-async function makeBlob(node) {
+/** Extracts files of a package of the npm registry into a new folder. */
+async function unpack(name, files, folder) {
+  await mkdir(folder)
+  const archive = execFileSync('npm', ['pack', '--silent', name], { cwd: folder, encoding: 'utf8' })
+  execFileSync('tar', ['-xzf', archive.trim(), ...files], { cwd: folder })
+}
+
+/** The program as data, with the native module of that platform. */
+async function makeBlob(node, platform) {
+  const native = `package/${platform.replace('-', '_')}/koffi.node`
+  const folder = join(work, `koffi-${platform}`)
+  await unpack(`@koromix/koffi-${platform}@${devDependencies.koffi}`, [native], folder)
   const names = await readdir(join(dist, 'bundle'))
   const config = {
     main: join(root, 'build/single-file.cjs'),
     output: join(work, 'blob'),
     disableExperimentalSEAWarning: true,
-    assets: Object.fromEntries(names.map((name) => [name, join(dist, 'bundle', name)])),
+    assets: {
+      ...Object.fromEntries(names.map((name) => [name, join(dist, 'bundle', name)])),
+      [nativeName(platform)]: join(folder, native),
+    },
   }
   await writeFile(join(work, 'sea.json'), JSON.stringify(config))
   execFileSync(node, ['--experimental-sea-config', join(work, 'sea.json')], { stdio: 'pipe' })
@@ -100,6 +109,7 @@ async function makeDebianPackage(executable, architecture) {
     'Section: admin',
     'Priority: optional',
     'Depends: libc6 (>= 2.28), libstdc++6 (>= 9)',
+    'Suggests: libgssapi-krb5-2',
     `Description: ${description}`,
   ]
   await writeFile(join(staged, 'DEBIAN/control'), `${control.join('\n')}\n`)

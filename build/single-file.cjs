@@ -20,4 +20,6 @@ registerHooks({
 
 // The other program is a link to this one.
 const program = basename(process.argv0) === 'kafka-unclean-recovery' ? 'kafka-unclean-recovery' : 'kafka-recovery'
-import(`${folder}main.js`).then(({ main }) => main(program, process.argv.slice(2)))
+// A Kerberos login forks this executable, with the path of its helper as the argument.
+if (process.argv[2] === `${process.execPath}/kerberos-helper.js`) import(`${folder}kerberos-helper.js`)
+else import(`${folder}main.js`).then(({ main }) => main(program, process.argv.slice(2)))

@@ -1,8 +1,8 @@
 import type { ConnectionSettings } from '../config/connection-settings.js'
-import type { SaslSettings } from '../config/sasl-settings.js'
+
 import { tlsConnectionOptions } from '../config/tls-settings.js'
-import type { Exchange, SaslLogin } from '../protocol/transport/settings.js'
-import { clientCredentialsTokens } from './oauth-token.js'
+import type { Exchange } from '../protocol/transport/settings.js'
+import { saslLogin } from './logins/sasl-login.js'
 import type { SessionOptions } from './session.js'
 
 export interface ConnectOptions {
@@ -21,16 +21,9 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
     transport: {
       clientId: settings.clientId,
       tls: 'tls' in security ? tlsConnectionOptions(security.tls) : null,
-      sasl: 'sasl' in security ? login(security.sasl) : null,
+      sasl: 'sasl' in security ? saslLogin(security.sasl) : null,
       readOnly: settings.readOnly,
       ...(onExchange === undefined ? {} : { onExchange }),
     },
   }
-}
-
-function login(sasl: SaslSettings): SaslLogin {
-  if (sasl.mechanism === 'OAUTHBEARER') {
-    return { mechanism: 'OAUTHBEARER', token: clientCredentialsTokens(sasl) }
-  }
-  return { mechanism: sasl.mechanism, username: sasl.username, password: sasl.password.reveal() }
 }

@@ -1,3 +1,5 @@
+import { LOGIN_CLASSES, SUPPORTED_LOGINS } from './login-classes.js'
+
 /** Types of Kafka's ConfigDef. Passwords are never shown. */
 type ConfigType = 'string' | 'password' | 'int' | 'long' | 'short' | 'double' | 'boolean' | 'list' | 'class'
 
@@ -25,18 +27,16 @@ const ASSERTION = refused(
   'the login by assertion is not supported; supported: client credentials (client.id, client.secret)',
 )
 const VALIDATION = refused('tokens are checked by the broker; remove it from the file used here')
-const CALLBACK = refused(
-  'Java classes cannot be loaded here; supported logins: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER with client credentials',
-)
+const loginClass = (key: keyof typeof LOGIN_CLASSES): ClientConfig => ({
+  type: 'class',
+  use: refused(
+    `Java classes cannot be loaded here; supported logins: ${SUPPORTED_LOGINS} with the handler of Kafka, Strimzi or AWS`,
+    ...LOGIN_CLASSES[key],
+  ),
+})
 const JAVA_ONLY = refused(
   'it selects a part of the Java runtime, which this program does not use; remove it from this file',
 )
-
-/** The callback handler that OAUTHBEARER with client credentials is configured with; its former name too. */
-export const OAUTH_LOGIN_HANDLERS = [
-  'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler',
-  'org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler',
-]
 
 /**
  * Every setting of the admin client of Kafka 4.4.0, as AdminClientConfig.configDef() of its kafka-clients jar lists them
@@ -87,22 +87,16 @@ const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   },
   'security.providers': { type: 'string', use: JAVA_ONLY },
 
-  'sasl.client.callback.handler.class': { type: 'class', use: CALLBACK },
+  'sasl.client.callback.handler.class': loginClass('sasl.client.callback.handler.class'),
   'sasl.jaas.config': { type: 'password', use: HONOURED },
-  // GSSAPI itself is refused; without it these have no effect in Kafka either.
+  // These time Java's renewal of tickets. Here each login reads the cache or the keytab again.
   'sasl.kerberos.kinit.cmd': { type: 'string', use: IGNORED },
   'sasl.kerberos.min.time.before.relogin': { type: 'long', use: IGNORED },
-  'sasl.kerberos.service.name': { type: 'string', use: IGNORED },
+  'sasl.kerberos.service.name': { type: 'string', use: HONOURED },
   'sasl.kerberos.ticket.renew.jitter': { type: 'double', use: IGNORED },
   'sasl.kerberos.ticket.renew.window.factor': { type: 'double', use: IGNORED },
-  'sasl.login.callback.handler.class': {
-    type: 'class',
-    use: refused(
-      `Java classes cannot be loaded here; supported: ${OAUTH_LOGIN_HANDLERS[0]} with OAUTHBEARER`,
-      ...OAUTH_LOGIN_HANDLERS,
-    ),
-  },
-  'sasl.login.class': { type: 'class', use: CALLBACK },
+  'sasl.login.callback.handler.class': loginClass('sasl.login.callback.handler.class'),
+  'sasl.login.class': loginClass('sasl.login.class'),
   'sasl.login.connect.timeout.ms': { type: 'int', min: 0, use: HONOURED },
   'sasl.login.read.timeout.ms': { type: 'int', min: 0, use: HONOURED },
   'sasl.login.refresh.buffer.seconds': { type: 'short', min: 0, max: 3600, use: IGNORED },
@@ -138,9 +132,10 @@ const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   'sasl.oauthbearer.jwt.retriever.class': {
     type: 'class',
     use: refused(
-      'supported: DefaultJwtRetriever and ClientCredentialsJwtRetriever of org.apache.kafka.common.security.oauthbearer',
+      'supported: DefaultJwtRetriever, ClientCredentialsJwtRetriever and FileJwtRetriever of org.apache.kafka.common.security.oauthbearer',
       'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever',
       'org.apache.kafka.common.security.oauthbearer.ClientCredentialsJwtRetriever',
+      'org.apache.kafka.common.security.oauthbearer.FileJwtRetriever',
     ),
   },
   'sasl.oauthbearer.jwt.validator.class': {
@@ -190,6 +185,15 @@ export function clientConfig(key: string): ClientConfig | null {
 
 export function clientConfigNames(): string[] {
   return Object.keys(CLIENT_CONFIGS)
+}
+
+/** Why a setting is refused; null: it is not. */
+export function refusalOf(
+  { type, use }: ClientConfig,
+  { value, shown }: { readonly value: string; readonly shown: string },
+): string | null {
+  if (use.kind !== 'refused' || value === '' || use.harmless.includes(value)) return null
+  return `${type === 'class' || type === 'boolean' ? `${shown} ` : ''}is not supported: ${use.instead}`
 }
 
 const INTEGER_RANGES = { short: 2n ** 15n, int: 2n ** 31n, long: 2n ** 63n } as const

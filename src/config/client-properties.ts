@@ -2,6 +2,7 @@ import { clientConfig } from './client-configs.js'
 import type { ResolvedProperties } from './config-providers.js'
 import { javaTrim, type PropertyEntry } from './java-properties.js'
 import { printable } from './printable.js'
+import type { Secret } from './secret.js'
 
 const HIDDEN = '[hidden]'
 
@@ -15,18 +16,29 @@ export interface Setting {
   readonly shown: string
 }
 
+/** The setting in whose value nested settings stand, and what their names begin with there. */
+interface Parent {
+  readonly properties: ClientProperties
+  readonly key: string
+  readonly prefix: string
+}
+
 /** The settings of one command config, and the list of what is wrong with them. Empty if there is no file. */
 export class ClientProperties {
   readonly #settings: ReadonlyMap<string, Setting>
   readonly #file: string
-  readonly problems: string[] = []
-  readonly warnings: string[] = []
+  readonly problems: string[]
+  readonly warnings: string[]
+  readonly #parent: Parent | null
 
   /** Settings of which everything has been said. */
   readonly #settled: Set<string>
   readonly #entries: readonly PropertyEntry[]
 
-  constructor(file: string, { entries, fromProvider, unresolved }: ResolvedProperties) {
+  constructor(file: string, { entries, fromProvider, unresolved }: ResolvedProperties, parent: Parent | null = null) {
+    this.#parent = parent
+    this.problems = parent?.properties.problems ?? []
+    this.warnings = parent?.properties.warnings ?? []
     this.#file = printable(file)
     this.#settled = new Set(unresolved)
     this.#entries = [...entries.values()].sort((a, b) => a.line - b.line)
@@ -40,6 +52,23 @@ export class ClientProperties {
         ]
       }),
     )
+  }
+
+  /** The JAAS options of `key` that begin with `prefix`, as settings without it. Their values are hidden; their problems are noted here. */
+  nested(key: string, options: ReadonlyMap<string, Secret>, prefix: string): ClientProperties {
+    const entries = new Map<string, PropertyEntry>()
+    for (const [option, value] of options) {
+      const name = option.slice(prefix.length)
+      if (option.startsWith(prefix)) entries.set(name, { key: name, value: value.reveal(), line: 0, lastLine: 0 })
+    }
+    const resolved = {
+      entries,
+      fromProvider: new Set(entries.keys()),
+      unresolved: new Set<string>(),
+      problems: [],
+      warnings: [],
+    }
+    return new ClientProperties(this.#file, resolved, { properties: this, key, prefix })
   }
 
   get(key: string): Setting | null {
@@ -86,11 +115,17 @@ export class ClientProperties {
     this.#settled.add(key)
   }
 
+  isSettled(key: string): boolean {
+    return this.#settled.has(key)
+  }
+
   warn(key: string, text: string): void {
     this.warnings.push(this.#line(key, text))
   }
 
   #line(key: string, text: string): string {
+    const parent = this.#parent
+    if (parent !== null) return parent.properties.#line(parent.key, `option ${parent.prefix}${printable(key)}: ${text}`)
     return `${this.#settings.get(key)?.where ?? this.#file}: ${printable(key)}: ${text}`
   }
 }

@@ -3,7 +3,7 @@ import { LIMITS } from '../lib/limits.js'
 import { readLimitedSync } from '../lib/read-limited.js'
 import { standardInput } from '../lib/standard-input.js'
 import { protocolWarning, readServerList } from './bootstrap-servers.js'
-import { clientConfig, invalidValue } from './client-configs.js'
+import { clientConfig, invalidValue, refusalOf } from './client-configs.js'
 import { ClientProperties, type Setting } from './client-properties.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { isProviderSetting, type ProviderEnvironment, resolvePlaceholders } from './config-providers.js'
@@ -12,7 +12,7 @@ import { isJaasFile, jaasFileWarning } from './jaas-file.js'
 import { type JavaProperties, readJavaProperties } from './java-properties.js'
 import { type LibrdkafkaName, librdkafkaName } from './librdkafka-names.js'
 import { printable } from './printable.js'
-import { readSaslSettings, type SaslSettings, settleForeignLogin } from './sasl-settings.js'
+import { readSaslSettings, type SaslSettings } from './sasl-settings.js'
 import { templateText } from './template-text.js'
 import { readTlsSettings, type TlsSettings } from './tls-settings.js'
 
@@ -81,10 +81,9 @@ export async function readCommandConfig(
   const leftOver = noteTemplateTexts(properties, content)
   const isJaas = isJaasFile(bytes)
   properties.warnings.push(...(isJaas ? [jaasFileWarning(file)] : content.warnings), ...resolved.warnings)
-  settleForeignLogin(properties)
   const ignored = checkKnown(properties)
   // Also where a placeholder is left: everything that is wrong is to be named at once. The result is then thrown away.
-  const security = await readSecurity(properties, environment.workingDirectory)
+  const security = await readSecurity(properties, environment)
   const bootstrap = properties.get('bootstrap.servers')
   const timeout = properties.get('request.timeout.ms')
   const timeoutMs = timeout === null ? Number.NaN : Number(timeout.value)
@@ -139,11 +138,8 @@ function checkKnown(properties: ClientProperties): string[] {
     }
     const { use } = config
     if (use.kind === 'refused') {
-      if (value !== '' && !use.harmless.includes(value)) {
-        const what =
-          config.type === 'class' || config.type === 'boolean' ? `${shown} is not supported` : 'is not supported'
-        properties.problem(key, `${what}: ${use.instead}`)
-      }
+      const refusal = refusalOf(config, { value, shown })
+      if (refusal !== null) properties.problem(key, refusal)
       continue
     }
     const invalid =
@@ -194,7 +190,11 @@ function securityProtocol(properties: ClientProperties): string {
   return properties.get('security.protocol')?.value.toUpperCase() ?? 'PLAINTEXT'
 }
 
-async function readSecurity(properties: ClientProperties, workingDirectory: string): Promise<SecuritySettings | null> {
+async function readSecurity(
+  properties: ClientProperties,
+  environment: ProviderEnvironment,
+): Promise<SecuritySettings | null> {
+  const { workingDirectory } = environment
   const protocol = securityProtocol(properties)
   switch (protocol) {
     case 'PLAINTEXT':
@@ -207,11 +207,11 @@ async function readSecurity(properties: ClientProperties, workingDirectory: stri
     }
     case 'SASL_PLAINTEXT': {
       warnWithoutEffect(properties, protocol, /^ssl\./)
-      const sasl = readSaslSettings(properties)
+      const sasl = await readSaslSettings(properties, environment)
       return sasl === null ? null : { protocol, sasl }
     }
     case 'SASL_SSL': {
-      const sasl = readSaslSettings(properties)
+      const sasl = await readSaslSettings(properties, environment)
       const tls = await readTlsSettings(properties, workingDirectory)
       return sasl === null || tls === null ? null : { protocol, tls, sasl }
     }

@@ -36,7 +36,19 @@ export function isJaasOption(name: string): boolean {
  * take is taken with the same result, what they refuse is refused (measured on 4.4.0, see test/config/fixtures).
  */
 export function parseJaasConfig(text: string): JaasResult {
+  return parseEntry(tokenizeJaas(text))
+}
+
+/** Reads the section KafkaClient of a JAAS file (java.security.auth.login.config), which has to hold one login module. */
+export function parseJaasFile(text: string): JaasResult {
   const tokens = tokenizeJaas(text)
+  const start = tokens.findIndex((token, at) => textOf(token) === 'KafkaClient' && isCharacter(tokens[at + 1], '{'))
+  if (start === -1) return { ok: false, cause: 'it has no section KafkaClient' }
+  const end = tokens.findIndex((token, at) => at > start && isCharacter(token, '}'))
+  return parseEntry(tokens.slice(start + 2, end === -1 ? tokens.length : end))
+}
+
+function parseEntry(tokens: readonly JaasToken[]): JaasResult {
   const refuse = (cause: string): JaasResult => ({ ok: false, cause: `${cause}${quotingHint(tokens)}` })
   let entry: JaasEntry | null = null
   let at = 0

@@ -100,9 +100,8 @@ describe('connection settings', () => {
   })
 
   test.each([
-    ['AWS_MSK_IAM', 'AWS_MSK_IAM is not supported; supported: PLAIN, SCRAM-SHA-256'],
+    ['DIGEST-MD5', 'DIGEST-MD5 is not supported; supported: PLAIN, SCRAM-SHA-256'],
     ['plain', 'plain is not supported; supported: PLAIN'],
-    ['', 'is not set, which means GSSAPI: not supported'],
   ])('sasl.mechanism=%s is refused, with what is supported', async (mechanism, text) => {
     const problems = await problemsOf(connectionOf(['security.protocol=SASL_SSL', `sasl.mechanism=${mechanism}`]))
     expect(problems).toEqual([expect.stringContaining(`sasl.mechanism: ${text}`)])
@@ -142,13 +141,14 @@ describe('connection settings', () => {
     expect(settings.security).toMatchObject({
       sasl: {
         mechanism: 'OAUTHBEARER',
-        tokenEndpointUrl: 'https://login.example/token',
-        clientId: 'b',
-        scope: 's',
-        urlEncodeHeader: true,
         extensions: { traceId: 't' },
-        readTimeoutMs: null,
-        retryBackoffMs: 100,
+        token: {
+          client: { id: 'b' },
+          form: { scope: 's' },
+          urlEncodeHeader: true,
+          readTimeoutMs: null,
+          retryBackoffMs: 100,
+        },
       },
     })
   })
@@ -158,7 +158,7 @@ describe('connection settings', () => {
       connectionOf([
         ...OAUTH.slice(0, 2),
         oauthModule('unsecuredLoginStringClaim_sub="u" extension_auth="x"'),
-        'sasl.oauthbearer.token.endpoint.url=file:///token',
+        'sasl.oauthbearer.token.endpoint.url=ftp://token',
         'sasl.oauthbearer.assertion.file=/x',
       ]),
     )

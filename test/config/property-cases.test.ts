@@ -19,7 +19,7 @@ const connect = (name: string, workingDirectory = CASES, bootstrapServer: string
 /** With the password in the clear, to compare. */
 function login({ settings }: ResolvedConnection): unknown {
   const sasl: SaslSettings | null = 'sasl' in settings.security ? settings.security.sasl : null
-  if (sasl === null || sasl.mechanism === 'OAUTHBEARER') return sasl
+  if (sasl === null || !('password' in sasl)) return sasl
   return { ...sasl, password: sasl.password.reveal() }
 }
 
@@ -57,11 +57,11 @@ const OUTCOMES: Record<string, () => Promise<void>> = {
     ])
   },
   gssapi: async () => {
-    const problems = await problemsOf(connect('gssapi'))
-    expect(problems[0]).toMatch(
-      /gssapi\.properties:2: sasl\.mechanism: GSSAPI is not supported; supported: PLAIN, SCRAM/,
-    )
-    expect(problems[1]).toMatch(/sasl\.kerberos\.service\.name/)
+    expect(login(await connect('gssapi'))).toMatchObject({
+      mechanism: 'GSSAPI',
+      serviceName: 'kafka',
+      sources: [{ kind: 'cache', name: null }],
+    })
   },
   'file-provider': async () => {
     expect(login(await connect('file-provider'))).toEqual({

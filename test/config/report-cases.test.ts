@@ -214,15 +214,13 @@ test('a login of a cloud provider with classes of its own is one line', async ()
   const problems = await problemsOf(
     connectionOf([
       'security.protocol=SASL_SSL',
-      'sasl.mechanism=AWS_MSK_IAM',
-      'sasl.jaas.config=software.amazon.msk.auth.iam.IAMLoginModule required;',
-      'sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler',
+      'sasl.mechanism=CLOUD_IAM',
+      'sasl.jaas.config=com.example.IAMLoginModule required;',
+      'sasl.client.callback.handler.class=com.example.IAMClientCallbackHandler',
     ]),
   )
   expect(problems).toEqual([
-    expect.stringMatching(
-      /sasl\.client\.callback\.handler\.class: software\.amazon\..* is not supported.*PLAIN, SCRAM/,
-    ),
+    expect.stringMatching(/sasl\.client\.callback\.handler\.class: com\.example\..* is not supported.*PLAIN, SCRAM/),
   ])
 })
 
@@ -231,11 +229,11 @@ test('OAuth with a handler of somebody else is one line', async () => {
     connectionOf([
       'security.protocol=SASL_PLAINTEXT',
       'sasl.mechanism=OAUTHBEARER',
-      'sasl.login.callback.handler.class=io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler',
+      'sasl.login.callback.handler.class=com.example.OauthHandler',
       'sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required oauth.client.id="a" oauth.client.secret="b";',
     ]),
   )
   expect(problems).toEqual([
-    expect.stringMatching(/sasl\.login\.callback\.handler\.class: io\.strimzi\..* is not supported/),
+    expect.stringMatching(/sasl\.login\.callback\.handler\.class: com\.example\..* is not supported/),
   ])
 })

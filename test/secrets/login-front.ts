@@ -25,7 +25,7 @@ export interface LoginFront {
 export async function loginFront(
   upstream: number,
   options: {
-    readonly mechanism: 'PLAIN' | 'OAUTHBEARER' | null
+    readonly mechanism: 'PLAIN' | 'OAUTHBEARER' | 'GSSAPI' | 'AWS_MSK_IAM' | null
     readonly accepts: (login: string) => boolean
     /** Wants a client certificate of the test's authority. */
     readonly tls?: boolean

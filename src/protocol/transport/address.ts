@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 export interface BrokerAddress {
   readonly host: string
   readonly port: number
-  /** The name in the broker's certificate, where it is reached at another address (tunnel). */
+  /** The name in the broker's certificate and Kerberos principal, where it is reached at another address (tunnel). */
   readonly certificateName?: string
 }
 

@@ -1,7 +1,7 @@
 import { DeadlineError } from '../../lib/deadline.js'
 import { ErrorCode } from '../error-codes.js'
-import { LoginRefusedError, TokenRequestError } from './login.js'
-import type { TransportSettings } from './settings.js'
+import { CredentialsError, LoginRefusedError } from './login.js'
+import type { SaslLogin, TransportSettings } from './settings.js'
 import { TransportError, type TransportFailure } from './transport-error.js'
 
 /** OpenSSL and Node codes of a certificate that is not accepted, with what to do about it. */
@@ -98,7 +98,7 @@ const LISTENER_CAUSES = new Map<number, (mechanism: string) => string>([
 /** Null: it was not the login that failed. */
 function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null {
   if (sasl === null) return null
-  if (cause instanceof TokenRequestError) return `no token for the login: ${firstLine(cause.message)}`
+  if (cause instanceof CredentialsError) return firstLine(cause.message)
   const code = 'code' in cause && typeof cause.code === 'number' ? cause.code : null
   const listener = code === null ? undefined : LISTENER_CAUSES.get(code)
   if (listener !== undefined) return `this listener ${listener(sasl.mechanism)}`
@@ -107,8 +107,33 @@ function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null 
     // kafkajs's and Kafka's way to begin.
     .replace(/^SASL .{1,40}? authentication failed: /, '')
     .replace(/^Authentication failed(?:: | during authentication )/, '')
-  const what = sasl.mechanism === 'OAUTHBEARER' ? 'sasl.oauthbearer.*' : 'sasl.jaas.config (user name and password)'
-  return `the login with ${sasl.mechanism} was refused: ${words}; check ${what}`
+  return `the login with ${sasl.mechanism} was refused: ${words}; check ${loginHints(sasl).check}`
+}
+
+interface LoginHints {
+  /** What to check when a broker refuses the login. */
+  readonly check: string
+  /** The other service that a late login may be waiting for; null: there is none. */
+  readonly late: string | null
+}
+
+const HINTS = {
+  password: { check: 'sasl.jaas.config (user name and password)', late: null },
+  kafka: { check: 'sasl.oauthbearer.*', late: 'the token endpoint did not: sasl.oauthbearer.token.endpoint.url' },
+  strimzi: {
+    check: 'the options oauth.* of sasl.jaas.config',
+    late: 'the token endpoint did not: oauth.token.endpoint.uri',
+  },
+  aws: { check: 'the AWS identity, its permission kafka-cluster:Connect, and the region', late: 'AWS did not answer' },
+  kerberos: {
+    check: "sasl.kerberos.service.name, the broker's keytab, and clock skew on the broker",
+    late: 'the KDC did not answer',
+  },
+} as const
+
+export function loginHints(sasl: SaslLogin): LoginHints {
+  if (sasl.mechanism === 'OAUTHBEARER') return HINTS[sasl.handler]
+  return sasl.mechanism === 'GSSAPI' ? HINTS.kerberos : sasl.mechanism === 'AWS_MSK_IAM' ? HINTS.aws : HINTS.password
 }
 
 function closedHint(settings: TransportSettings): string {

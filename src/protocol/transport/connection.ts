@@ -11,7 +11,7 @@ import {
   type ResponseOf,
 } from '../schema/rpc.js'
 import { type BrokerAddress, formatAddress } from './address.js'
-import { describeConnectFailure } from './connect-failure.js'
+import { describeConnectFailure, loginHints } from './connect-failure.js'
 import { FrameError } from './frames.js'
 import { type GuardedConnection, guardedConnection } from './guarded-connection.js'
 import { requestPayload, withoutHeader } from './headers.js'
@@ -281,9 +281,8 @@ export class BrokerConnection {
 
 function loginStep({ sasl }: TransportSettings): string {
   if (sasl === null) return 'connecting'
-  return sasl.mechanism === 'OAUTHBEARER'
-    ? 'the login with OAUTHBEARER (or the token endpoint did not: sasl.oauthbearer.token.endpoint.url)'
-    : `the login with ${sasl.mechanism}`
+  const { late } = loginHints(sasl)
+  return `the login with ${sasl.mechanism}${late === null ? '' : ` (or ${late})`}`
 }
 
 class ClosedHereError extends Error {}

@@ -87,7 +87,7 @@ export function guardedConnection(
     enforceRequestTimeout: false,
     maxInFlightRequests: null,
     ssl: settings.tls,
-    sasl: settings.sasl === null ? null : kafkaJsLogin(settings.sasl),
+    sasl: settings.sasl === null ? null : kafkaJsLogin(settings.sasl, address.certificateName ?? address.host),
     logger: SILENT_LOGGER,
     socketFactory: ({ host, port, onConnect }) => {
       const socket =

@@ -1,14 +1,15 @@
 import KafkaJsEncoder from 'kafkajs/src/protocol/encoder.js'
-import type { BearerToken, SaslLogin } from './settings.js'
+import { ErrorCode } from '../error-codes.js'
+import type { BearerToken, SaslExchange, SaslLogin } from './settings.js'
 
 /** The broker refused the login, in words of its own. */
 export class LoginRefusedError extends Error {
   override readonly name = 'LoginRefusedError'
 }
 
-/** The token endpoint gave no token. Never carries the client secret or the answer's body. */
-export class TokenRequestError extends Error {
-  override readonly name: string = 'TokenRequestError'
+/** This side has no token, ticket or key to log in with. The message is the whole line, and never carries a secret. */
+export class CredentialsError extends Error {
+  override readonly name = 'CredentialsError'
 }
 
 /** One message of a login and the broker's answer to it, as kafkajs lets a login of someone else's making send them. */
@@ -20,17 +21,49 @@ type SaslAuthenticate = (message: {
   }
 }) => Promise<Buffer>
 
-/** The login as kafkajs takes it. */
-export function kafkaJsLogin(login: SaslLogin): object {
-  if (login.mechanism === 'OAUTHBEARER') {
-    return {
-      mechanism: 'oauthbearer',
-      authenticationProvider: ({ saslAuthenticate }: { readonly saslAuthenticate: SaslAuthenticate }) => ({
-        authenticate: () => bearerLogin(saslAuthenticate, login.token),
-      }),
-    }
+/** Sends one message of a login, and returns the broker's challenge. */
+type Send = (bytes: Buffer) => Promise<Buffer>
+
+/** The login as kafkajs takes it. `host`: the broker's advertised name, also where it is reached through a tunnel. */
+export function kafkaJsLogin(login: SaslLogin, host: string): object {
+  const provided = (run: (send: Send) => Promise<unknown>): object => ({
+    mechanism: login.mechanism,
+    authenticationProvider: ({ saslAuthenticate }: { readonly saslAuthenticate: SaslAuthenticate }) => ({
+      authenticate: () => run((bytes) => saslAuthenticate({ request: message(bytes), response: BYTES })),
+    }),
+  })
+  switch (login.mechanism) {
+    case 'OAUTHBEARER':
+      return provided(async (send) => bearerLogin(send, await login.token(host)))
+    case 'AWS_MSK_IAM':
+      return provided(async (send) => send(await login.payload(host)).catch(refusal((words) => words)))
+    case 'GSSAPI':
+      return provided(async (send) => kerberosLogin(send, await login.begin(host)))
+    default:
+      return { mechanism: login.mechanism.toLowerCase(), username: login.username, password: login.password }
   }
-  return { mechanism: login.mechanism.toLowerCase(), username: login.username, password: login.password }
+}
+
+/** Rethrows the broker's refusal as a LoginRefusedError, and any other error as it is. */
+function refusal(describe: (brokersWords: string) => string): (error: unknown) => never {
+  return (error) => {
+    const isRefusal = error instanceof Error && 'code' in error && error.code === ErrorCode.SASL_AUTHENTICATION_FAILED
+    throw isRefusal ? new LoginRefusedError(describe(error.message)) : error
+  }
+}
+
+async function kerberosLogin(send: Send, exchange: SaslExchange): Promise<void> {
+  try {
+    let challenge: Buffer = Buffer.alloc(0)
+    for (;;) {
+      const { response, isLast, service } = await exchange.respond(challenge)
+      // Whatever is wrong with a ticket, a broker says only "invalid credentials".
+      challenge = await send(response).catch(refusal(() => `the broker rejects the ticket for ${service}`))
+      if (isLast) return
+    }
+  } finally {
+    exchange.close()
+  }
 }
 
 /**
@@ -38,11 +71,11 @@ export function kafkaJsLogin(login: SaslLogin): object {
  * 3.2.3; OAuthBearerSaslServer), which kafkajs takes for a success; the next request then breaks the connection. The answer to a
  * challenge is one byte, 0x01, and only then the broker says that the login failed.
  */
-async function bearerLogin(authenticate: SaslAuthenticate, token: () => Promise<BearerToken>): Promise<void> {
-  const challenge = await authenticate({ request: message(initialResponse(await token())), response: BYTES })
+async function bearerLogin(send: Send, token: BearerToken): Promise<void> {
+  const challenge = await send(initialResponse(token))
   if (challenge.length === 0) return
   try {
-    await authenticate({ request: message(Buffer.of(1)), response: BYTES })
+    await send(Buffer.of(1))
   } catch {
     // That it failed is known, and the challenge says more.
   }

@@ -6,8 +6,29 @@ export type SaslLogin =
       readonly username: string
       readonly password: string
     }
-  /** `token` is asked again at each (re-)authentication. */
-  | { readonly mechanism: 'OAUTHBEARER'; readonly token: () => Promise<BearerToken> }
+  // The functions are called at each (re-)authentication, with the broker's advertised host. They throw CredentialsError.
+  | {
+      readonly mechanism: 'OAUTHBEARER'
+      /** Whose settings describe the token, for messages. */
+      readonly handler: 'kafka' | 'strimzi' | 'aws'
+      readonly token: (host: string) => Promise<BearerToken>
+    }
+  | { readonly mechanism: 'AWS_MSK_IAM'; readonly payload: (host: string) => Promise<Buffer> }
+  | { readonly mechanism: 'GSSAPI'; readonly begin: (host: string) => Promise<SaslExchange> }
+
+/** The client's side of one login of several rounds. */
+export interface SaslExchange {
+  /** `challenge` is empty in the first round. */
+  respond(challenge: Buffer): Promise<SaslStep>
+  close(): void
+}
+
+export interface SaslStep {
+  readonly response: Buffer
+  readonly isLast: boolean
+  /** The principal that the broker is taken to have, for messages. */
+  readonly service: string
+}
 
 export interface BearerToken {
   readonly value: string

@@ -52,6 +52,7 @@ async function linkTo(
   sasl: TransportSettings['sasl'],
   answer: (message: string, count: number) => SaslAnswer,
   handshake: (count: number) => number = () => NONE,
+  advertised: { readonly certificateName?: string } = {},
 ) {
   const seen = { handshakes: 0, messages: [] as string[], requests: 0 }
   open.broker = await fakeBroker((request, socket) => {
@@ -74,7 +75,7 @@ async function linkTo(
     }
   }, HOST)
   open.link = new BrokerLink(
-    { host: HOST, port: open.broker.port },
+    { host: HOST, port: open.broker.port, ...advertised },
     { clientId: 'test', tls: null, sasl, readOnly: false },
   )
   return { link: open.link, seen, broker: open.broker }
@@ -85,7 +86,11 @@ const ask = (link: BrokerLink) =>
 
 const PLAIN = { mechanism: 'PLAIN', username: 'us\u00e9r', password: 'p,=w "\\\u20ac' } as const
 const bearer = (token: Partial<BearerToken> = {}) =>
-  ({ mechanism: 'OAUTHBEARER', token: async () => ({ value: 'to.ke.n', extensions: {}, ...token }) }) as const
+  ({
+    mechanism: 'OAUTHBEARER',
+    handler: 'kafka',
+    token: async () => ({ value: 'to.ke.n', extensions: {}, ...token }),
+  }) as const
 
 describe('what a broker gets', () => {
   it('PLAIN: name and password as UTF-8', async () => {
@@ -98,6 +103,13 @@ describe('what a broker gets', () => {
     const { link, seen } = await linkTo(bearer({ extensions: { logicalCluster: 'c 1', pool: 'p' } }), () => ({}))
     await ask(link)
     expect(seen.messages).toEqual(['n,,\u0001auth=Bearer to.ke.n\u0001logicalCluster=c 1\u0001pool=p\u0001\u0001'])
+  })
+
+  it("through a tunnel the login is made for the broker's advertised name", async () => {
+    const login = { ...bearer(), token: async (host: string) => ({ value: host, extensions: {} }) }
+    const { link, seen } = await linkTo(login, () => ({}), undefined, { certificateName: 'broker.test' })
+    await ask(link)
+    expect(seen.messages).toEqual([expect.stringContaining('Bearer broker.test')])
   })
 
   it('OAUTHBEARER without extensions, and an answer without bytes at all (-1)', async () => {
@@ -204,7 +216,7 @@ describe('a login that lasts only so long (KIP-368)', () => {
 })
 
 it('a token that never comes: given up at the deadline, and the token endpoint is named', async () => {
-  const never = { mechanism: 'OAUTHBEARER', token: () => new Promise<BearerToken>(() => {}) } as const
+  const never = { mechanism: 'OAUTHBEARER', handler: 'kafka', token: () => new Promise<BearerToken>(() => {}) } as const
   const { link } = await linkTo(never, () => ({}))
   const asked = link.request(Metadata, { topics: [], allowAutoTopicCreation: false }, { timeoutMs: 500 })
   await expect(asked).rejects.toMatchObject({

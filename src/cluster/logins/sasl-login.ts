@@ -1,0 +1,32 @@
+import type { SaslSettings } from '../../config/sasl-settings.js'
+import type { SaslLogin } from '../../protocol/transport/settings.js'
+
+/** The login as the transport takes it. The code of a mechanism is loaded when its first login begins. */
+export function saslLogin(settings: SaslSettings): SaslLogin {
+  switch (settings.mechanism) {
+    case 'OAUTHBEARER': {
+      const tokens = lazy(async () => (await import('./oauth-token.js')).oauthTokens(settings))
+      return { mechanism: 'OAUTHBEARER', handler: settings.handler, token: async () => (await tokens())() }
+    }
+    case 'GSSAPI': {
+      const kerberos = lazy(async () => (await import('./kerberos.js')).kerberosLogins(settings))
+      return { mechanism: 'GSSAPI', begin: async (host) => (await kerberos())(host) }
+    }
+    case 'AWS_MSK_IAM': {
+      const signer = lazy(async () => (await import('./aws-iam.js')).iamSigner(settings))
+      return settings.asBearerToken
+        ? { mechanism: 'OAUTHBEARER', handler: 'aws', token: async (host) => (await signer()).token(host) }
+        : { mechanism: 'AWS_MSK_IAM', payload: async (host) => (await signer()).payload(host) }
+    }
+    default:
+      return { mechanism: settings.mechanism, username: settings.username, password: settings.password.reveal() }
+  }
+}
+
+function lazy<T>(load: () => Promise<T>): () => Promise<T> {
+  let loading: Promise<T> | null = null
+  return () => {
+    loading ??= load()
+    return loading
+  }
+}

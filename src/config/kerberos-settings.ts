@@ -1,0 +1,82 @@
+import { accessSync, constants } from 'node:fs'
+import type { ClientProperties } from './client-properties.js'
+import { fileFailure } from './config-error.js'
+import type { ProviderEnvironment } from './config-providers.js'
+import { javaPath, kafkaOptsFile } from './kafka-opts.js'
+import { isOptionTrue, JAAS, type JaasOptions, optionText } from './login-module.js'
+import { printable } from './printable.js'
+
+/** Where tickets come from. A cache without a name is the system's default, which kinit writes. */
+export type TicketSource =
+  { readonly kind: 'cache'; readonly name: string | null } | { readonly kind: 'keytab'; readonly path: string }
+
+/** GSSAPI, as the options of Java's Krb5LoginModule describe it. Nothing in it is secret. */
+export interface KerberosSettings {
+  readonly mechanism: 'GSSAPI'
+  /** The first part of the brokers' principals. */
+  readonly serviceName: string
+  /** Null: the principal of the cache, or the first one of the keytab. */
+  readonly principal: string | null
+  /** Tried in this order. */
+  readonly sources: readonly TicketSource[]
+  /** The krb5.conf that KAFKA_OPTS names. Null: the library finds its own. */
+  readonly configFile: string | null
+}
+
+const SERVICE_NAME = 'sasl.kerberos.service.name'
+
+/** Null: a problem is noted in `properties`. Without a login module (`options` null) the ticket cache is used. */
+export function readKerberosSettings(
+  properties: ClientProperties,
+  options: JaasOptions | null,
+  environment: ProviderEnvironment,
+): KerberosSettings | null {
+  const before = properties.problems.length
+  const serviceName = readServiceName(properties, options ?? new Map())
+  const sources: readonly TicketSource[] =
+    options === null ? [{ kind: 'cache', name: null }] : readSources(properties, options, environment)
+  const configFile = kafkaOptsFile('java.security.krb5.conf', environment)
+  const unreadable = configFile === null ? null : whyUnreadable(configFile)
+  if (unreadable !== null) properties.problem('KAFKA_OPTS', `java.security.krb5.conf: ${unreadable}`)
+  if (serviceName === null || properties.problems.length > before) return null
+  const principal = options === null ? null : optionText(options, 'principal')
+  return { mechanism: 'GSSAPI', serviceName, principal, sources, configFile }
+}
+
+function readServiceName(properties: ClientProperties, options: JaasOptions): string | null {
+  const [setting, option] = [properties.text(SERVICE_NAME), optionText(options, 'serviceName')]
+  if (setting === null && option === null) {
+    const origin = properties.text('sasl.mechanism') === null ? ', the default of sasl.mechanism' : ''
+    properties.problem(SERVICE_NAME, `is needed for GSSAPI${origin}; usually it is kafka`)
+  } else if (setting !== null && option !== null && setting !== option) {
+    properties.problem(SERVICE_NAME, `differs from option serviceName of ${JAAS}: remove one of them`)
+  }
+  return setting ?? option
+}
+
+function readSources(
+  properties: ClientProperties,
+  options: JaasOptions,
+  { env, workingDirectory }: ProviderEnvironment,
+): TicketSource[] {
+  const sources: TicketSource[] = []
+  if (isOptionTrue(options, 'useTicketCache')) sources.push({ kind: 'cache', name: optionText(options, 'ticketCache') })
+  if (isOptionTrue(options, 'useKeyTab')) {
+    const path = javaPath(optionText(options, 'keyTab') ?? (env.KRB5_KTNAME || '/etc/krb5.keytab'), workingDirectory)
+    // With a cache in front of it, the keytab may never be needed.
+    const unreadable = sources.length === 0 ? whyUnreadable(path) : null
+    if (unreadable !== null) properties.problem(JAAS, `option keyTab: ${unreadable}`)
+    sources.push({ kind: 'keytab', path })
+  }
+  if (sources.length === 0) properties.problem(JAAS, 'needs useKeyTab=true or useTicketCache=true')
+  return sources
+}
+
+function whyUnreadable(path: string): string | null {
+  try {
+    accessSync(path, constants.R_OK)
+    return null
+  } catch (error) {
+    return `${printable(path)} ${fileFailure(error)}`
+  }
+}
