@@ -17,6 +17,7 @@ test('the archive holds what users need, and nothing else', async () => {
       ...['bin/kafka-recovery.js', 'bin/kafka-unclean-recovery.js', 'bin/start.js'],
       ...['dist/completions/_kafka-recovery', 'dist/completions/kafka-recovery.bash'],
       ...['dist/completions/kafka-recovery.fish', 'dist/licences.txt'],
+      `dist/native/koffi-${process.platform}-${process.arch}.node`,
       ...['dist/man/kafka-recovery.1', 'dist/man/kafka-unclean-recovery.1', 'package.json'],
     ].map((name) => `package/${name}`),
   )

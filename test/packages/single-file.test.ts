@@ -80,6 +80,6 @@ test('checksums and the list of contained packages are beside it', async () => {
   const { bomFormat, components } = JSON.parse(stdout)
   expect(bomFormat).toBe('CycloneDX')
   expect(components.map(({ name }: { name: string }) => name)).toEqual(
-    expect.arrayContaining(['kafkajs', 'ink', 'react', 'node']),
+    expect.arrayContaining(['kafkajs', 'ink', 'react', 'node', 'koffi', 'aws-msk-iam-sasl-signer-js']),
   )
 })

@@ -55,10 +55,19 @@ async function installAtomically(folder: string, fill: (temporary: string) => Pr
   }
 }
 
-async function download(version: string, folder: string): Promise<void> {
+/** Gets another library and what it needs, in the same way. Gives its entry for a classpath. */
+export async function libraryJars(...artifact: Artifact): Promise<string> {
+  const folder = join(cacheFolder(), artifact.slice(1).join('-'))
+  if (!existsSync(folder)) await installAtomically(folder, (temporary) => copyJars([artifact], temporary))
+  return join(folder, 'libs', '*')
+}
+
+type Artifact = readonly [group: string, name: string, version: string]
+
+async function copyJars(artifacts: readonly Artifact[], folder: string): Promise<void> {
   const pom = join(folder, 'pom.xml')
   const libraries = join(folder, 'libs')
-  await writeFile(pom, pomOf(version))
+  await writeFile(pom, pomOf(artifacts))
   await run(
     'mvn',
     // Without the logging that Kafka 2 and 3 bring along: slf4j-simple is the one that writes our log files.
@@ -73,7 +82,19 @@ async function download(version: string, folder: string): Promise<void> {
       '-DexcludeArtifactIds=slf4j-reload4j,slf4j-log4j12',
     ],
     folder,
-    `Maven gets the jars of Kafka ${version}: install it (Debian: apt-get install maven), with access to Maven Central`,
+    'Maven gets the jars: install it (Debian: apt-get install maven), with access to Maven Central',
+  )
+}
+
+async function download(version: string, folder: string): Promise<void> {
+  const libraries = join(folder, 'libs')
+  await copyJars(
+    [
+      ['org.apache.kafka', 'kafka_2.13', version],
+      ['org.apache.kafka', 'kafka-tools', version],
+      ['org.slf4j', 'slf4j-simple', '1.7.36'],
+    ],
+    folder,
   )
   const names = await readdir(libraries)
   const clients = `kafka-clients-${version}.jar`
@@ -110,12 +131,8 @@ async function run(command: string, args: readonly string[], cwd: string, hint: 
   }
 }
 
-function pomOf(version: string): string {
-  const dependencies = [
-    ['org.apache.kafka', 'kafka_2.13', version],
-    ['org.apache.kafka', 'kafka-tools', version],
-    ['org.slf4j', 'slf4j-simple', '1.7.36'],
-  ]
+function pomOf(artifacts: readonly Artifact[]): string {
+  const dependencies = artifacts
     .map(
       ([group, artifact, artifactVersion]) =>
         `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${artifactVersion}</version></dependency>`,

@@ -32,6 +32,7 @@ export async function askAsAdmin(
   bootstrapServer: string,
   jobs: readonly AdminJob[],
   systemProperties: Readonly<Record<string, string>> = {},
+  moreJars: readonly string[] = [],
 ): Promise<string[]> {
   const { classpath } = await kafkaJars(version)
   const options = Object.entries(systemProperties).map(([key, value]) => `-D${key}=${value}`)
@@ -43,7 +44,7 @@ export async function askAsAdmin(
       '-XX:TieredStopAtLevel=1',
       '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
       '-cp',
-      classpath,
+      [classpath, ...moreJars].join(':'),
       SOURCE,
     ],
     { input: jobs.map((job) => `${lineOf(bootstrapServer, job)}\n`).join(''), stderr: 'ignore' },

@@ -39,10 +39,25 @@ export const byPassword = (
   'sasl.jaas.config': passwordJaas(mechanism, user, password),
 })
 
+export const oauthOptions = (options: Settings): Settings => ({
+  'sasl.jaas.config': `org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ${Object.entries(
+    options,
+  )
+    .map(([name, value]) => `${name}="${value}"`)
+    .join(' ')};`,
+})
+
+export const byStrimzi = (options: Settings): Settings => ({
+  'security.protocol': 'SASL_PLAINTEXT',
+  'sasl.mechanism': 'OAUTHBEARER',
+  'sasl.login.callback.handler.class': 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler',
+  ...oauthOptions(options),
+})
+
 export const byToken = ({ issuer }: SecuredCluster, more: Settings = {}): Settings => ({
   'security.protocol': 'SASL_PLAINTEXT',
   'sasl.mechanism': 'OAUTHBEARER',
-  'sasl.jaas.config': 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ;',
+  ...oauthOptions({}),
   'sasl.login.callback.handler.class': 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler',
   'sasl.oauthbearer.token.endpoint.url': issuer.tokenUrl,
   'sasl.oauthbearer.client.credentials.client.id': OAUTH_CLIENT.id,

@@ -7,6 +7,7 @@ import { resolveConnection } from '../../../src/config/resolve-connection.js'
 import { BrokerConnection } from '../../../src/protocol/transport/connection.js'
 import { ownFolder, type Ran, recovery } from '../../cli/harness.js'
 import { startProgram } from '../../terminal/harness/screen-program.js'
+import { libraryJars } from '../harness/jars.js'
 import { type AdminJob, askAsAdmin } from '../harness/kafka-admin.js'
 import { until } from '../harness/until.js'
 import { byPassword, byToken, pemIdentity, pemTrust, store, tls } from './client-settings.js'
@@ -64,7 +65,8 @@ it("Kafka's own admin client takes each of these files as well", async () => {
       file: cluster.clientFile(settings(cluster)),
     }),
   )
-  const answers = await askAsAdmin('4.4.0', cluster.kafka.bootstrapServers, jobs, cluster.systemProperties)
+  const strimzi = await libraryJars('io.strimzi', 'kafka-oauth-client', '0.16.2')
+  const answers = await askAsAdmin('4.4.0', cluster.kafka.bootstrapServers, jobs, cluster.systemProperties, [strimzi])
   expect(answers.map((answer, index) => [WAYS[index]?.name, answer])).toEqual(WAYS.map(({ name }) => [name, 'ok']))
 })
 
@@ -140,20 +142,6 @@ describe('what cannot work is named before anything connects: exit 2', () => {
       ({ path }: SecuredCluster) =>
         tls({ ...store('truststore', path('ca.jks'), 'JKS'), 'ssl.truststore.password': 'no' }),
       /ssl\.truststore\.password: .*password is wrong/,
-    ],
-    [
-      'GSSAPI',
-      () => ({ 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'GSSAPI' }),
-      /GSSAPI is not supported; supported: /,
-    ],
-    [
-      'AWS_MSK_IAM',
-      () => ({
-        'security.protocol': 'SASL_SSL',
-        'sasl.mechanism': 'AWS_MSK_IAM',
-        'sasl.client.callback.handler.class': 'software.amazon.msk.auth.iam.IAMClientCallbackHandler',
-      }),
-      /IAMClientCallbackHandler is not supported: /,
     ],
     [
       'a callback handler of somebody else',

@@ -62,22 +62,25 @@ export interface SecuredCluster {
 export async function startSecuredCluster(): Promise<SecuredCluster> {
   const [unusedPort = 0, ...ports] = await freePorts(LISTENERS.length + 1)
   const portOf = new Map<string, number>(LISTENERS.map((name, index) => [name, ports[index] ?? 0]))
-  const issuer = await tokenIssuer(OAUTH_CLIENT.id, OAUTH_CLIENT.secret)
-  const systemProperties = {
-    'org.apache.kafka.sasl.oauthbearer.allowed.urls': `${issuer.tokenUrl},${issuer.jwksUrl}`,
-  }
   const certificates = makeCertificates()
+  const issuerTls = { cert: certificates.broker.certificate, key: keyPem(certificates.broker) }
+  const issuer = await tokenIssuer(OAUTH_CLIENT.id, OAUTH_CLIENT.secret, issuerTls)
+  const allowedUrls = [issuer.tokenUrl, issuer.jwksUrl, issuer.tlsUrl, `${issuer.tlsUrl}/id`]
+  const allowed = (...more: readonly string[]): Settings => ({
+    'org.apache.kafka.sasl.oauthbearer.allowed.urls': [...allowedUrls, ...more].join(),
+  })
   let kafka: TestCluster | null = null
   try {
     kafka = await startCluster({
       version: '4.4.0',
       brokers: 1,
       logDirsPerBroker: 1,
-      systemProperties,
+      systemProperties: allowed(),
       brokerConfig: ({ port }) => brokerConfig(port, portOf, certificates, issuer),
     })
     const { folder, bootstrapServers } = kafka
     await writeClientStores(folder, certificates)
+    writeFileSync(join(folder, 'token'), issuer.token())
     const scram = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).map(
       (mechanism) => ({ kind: 'scram', mechanism, user: USER, password: PASSWORD }) as const,
     )
@@ -88,7 +91,7 @@ export async function startSecuredCluster(): Promise<SecuredCluster> {
     return {
       kafka: cluster,
       issuer,
-      systemProperties,
+      systemProperties: allowed(`file://${join(folder, 'token')}`),
       unusedPort,
       path: (file) => join(folder, file),
       port: (listener) => (listener === 'plain' ? cluster.broker(1).port : (portOf.get(listener) ?? 0)),

@@ -1,11 +1,16 @@
 import { createSign, generateKeyPairSync } from 'node:crypto'
-import { createServer } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 
 const KEY_ID = 'test-key'
 
 export interface TokenIssuer {
   readonly tokenUrl: string
+  /** The same over TLS. It answers with an id_token where the path ends in /id. */
+  readonly tlsUrl: string
+  /** A new token, as the endpoints give them. */
+  token(): string
   readonly jwksUrl: string
   readonly name: string
   readonly audience: string
@@ -21,10 +26,14 @@ export interface TokenIssuer {
 }
 
 /** An OAuth server on loopback that gives signed tokens to one client, and shows its keys to brokers. */
-export async function tokenIssuer(clientId: string, clientSecret: string): Promise<TokenIssuer> {
+export async function tokenIssuer(
+  clientId: string,
+  clientSecret: string,
+  tls: { readonly cert: string; readonly key: string },
+): Promise<TokenIssuer> {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   let issued = 0
-  const server = createServer((request, response) => {
+  const listener: RequestListener = (request, response) => {
     const answer = (status: number, body: object) => {
       request.resume()
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body))
@@ -37,25 +46,32 @@ export async function tokenIssuer(clientId: string, clientSecret: string): Promi
     if (issuer.refuseWith !== null) answer(issuer.refuseWith, { error: 'server_error' })
     else if (request.headers.authorization !== `Basic ${login}`) answer(401, { error: 'invalid_client' })
     else {
-      issued += 1
-      const now = Math.floor(Date.now() / 1000)
-      const claims = {
-        iss: issuer.name,
-        sub: clientId,
-        aud: issuer.wrongAudience ? 'somebody-else' : issuer.audience,
-        iat: now,
-        exp: now + issuer.lifeSeconds,
-        jti: String(issued),
-      }
-      const signed = `${encoded({ alg: 'RS256', typ: 'JWT', kid: KEY_ID })}.${encoded(claims)}`
-      const signature = createSign('RSA-SHA256').update(signed).sign(privateKey, 'base64url')
-      answer(200, { access_token: `${signed}.${signature}`, token_type: 'Bearer', expires_in: issuer.lifeSeconds })
+      const name = request.url?.endsWith('/id') ? 'id_token' : 'access_token'
+      answer(200, { [name]: token(), token_type: 'Bearer', expires_in: issuer.lifeSeconds })
     }
-  })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
+  }
+  const token = (): string => {
+    issued += 1
+    const now = Math.floor(Date.now() / 1000)
+    const claims = {
+      iss: issuer.name,
+      sub: clientId,
+      aud: issuer.wrongAudience ? 'somebody-else' : issuer.audience,
+      iat: now,
+      exp: now + issuer.lifeSeconds,
+      jti: String(issued),
+    }
+    const signed = `${encoded({ alg: 'RS256', typ: 'JWT', kid: KEY_ID })}.${encoded(claims)}`
+    const signature = createSign('RSA-SHA256').update(signed).sign(privateKey, 'base64url')
+    return `${signed}.${signature}`
+  }
+  const servers = [createServer(listener), createTlsServer(tls, listener)]
+  for (const server of servers) await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const [port, tlsPort] = servers.map((server) => (server.address() as AddressInfo).port)
   const issuer: TokenIssuer = {
     tokenUrl: `http://127.0.0.1:${port}/token`,
+    tlsUrl: `https://127.0.0.1:${tlsPort}/token`,
+    token,
     jwksUrl: `http://127.0.0.1:${port}/jwks`,
     name: 'https://issuer.test',
     audience: 'kafka',
@@ -63,11 +79,11 @@ export async function tokenIssuer(clientId: string, clientSecret: string): Promi
     refuseWith: null,
     wrongAudience: false,
     issued: () => issued,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve())
-        server.closeAllConnections()
-      }),
+    async close() {
+      for (const server of servers) {
+        await new Promise((resolve) => server.close(resolve).closeAllConnections())
+      }
+    },
   }
   return issuer
 }

@@ -1,7 +1,17 @@
 import { readFileSync } from 'node:fs'
 import type { Settings } from '../harness/server-properties.js'
-import { byPassword, byToken, overTls, pemIdentity, pemTrust, store, tls } from './client-settings.js'
-import { KEY_PASSWORD, PASSWORD, passwordJaas, type SecuredCluster, USER } from './secured-cluster.js'
+import {
+  byPassword,
+  byStrimzi,
+  byToken,
+  oauthOptions,
+  overTls,
+  pemIdentity,
+  pemTrust,
+  store,
+  tls,
+} from './client-settings.js'
+import { KEY_PASSWORD, OAUTH_CLIENT, PASSWORD, passwordJaas, type SecuredCluster, USER } from './secured-cluster.js'
 
 export interface Way {
   readonly name: string
@@ -10,6 +20,8 @@ export interface Way {
   /** Default: 127.0.0.1. */
   readonly host?: string
 }
+
+const TOKEN_URL = 'sasl.oauthbearer.token.endpoint.url'
 
 /** Every login that is supported, each on the listener that wants it. */
 export const WAYS: readonly Way[] = [
@@ -88,4 +100,37 @@ export const WAYS: readonly Way[] = [
   ]),
   { name: 'SASL_PLAINTEXT, OAUTHBEARER', listener: 'sasl', settings: byToken },
   { name: 'SASL_SSL, OAUTHBEARER', listener: 'saslTls', settings: (c) => overTls(byToken(c), c) },
+  {
+    name: 'OAUTHBEARER, a token endpoint with a private authority',
+    listener: 'sasl',
+    settings: (c) =>
+      byToken(c, { [TOKEN_URL]: c.issuer.tlsUrl, ...oauthOptions(store('truststore', c.path('ca.p12'), 'PKCS12')) }),
+  },
+  {
+    name: 'OAUTHBEARER, an id_token',
+    listener: 'sasl',
+    settings: (c) => byToken(c, { [TOKEN_URL]: `${c.issuer.tlsUrl}/id`, ...oauthOptions(pemTrust(c)) }),
+  },
+  {
+    name: 'OAUTHBEARER, a token in a file',
+    listener: 'sasl',
+    settings: (c) => byToken(c, { [TOKEN_URL]: `file://${c.path('token')}` }),
+  },
+  {
+    name: 'Strimzi, client credentials and a private authority',
+    listener: 'sasl',
+    settings: ({ issuer, path }) =>
+      byStrimzi({
+        'oauth.token.endpoint.uri': issuer.tlsUrl,
+        'oauth.client.id': OAUTH_CLIENT.id,
+        'oauth.client.secret': OAUTH_CLIENT.secret,
+        'oauth.ssl.truststore.type': 'pem',
+        'oauth.ssl.truststore.location': path('ca.pem'),
+      }),
+  },
+  {
+    name: 'Strimzi, a token in a file',
+    listener: 'sasl',
+    settings: ({ path }) => byStrimzi({ 'oauth.access.token.location': path('token') }),
+  },
 ]
