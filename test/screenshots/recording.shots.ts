@@ -11,7 +11,7 @@ import { svgOf } from './svg.js'
 // Waiting is left out, so the recording does not depend on the speed of the machine.
 
 /** How long each kind of frame stays, in seconds. */
-const STAYS = { first: 4, step: 1.3, question: 1.2, typed: 0.6, last: 5 }
+const STAYS = { first: 4, step: 1.2, typed: 1.5, last: 5 }
 
 it('the default demo from its first screen to its last', async () => {
   const { screen, progress } = await startDemo(DEFAULT_SCENARIO_NAME)
@@ -25,7 +25,6 @@ it('the default demo from its first screen to its last', async () => {
   const press = async (keys: string): Promise<void> => {
     const text = keys.slice(0, -1)
     if (text !== '') {
-      await keep(STAYS.question)
       screen.send(text)
       await screen.waitFor(`> ${text}`)
     }
@@ -43,6 +42,7 @@ it('the default demo from its first screen to its last', async () => {
   await pressOn(filmed, progress)
   await pressed
   await screen.waitFor('No step is left')
+  await screen.waitFor((lines) => !lines.join().includes('One moment'))
   await keep(STAYS.last)
   writeFileSync(new URL('../../screenshots/recording.svg', import.meta.url), animationOf(frames))
 }, 600_000)
