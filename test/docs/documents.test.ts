@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { commandsOf, documents, root } from './documents.js'
@@ -37,6 +37,16 @@ it('every file that the documents name is there', () => {
       expect(existsSync(join(root, path)), `${path}, named in ${document}`).toBe(true)
     }
   }
+})
+
+it('every source that the architecture names is there', () => {
+  const sources = ['src', 'test', 'build'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true }).map((name) => `/${folder}/${name}`),
+  )
+  const named =
+    readFileSync(join(root, 'docs/architecture.md'), 'utf8').match(/(?<![\w*/-])[a-z][\w/.-]*\.tsx?\b/g) ?? []
+  expect(named.length).toBeGreaterThan(50)
+  expect(named.filter((path) => !sources.some((source) => source.endsWith(`/${path}`)))).toEqual([])
 })
 
 /** The anchors that GitHub gives the headings of a document. */
