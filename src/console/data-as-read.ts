@@ -3,6 +3,7 @@ import { emptyDraft } from '../recovery/drafts/draft.js'
 import type { LiveDiagnosis } from '../recovery/use-cases/live-diagnosis.js'
 import type { ConsoleData, Place } from './model/console-data.js'
 import { withOffline } from './model/offline-history.js'
+import { NOTHING_READ } from './model/saved-state.js'
 import { SAVE_FIRST } from './model/saving-state.js'
 import type { LiveSteps } from './model/services.js'
 import { followPlan } from './screens/plan/draft/follow.js'
@@ -30,6 +31,7 @@ export function firstData(place: Place, { watcher, live, steps }: Readers, now: 
     firstReadAt: null,
     steps: steps.current(),
     stepRun: null,
+    saved: NOTHING_READ,
     alarmOpened: null,
     sent: [],
     requestsSent: 0,

@@ -5,6 +5,7 @@ import { nodeDraftStorage } from '../recovery/drafts/node-draft-storage.js'
 import type { SeenEmptyStorage } from '../recovery/missing-brokers/remembered.js'
 import type { MethodChoice } from '../recovery/planning/election-method.js'
 import { diagnoseLive } from '../recovery/use-cases/live-diagnosis.js'
+import { errorText } from '../text/error-text.js'
 import { type ConsoleEnd, runConsole } from './app/run-console.js'
 import { appActions } from './app-actions.js'
 import { headerOf } from './console-header.js'
@@ -114,6 +115,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     method,
     runs,
     repairs,
+    inBackground: (work) => void work(control).catch((error: unknown) => control.notice(errorText(error), 'danger')),
   }
   const leaving = createLeaving(runs)
   const keeper = createDraftKeeper(drafts)

@@ -4,8 +4,6 @@ import { pressOn, startDemo } from './harness/played-demo.js'
 
 it('the default demo takes at most 30 keys besides confirmations, and loses nothing unsaved', async () => {
   const { screen, progress, outcome } = await startDemo(DEFAULT_SCENARIO_NAME)
-  await screen.waitFor(/Partitions/)
-  screen.send('!')
   const { keys, confirmations } = await pressOn(screen, progress)
   await screen.waitFor('No step is left')
 

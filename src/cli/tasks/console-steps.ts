@@ -6,6 +6,7 @@ import { previewLines } from '../text/step-preview.js'
 import { hostAdvice, labelled } from '../text/steps-text.js'
 import type { Connected } from './connected.js'
 import { hostCommandOf } from './host-command.js'
+import { accountIn } from './read-account.js'
 
 /** A question can be scrolled, so its preview lists up to this many partitions. */
 const LISTED = 2_000
@@ -20,6 +21,8 @@ export function stepToolsFor(
     folders,
     demo,
     hostAdvice,
+    account: ({ view, incident }) =>
+      accountIn({ reports: folders.reports, seen: connected.recordFolder }, view.snapshot.clusterId, incident.progress),
     hostCommand: (step, guide) => hostCommandOf(step, guide, { ...connected, connect: async () => connected }),
     async preview(step, guide, width) {
       const { action } = step

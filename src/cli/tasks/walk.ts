@@ -30,7 +30,7 @@ export interface WalkOptions extends PerformOptions {
   readonly timeLimitMs: number
   /** Between two readings while waiting. ms */
   readonly pollMs: number
-  /** No blank line between steps: nobody stops at one. */
+  /** No blank line between steps, for a walk that no one confirms. */
   readonly isCompact?: boolean
 }
 

@@ -21,6 +21,7 @@ import type { OfflineSince } from './offline-history.js'
 import type { OpenedPlan } from './opened-plan.js'
 import type { RehearsalState, WhatIfState } from './rehearsal-state.js'
 import type { FinishedRun, RunUnderWay } from './run-progress.js'
+import type { SavedState } from './saved-state.js'
 import type { SavingState } from './saving-state.js'
 import type { AdvisedSteps, StepRun } from './steps-state.js'
 
@@ -117,6 +118,8 @@ export interface ConsoleData {
   readonly steps: AdvisedSteps
   /** The step that this console is doing, or did last. Null: none. */
   readonly stepRun: StepRun | null
+  /** What the Saved records and Account screens show. */
+  readonly saved: SavedState
   /** The alarm from which the steps were last opened, with its partitions that are still offline. Null: none. */
   readonly alarmOpened: Alarm | null
   /** What this console sent to the cluster; oldest first. Empty: every screen may say that nothing was. */

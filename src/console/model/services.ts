@@ -17,6 +17,7 @@ import type { RunRecords } from '../../repair/run-records.js'
 import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
+import type { ReadAccount } from './saved-state.js'
 import type { AdvisedSteps } from './steps-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
@@ -40,6 +41,8 @@ export interface ConsoleServices {
   /** Each run saves what it cuts into a new folder in this one. */
   readonly salvagesFolder: string
   readonly runs: Runs
+  /** Starts work that no key has started, such as a component's effect. A failure becomes a notice. */
+  inBackground(work: (control: ConsoleControl<ConsoleData>) => Promise<void>): void
   /** What repairs are read with, and where their commands are recorded. */
   readonly repairs: { readonly keeper: RepairKeeper; readonly records: RunRecords }
   /** ms */
@@ -70,6 +73,8 @@ export interface StepTools {
   readonly demo: DemoHands | null
   /** What the step changes, and what its codes mean. Sends nothing that writes. */
   preview(step: Step, guide: Guide | LiveGuide, width: number): Promise<readonly string[]>
+  /** The account of the reading's incident, with this machine's reports. */
+  account(guide: Guide): Promise<ReadAccount>
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
   hostAdvice(step: Step, guide: Guide): string
   /** The profile's command for it. A string: why that cannot be used. Null: there is none. */

@@ -2,6 +2,7 @@ import type { AppView, Screen } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import { listOf } from '../state/ui-state.js'
+import { accountScreen } from './account/account-screen.js'
 import { activityScreen } from './activity/activity-screen.js'
 import { brokersScreen } from './cluster/brokers-screen.js'
 import { dirScreen } from './cluster/dir-screen.js'
@@ -28,6 +29,9 @@ import { repairScreen } from './repair/repair-screen.js'
 import { repairTextScreen } from './repair/repair-text-screen.js'
 import { returnScreen } from './repair/return-screen.js'
 import { restoreScreen } from './restore/restore-screen.js'
+import { savedScreen } from './saved/folders-screen.js'
+import { savedPartitionsScreen } from './saved/partitions-screen.js'
+import { savedRecordsScreen } from './saved/records-screen.js'
 import { TABS } from './tabs.js'
 
 export const FIRST_SCREEN = RECOVERY_SCREEN
@@ -68,6 +72,10 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     earlierScreen(services),
     restoreScreen(services),
     activityScreen(),
+    savedScreen(services),
+    savedPartitionsScreen(services),
+    savedRecordsScreen(),
+    accountScreen(),
   ]
   return screens.map((screen) => {
     const tab = TABS.find((one) => one.screen === screen.id)

@@ -2,6 +2,7 @@ import type { ActionContext } from '../app/screen.js'
 import type { Action } from '../engine/keys/registry.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
+import { accountAction } from './account/account-screen.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
 import { openCompare } from './compare/open-compare.js'
 import { openRecovery, RECOVERY_SCREEN } from './listing/open-recovery.js'
@@ -16,8 +17,10 @@ type Context = ActionContext<ConsoleData>
 const HISTORY_HINTED: ReadonlySet<string> = new Set([PLAN_SCREEN, REPORT_SCREEN, ACTIVITY_SCREEN])
 
 /** What works on every screen of the console, beside the application's own keys. */
-export function everywhereActions({ live, reportsFolder, journals }: ConsoleServices): Action<Context>[] {
+export function everywhereActions(services: ConsoleServices): Action<Context>[] {
+  const { live, reportsFolder, journals } = services
   return [
+    accountAction(services),
     {
       id: 'read',
       keys: ['ctrl+r'],

@@ -31,6 +31,7 @@ export const TABS: readonly { readonly screen: string; readonly digit: number; l
     label: (data) => `Plan ${wholeNumber(stillToElect(data))}`,
   },
   { screen: 'activity', digit: 5, label: () => 'Activity' },
+  { screen: 'saved', digit: 6, label: () => 'Saved records' },
 ]
 
 /** Of the plan on the screen, what is still to be elected: as a run goes on, and after it before the cluster was read again. */
@@ -94,6 +95,8 @@ const BELONGS: Readonly<Record<string, string>> = {
   topics: 'partitions',
   led: 'partitions',
   'led-topics': 'partitions',
+  'saved-partitions': 'saved',
+  'saved-records': 'saved',
   dir: 'log-dirs',
   repair: 'log-dirs',
   'repair-text': 'log-dirs',

@@ -59,6 +59,7 @@ export class NightConsole {
         reports: '',
       }),
       runs,
+      inBackground: () => {},
       journals: { storage: { list: async () => [] }, processes: {} },
       salvagesFolder: '/nowhere/salvages',
       readOnly: false,

@@ -20,7 +20,7 @@ const RECORDS_SCREEN = 'records'
 /** Of the first records of each replica beyond the agreement, and of the last ones. */
 const RECORDS = 5
 
-type RecordRow =
+export type RecordRow =
   | { readonly kind: 'record'; readonly key: string; readonly cells: RecordCells }
   | { readonly kind: 'text'; readonly key: string; readonly line: Line }
 
@@ -73,11 +73,11 @@ export function recordsScreen(): Screen<ConsoleData> {
       const width = view.body.columns - 4
       return rows([seen, width], () => seen?.replicas.flatMap((one) => replicaRows(one, width)) ?? [])
     },
-    columns: columnsOf,
+    columns: recordColumns,
     line: (row) => (row.kind === 'text' ? row.line : null),
     head: (view) => headLines(view, recordsIn(view)),
     empty: (view) => (recordsIn(view)?.seen === null ? 'reading' : 'no record passes the filter'),
-    details: detailLines,
+    details: recordDetails,
   })
 }
 
@@ -118,7 +118,7 @@ function replicaRows(replica: SeenReplica, width: number): RecordRow[] {
 /** "2026-12-17 ": where all records are of one day its title says it, and the cells have the time alone. */
 const DAY = 'YYYY-MM-DD '.length
 
-function columnsOf(rows: readonly RecordRow[]): readonly ListColumn<RecordRow>[] {
+export function recordColumns(rows: readonly RecordRow[]): readonly ListColumn<RecordRow>[] {
   const cells = rows.flatMap((row) => (row.kind === 'record' ? row.cells : []))
   const days = new Set(cells.map(({ time }) => time.slice(0, DAY)))
   const [day = ''] = days
@@ -143,7 +143,7 @@ function columnsOf(rows: readonly RecordRow[]): readonly ListColumn<RecordRow>[]
 }
 
 /** The record under the cursor with all that its row has no room for. */
-function detailLines(row: RecordRow | null, { body, look }: AppView<ConsoleData>): Line[] {
+export function recordDetails(row: RecordRow | null, { body, look }: AppView<ConsoleData>): Line[] {
   const cells = row?.kind === 'record' ? row.cells : null
   const parts: readonly (readonly [string, string])[] =
     cells === null

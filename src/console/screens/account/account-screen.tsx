@@ -1,0 +1,143 @@
+import type { ReactElement } from 'react'
+import { accountParts } from '../../../history/account-parts.js'
+import type { RunPart } from '../../../history/run-parts.js'
+import { displayWidth } from '../../../text/display-width.js'
+import { ListPanel } from '../../app/list-panel.js'
+import { type ListLook, lastOf } from '../../app/list-screen.js'
+import type { ActionContext, AppView, Screen } from '../../app/screen.js'
+import { PANEL_EDGES, Panel, panelColumns } from '../../components/panel.js'
+import type { Action } from '../../engine/keys/registry.js'
+import { type Line, plainText, span } from '../../engine/layout/line.js'
+import { wrapSentence } from '../../engine/layout/wrap.js'
+import type { ConsoleData } from '../../model/console-data.js'
+import type { ConsoleServices } from '../../model/services.js'
+import { createRows, type Rows } from '../../state/rows.js'
+
+type View = AppView<ConsoleData>
+
+const ACCOUNT_SCREEN = 'account'
+
+interface AccountRow {
+  readonly key: string
+  readonly line: Line
+}
+
+/** Reads the account as `incident show` does, and opens it. */
+export function accountAction({ stepTools }: ConsoleServices): Action<ActionContext<ConsoleData>> {
+  return {
+    id: 'account',
+    keys: ['A'],
+    label: 'read the account of the incident: timeline and totals',
+    aliases: ['account', 'incident', 'timeline'],
+    hint: ({ data: { steps }, screen }) =>
+      screen.id === 'saved' || (steps.guide?.steps.length === 0 && steps.guide.done.length > 0) ? 'account' : '',
+    hintOrder: 25,
+    scope: 'global',
+    enabled: ({ data, screen }) =>
+      screen.id !== ACCOUNT_SCREEN && (data.steps.guide?.incident.progress.id != null || 'no incident is recorded'),
+    async run({ control, data: { steps } }) {
+      if (steps.guide === null) return
+      const account = await stepTools.account(steps.guide)
+      control.update((data) => ({ ...data, saved: { ...data.saved, account } }), 'now')
+      control.open(ACCOUNT_SCREEN)
+    },
+  }
+}
+
+/** What the incident has cost, above its timeline, its partitions and its salvages. */
+export function accountScreen(): Screen<ConsoleData> {
+  const parts = lastOf<RunPart>()
+  const all = lastOf<AccountRow>()
+  const make = createRows<AccountRow>({
+    key: ({ key }) => key,
+    words: ({ line }) => plainText(line),
+    sorts: [{ id: 'time', label: 'oldest first', compare: null }],
+    markable: false,
+  })
+  const partsOf = ({ data: { saved, steps } }: View): readonly RunPart[] =>
+    parts([saved.account], () => {
+      if (saved.account === null) return []
+      const { account, problems } = saved.account
+      const unread = { title: 'Reports that cannot be read', heads: [''], rows: problems.map((text) => [text]) }
+      return [
+        ...accountParts(steps.guide?.view.snapshot.clusterId ?? '', account),
+        ...(problems.length > 0 ? [unread] : []),
+      ]
+    })
+  const rows = (view: View): Rows<AccountRow> => {
+    // A cursor stands before each line.
+    const width = panelColumns(view.body.columns) - 3
+    const lines = (): AccountRow[] =>
+      partsOf(view)
+        .slice(1)
+        .flatMap((part, index): Line[] => [
+          ...(index === 0 ? [] : ['']),
+          [span('title', part.title)],
+          ...tableLines(part, width),
+        ])
+        .map((line, index) => ({ key: `#${index}`, line }))
+    return make(all([partsOf(view), width], lines), view.list)
+  }
+  return {
+    id: ACCOUNT_SCREEN,
+    title: 'Account',
+    rows,
+    render: (view) => <AccountView view={view} totals={partsOf(view)[0]} rows={rows(view)} />,
+  }
+}
+
+interface AccountViewProps {
+  readonly view: View
+  readonly totals: RunPart | undefined
+  readonly rows: Rows<AccountRow>
+}
+
+/** Rows that the timeline keeps, with its borders. */
+const LEAST_LIST = 6
+
+const LOOK: ListLook<ConsoleData, AccountRow> = { line: ({ line }) => line, empty: () => 'No line matches the filter.' }
+
+function AccountView({ view, totals, rows }: AccountViewProps): ReactElement {
+  const { columns: width, rows: height } = view.body
+  const lines = totals === undefined ? [] : tableLines(totals, panelColumns(width))
+  const above = Math.min(lines.length + PANEL_EDGES, height - LEAST_LIST)
+  const hasTotals = totals !== undefined && above > PANEL_EDGES
+  return (
+    <>
+      {hasTotals && <Panel title={totals.title} lines={lines} width={width} height={above} />}
+      <ListPanel
+        title="Account"
+        height={hasTotals ? height - above : height}
+        view={view}
+        rows={rows}
+        columns={[]}
+        look={LOOK}
+      />
+    </>
+  )
+}
+
+/** Columns that the last cell needs beside the others. With fewer, it goes below them. */
+const LEAST_LAST_CELL = 10
+
+/** Aligned cells. The last one is wrapped, so that no event is cut. Two columns need no titles. */
+function tableLines({ heads, rows }: RunPart, width: number): Line[] {
+  const hasTitles = heads.length > 2
+  const table = hasTitles ? [heads.map((head) => head.toUpperCase()), ...rows] : rows
+  const widths = heads
+    .slice(0, -1)
+    .map((_, column) => table.reduce((most, row) => Math.max(most, displayWidth(row[column] ?? '')), 0) + 2)
+  const indent = widths.reduce((sum, cell) => sum + cell, 0)
+  return table.flatMap((row, index): Line[] => {
+    const isTitle = hasTitles && index === 0
+    const before = widths.map((cell, column) => (row[column] ?? '').padEnd(cell)).join('')
+    const last = row.at(-1) ?? ''
+    const [first, rest] = isTitle ? (['muted', 'muted'] as const) : ([hasTitles ? 'plain' : 'muted', 'plain'] as const)
+    if (width - indent < LEAST_LAST_CELL) {
+      return wrapSentence(`${row.join('  ')}`, width, '  ').map((text): Line => [span(rest, text)])
+    }
+    return wrapSentence(last, width - indent).map(
+      (text, line): Line => [span(first, line === 0 ? before : ' '.repeat(indent)), span(rest, text)],
+    )
+  })
+}

@@ -1,0 +1,161 @@
+import { basename } from 'node:path'
+import { type ReactElement, useEffect } from 'react'
+import { partitionName } from '../../../cluster/snapshot.js'
+import { accountOf } from '../../../history/account.js'
+import { accountSummary } from '../../../history/account-parts.js'
+import { bytesText } from '../../../text/bytes.js'
+import { count, counted, utcText } from '../../../text/wording.js'
+import { ListPanel } from '../../app/list-panel.js'
+import { type ListColumn, type ListLook, lastOf } from '../../app/list-screen.js'
+import type { AppView, Screen } from '../../app/screen.js'
+import { PANEL_EDGES, Panel, panelColumns } from '../../components/panel.js'
+import { type Line, span } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
+import type { ConsoleData } from '../../model/console-data.js'
+import type { SavedFolder } from '../../model/saved-state.js'
+import type { ConsoleServices } from '../../model/services.js'
+import { createRows, type Rows } from '../../state/rows.js'
+import { produceAction } from './produce-action.js'
+import { manifestOf, readFolders, SAVED_FILES_SCREEN, SAVED_SCREEN } from './read-saved.js'
+
+type View = AppView<ConsoleData>
+
+interface FolderRow extends SavedFolder {
+  readonly partitions: readonly string[]
+  readonly records: number
+  readonly bytes: number
+}
+
+/** The salvages of this cluster, below what the incident has cut, saved and produced again. */
+export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
+  const all = lastOf<FolderRow>()
+  const summary = lastOf<string>()
+  const make = createRows<FolderRow>({
+    key: ({ folder }) => folder,
+    words: ({ folder, partitions }) => `${basename(folder)} ${partitions.join(' ')}`,
+    sorts: [{ id: 'newest', label: 'newest first', compare: null }],
+    markable: false,
+  })
+  const rows = ({ data: { saved }, list }: View): Rows<FolderRow> =>
+    make(
+      all([saved.folders], () => (saved.folders ?? []).map(folderRow)),
+      list,
+    )
+  const read = (): void => services.inBackground((control) => readFolders(control, services))
+  return {
+    id: SAVED_SCREEN,
+    title: 'Saved records',
+    rows,
+    render(view) {
+      const totals = summary([view.data.steps.guide], () => totalsTexts(view.data))
+      return <SavedFolders view={view} rows={rows(view)} totals={totals} read={read} />
+    },
+    actions: [
+      {
+        id: 'saved.open',
+        keys: ['enter', 'right'],
+        label: 'list the partitions of this folder',
+        hint: 'partitions',
+        hintOrder: 10,
+        scope: SAVED_SCREEN,
+        enabled: ({ data, row }) => row !== null && (manifestOf(data, row) !== null || 'this folder cannot be read'),
+        run: ({ control, row }) => control.open(SAVED_FILES_SCREEN, { folder: row ?? '' }),
+      },
+      produceAction(SAVED_SCREEN, services),
+    ],
+  }
+}
+
+interface SavedFoldersProps {
+  readonly view: View
+  readonly rows: Rows<FolderRow>
+  readonly totals: readonly string[]
+  readonly read: () => void
+}
+
+/** Rows that the list of folders keeps, with its titles, details and borders. */
+const LEAST_LIST = 9
+
+function SavedFolders({ view, rows, totals, read }: SavedFoldersProps): ReactElement {
+  const { columns: width, rows: height } = view.body
+  // Each salvage adds to the timeline, whichever program takes it.
+  const events = view.data.steps.guide?.incident.progress.timeline.length
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
+  useEffect(read, [events])
+  const lines = totals.flatMap((text) => sentenceLines(text, panelColumns(width), 'plain', ''))
+  const above = Math.min(lines.length + PANEL_EDGES, height - LEAST_LIST)
+  const hasTotals = above > PANEL_EDGES
+  return (
+    <>
+      {hasTotals && <Panel title="This incident" lines={lines} width={width} height={above} />}
+      <ListPanel
+        title="Saved records"
+        height={hasTotals ? height - above : height}
+        view={view}
+        rows={rows}
+        columns={rows.total === 0 ? [] : COLUMNS}
+        look={LOOK}
+      />
+    </>
+  )
+}
+
+function totalsTexts({ steps: { guide } }: ConsoleData): string[] {
+  if (guide === null) return ['The incident record has not been read yet.']
+  const { progress } = guide.incident
+  return progress.id === null ? ['No incident is recorded.'] : accountSummary({ ...accountOf(progress), folders: [] })
+}
+
+function folderRow(saved: SavedFolder): FolderRow {
+  const files = typeof saved.manifest === 'string' ? [] : saved.manifest.files
+  return {
+    ...saved,
+    partitions: [...new Set(files.map(partitionName))],
+    records: files.reduce((sum, { records }) => sum + records, 0),
+    bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
+  }
+}
+
+/** A cell of a folder that could be read. What another one holds is unknown. */
+function known(text: (row: FolderRow) => string): ListColumn<FolderRow>['cell'] {
+  return (row) => (typeof row.manifest === 'string' ? span('unknown', '?') : text(row))
+}
+
+const COLUMNS: readonly ListColumn<FolderRow>[] = [
+  { title: 'folder', min: 16, want: 28, cut: 'middle', cell: ({ folder }) => basename(folder) },
+  { title: 'partitions', min: 10, want: 10, align: 'right', cell: known(({ partitions }) => count(partitions.length)) },
+  { title: 'records', min: 7, want: 11, align: 'right', cell: known(({ records }) => count(records)) },
+  { title: 'size', min: 9, want: 9, align: 'right', drop: 1, cell: known(({ bytes }) => bytesText(bytes)) },
+  {
+    title: 'state',
+    min: 10,
+    want: 'rest',
+    cell({ manifest, isOfIncident }) {
+      if (typeof manifest === 'string') return span('offline', 'UNREADABLE')
+      if (manifest.missing.length > 0) return span('warning', 'incomplete')
+      return isOfIncident ? span('ok', 'complete') : span('muted', 'earlier')
+    },
+  },
+]
+
+const LOOK: ListLook<ConsoleData, FolderRow> = {
+  empty({ data: { saved } }) {
+    if (saved.folders === null) return 'Reading the folders.'
+    return saved.folders.length === 0 ? 'No records are saved for this cluster.' : 'No folder matches the filter.'
+  },
+  detailRows: () => 3,
+  details(row, { body }): Line[] {
+    if (row === null) return []
+    const { folder, manifest, isOfIncident } = row
+    if (typeof manifest === 'string') return sentenceLines(manifest, body.columns, 'offline')
+    const [missing] = manifest.missing
+    const texts = [
+      `Saved at ${utcText(manifest.takenAt)} in ${folder}`,
+      ...(missing === undefined
+        ? []
+        : [`Records of ${counted(manifest.missing.length, 'replica')} are missing: ${missing.reason}`]),
+      ...(isOfIncident ? [] : ['This folder is not part of this incident: use "salvage produce FOLDER".']),
+    ]
+    return texts.flatMap((text) => sentenceLines(text, body.columns, 'muted'))
+  },
+}
