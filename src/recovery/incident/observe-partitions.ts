@@ -2,25 +2,19 @@ import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../clus
 import {
   byTopicPartition,
   hasRole,
-  knownLeader,
-  lastLeader,
   type PartitionState,
   partitionName,
   sameTopic,
   type TopicPartition,
 } from '../../cluster/snapshot.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
-import { declaredBrokers } from '../missing-brokers/declarations.js'
-import { hasOlderThan, readLog } from '../missing-brokers/held-logs.js'
-import { LEAST_EPOCH } from '../missing-brokers/led-to-read.js'
-import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { seenPartition } from '../missing-brokers/seen-partition.js'
 import { type UnreadDisk, withNewer, withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { byEpoch } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
 import { mergeRanges, within, withoutRanges } from '../planning/ranges.js'
-import { type BrokerDisks, disksIn } from './disks.js'
 import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import { emptiedLeaders, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
 import type { ClusterView } from './view.js'
 
 /** Maximum partitions whose logs the record keeps as a precaution: about 10 MB. Those that are saved come on top. */
@@ -42,23 +36,10 @@ export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): read
   return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
 }
 
-interface Knowledge {
-  readonly disks: (broker: number) => BrokerDisks
-  /** `log`: the replica's log now, if it was read. A broker can lose one directory and keep another. */
-  readonly wasEmptied: (broker: number, partition: TopicPartition, log: ReplicaLog | null) => boolean
-}
-
 /** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
 export function observePartitions(incident: Incident, view: ClusterView): Incident {
   const { remembered, progress } = incident
-  const seenEmpty = seenEmptyIndex(remembered.seenEmpty)
-  const { emptied } = declaredBrokers(remembered.declarations)
-  const knowledge: Knowledge = {
-    disks: disksIn(incident),
-    wasEmptied: (broker, partition, log) =>
-      isSurelyEmpty(seenEmpty(broker, partition)) ||
-      (emptied.has(broker) && (log === null || (log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)))),
-  }
+  const knowledge = knowledgeOf(incident, view)
   const owed: UnreadDisk[] = []
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, view)) {
@@ -120,53 +101,6 @@ function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: Cluster
     add(state)
   }
   return [...all.values()]
-}
-
-/**
- * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
- * operator, a broker's start or Kafka's timer elected it.
- */
-function passedOver(
-  { state: before, logs }: WatchedPartition,
-  now: PartitionState,
-  evidence: PartitionEvidence | undefined,
-  { disks, wasEmptied }: Knowledge,
-): readonly number[] {
-  const leader = now.leader === null ? lastLeader(now) : knownLeader(now.leader)
-  if (before === null || before.leader !== null || leader === null) return []
-  const last = lastLeader(before)
-  const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
-  if (!hasBeenLed) return []
-  const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before, readLog(leader, evidence))
-  const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
-  return rivals.filter((id) => {
-    const seen = logs.find(({ log }) => log.broker === id)
-    // A log that was read while it took writes may have taken more before its broker stopped.
-    const isLedThen =
-      seen !== undefined && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before) && seen.log.logEndOffset > 0
-    return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
-  })
-}
-
-/** The leader or last leader, if it runs with another disk than the one on which it led: that one may have held more. */
-function emptiedLeaders(
-  { state: before, held }: WatchedPartition,
-  state: PartitionState,
-  evidence: PartitionEvidence | undefined,
-  { wasEmptied }: Knowledge,
-): number[] {
-  const log = readLog(knownLeader(state.leader) ?? lastLeader(state) ?? Number.NaN, evidence)
-  if (log === null) return []
-  // With its original disk, a last leader that is up would have been elected at once.
-  const isPassed = state.leader === null && log.logEndOffset === 0 && (state.elr ?? []).every((id) => id === log.broker)
-  // A role was earned by holding what others held, so a log without any older record is not the one that earned it.
-  const hasBegunAgain =
-    before?.leader === null &&
-    hasRole(log.broker, before) &&
-    held.length > 0 &&
-    log.logStartOffset === 0 &&
-    !hasOlderThan(before.leaderEpoch, log)
-  return isPassed || hasBegunAgain || wasEmptied(log.broker, state, log) ? [log.broker] : []
 }
 
 function withLogs(

@@ -1,10 +1,4 @@
-import {
-  byTopicPartition,
-  isCountedOn,
-  lastLeader,
-  partitionName,
-  type TopicPartition,
-} from '../../cluster/snapshot.js'
+import { byTopicPartition, isCountedOn, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { type Declaration, declaredBrokers, isPending } from '../missing-brokers/declarations.js'
 import { withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { mergeRanges } from '../planning/ranges.js'
@@ -186,15 +180,12 @@ function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRea
   const kept = logs
     .filter(({ state, matters }) => matters || names.has(partitionName(state)))
     .map(({ state, log }) => ({ topic: state.topic, partition: state.partition, state, log }))
-  const isEmptyDisk = logs.every(({ log }) => log?.logEndOffset === 0)
+
   const partitions = changed(progress, kept, (watched, { state, log }) => {
-    const unknown = { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
-    if (log === null) return unknown
-    // A last leader's empty log may never have been written to, but a disk without any record may be a replacement.
-    const isUnproven = isEmptyDisk && state.leader === null && lastLeader(state) === broker
+    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
     return {
-      ...(isUnproven ? unknown : withoutUnknown(watched, broker, progress)),
+      ...withoutUnknown(watched, broker, progress),
       state: watched.state ?? state,
       logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk' }],
       held: mergeRanges([...watched.held, ...rangesOf(log)]),
