@@ -101,6 +101,11 @@ export class Oracle {
 
   noteLostState(): void {
     this.#operator += 1
+    // The colleague declares the data of a replaced disk lost, and no record shows what it has copied since.
+    for (const disk of this.world.disks.filter((one) => this.world.fateOf(one) === 'emptied')) {
+      for (const { partition, log } of this.world.replicasOn(disk))
+        for (const id of idsIn(partition, log)) this.#givenAway.delete(id)
+    }
     // To the colleague, the elections so far came before the recovery.
     const led = this.world.partitions.filter(
       (one) => one.registration.current.leader >= 0 && !hasEmptiedLeader(this.world, one),

@@ -20,6 +20,9 @@ const RARE = {
   'only a broker with a failed directory has the newest records': 5002,
   'no broker answers, and a stopped follower is in the ELR': 2624,
   'a broker dies during the last read': 5755,
+  'the only replica returns emptied by itself': 5940,
+  'a broker that must stop at once holds an uncommitted tail': 8800,
+  'a follower of an emptied leader has taken its place': 6973,
 }
 
 test.each(Object.entries(RARE))('the steps recover an incident in which %s', async (_, seed) => {

@@ -26,10 +26,10 @@ interface Wanted {
 }
 
 /**
- * diverged: what another log is known to lack, and what was written to an emptied log. doubtful: also what a leader that
- * was not read may lack above the high watermark. newest: also the precaution below it.
+ * doubtful: what another log is known to lack, what was written to an emptied log, and what a leader that was not read
+ * may lack above the high watermark. newest: also the precaution below it.
  */
-type Extent = 'diverged' | 'doubtful' | 'newest'
+type Extent = 'doubtful' | 'newest'
 
 /**
  * The records that running brokers have to give. `toStop`: only those of a broker that is about to be stopped, and
@@ -39,7 +39,7 @@ export function saveFromBrokers(
   world: World,
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
 ): Draft | null {
-  const extent = toStop?.isUrgent === true ? 'diverged' : 'newest'
+  const extent = toStop?.isUrgent === true ? 'doubtful' : 'newest'
   const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Copy): boolean =>
@@ -117,8 +117,8 @@ function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Ext
     const entries = unsaved.filter(({ copy }) => isSource(copy))
     const replicas = partition.copies.flatMap((copy) => {
       const { diverged = [], doubtful = [] } = entries.find((entry) => entry.copy === copy) ?? {}
-      const tail = extent !== 'diverged' || copy.isRefilled ? doubtful : []
-      const ranges = mergeRanges([...diverged, ...tail, ...(copy === exposed ? newest : [])])
+
+      const ranges = mergeRanges([...diverged, ...doubtful, ...(copy === exposed ? newest : [])])
       return ranges.length === 0 ? [] : [{ broker: copy.broker, ranges }]
     })
     if (replicas.length > 0) wanted.push({ partition, replicas, diverged: entries.flatMap(({ diverged }) => diverged) })

@@ -6,7 +6,7 @@ import { type Declaration, type Declared, declaredBrokers } from './declarations
 import { emptiedLogs, type LooksEmptied, type RecordsOnDisk } from './emptied-or-unwritten.js'
 import { hasOlderThan, readLog } from './held-logs.js'
 import { type BrokerStates, beginning, mayBeLedByEmptied, unavailable } from './led-to-read.js'
-import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
+import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex, surelyEmptyOn } from './seen-empty.js'
 
 /** What was read of partitions that have a leader. */
 export interface LedReading {
@@ -73,6 +73,9 @@ export function ledFindings(
 ): LedFindings {
   if (suspects.length === 0) return NOTHING_LED
   const declared = declaredBrokers(declarations)
+  // A broker that was seen with an emptied log is stopped at once, so no one is asked to declare it.
+  const seenEmptied = seen.filter(({ broker }) => surelyEmptyOn(broker, seen).length > 0).map(({ broker }) => broker)
+  const emptiedBrokers = new Set([...declared.emptied, ...seenEmptied])
   const known: Known = {
     logOf: seenEmptyIndex(seen),
     hasNothing: replicasWithNothing(seen),
@@ -92,7 +95,7 @@ export function ledFindings(
     if (leader === null || whole.length === 0) continue
     const log = readLog(leader, evidence)
     const found = kindOf(evidence, leader, log, known, brokers)
-    const kind = found === 'maybeEmptied' ? asDeclared(state, leader, log, declared) : found
+    const kind = found === 'maybeEmptied' ? asDeclared(state, leader, log, declared, emptiedBrokers) : found
     if (kind === 'well') continue
     if (kind === 'emptied') {
       const entry = emptied.get(leader) ?? newFound()
@@ -185,8 +188,10 @@ function asDeclared(
   leader: number,
   log: ReplicaLog | null,
   { emptied, explained }: Declared,
+  emptiedBrokers: ReadonlySet<number>,
 ): 'emptied' | 'well' | 'maybeEmptied' {
-  if (!replicas.some((id) => emptied.has(id))) return isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
+  if (!replicas.some((id) => emptiedBrokers.has(id)))
+    return isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
   const signs = [emptied.has(leader), isr.length === 1, log !== null && !isEmptyLog(log)]
   return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
 }
