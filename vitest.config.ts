@@ -74,6 +74,8 @@ export default defineConfig({
           chaiConfig,
           globalSetup: ['test/build.ts'],
           include: ['test/**/*.long.test.ts'],
+          isolate: false,
+          setupFiles: ['test/restore-environment.ts'],
           experimental: TRANSFORM_CACHE,
           // Each waits for programs most of the time.
           maxWorkers: 3,

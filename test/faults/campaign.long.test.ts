@@ -1,11 +1,17 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
-import { expect, test, vi } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { runs } from '../runs.js'
 import { anyNight, type BadNight } from './bad-night.js'
 import { spendNight } from './campaign.js'
 
+// Files share a process: neither this one nor the next one keeps modules of the other.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => {
+  vi.doUnmock('node:net')
+  vi.resetModules()
+})
 vi.mock('node:net', async (original) => ({
   ...(await original<object>()),
   ...(await import('./memory-network.js')).memoryNet,

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises'
-import { expect, test, vi } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { AlterPartitionReassignments } from '../../src/protocol/rpc/alter-partition-reassignments.js'
 import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
 import { DescribeCluster } from '../../src/protocol/rpc/describe-cluster.js'
@@ -15,6 +15,12 @@ import { ACTED_ON, expectNothingActedOn, HOSTILE_TEXT, TOPIC } from './hostile-n
 // Issue 6, 7: what a cluster calls its topics, racks, directories, hosts and itself, and what its brokers say of errors, is shown escaped: by every command, as text and
 // as JSON, and by the console. The simulator's own bytes are changed on their way out and in: its checks would not let such names be.
 
+// Files share a process: neither this one nor the next one keeps modules of the other.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => {
+  vi.doUnmock('../../src/simulator/server/request-header.js')
+  vi.resetModules()
+})
 vi.mock('../../src/simulator/server/request-header.js', async (original) =>
   (await import('./hostile-names.js')).onHostileWire(await original()),
 )
