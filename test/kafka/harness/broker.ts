@@ -66,6 +66,8 @@ export class TestBroker {
   /** Starts it and waits. */
   async start(options: StartOptions = {}): Promise<void> {
     await this.launch(options)
+    // What Kafka does with an emptied broker depends on 50 ms of its start (emptied-leader.ts), so it must not be starved.
+    if (options.format) this.process.prefer()
     await this.untilStarted(options)
   }
 

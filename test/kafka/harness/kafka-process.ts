@@ -129,6 +129,11 @@ export class KafkaProcess {
       return { done: null }
     })
     if (outcome !== null) throw new Error(`${name} ended with ${outcome} instead of starting:\n${await this.logTail()}`)
+    this.prefer()
+  }
+
+  /** Lets it run before the other processes of the machine. */
+  prefer(): void {
     if (this.#running !== null) preferProcess(this.#running.pid)
   }
 
