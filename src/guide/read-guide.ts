@@ -8,7 +8,7 @@ import { readMoveTargets } from '../recovery/apply/move-replicas.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
 import { WATCH_LIMIT } from '../recovery/incident/observe-partitions.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../recovery/incident/record.js'
-import { isOpen, update } from '../recovery/incident/update.js'
+import { isOpen, observing, update } from '../recovery/incident/update.js'
 import type { ClusterView } from '../recovery/incident/view.js'
 import type { WellLed } from '../recovery/live/read-led-logs.js'
 import type { Alarm } from '../recovery/missing-brokers/alarm.js'
@@ -127,8 +127,8 @@ export async function guideOf(
   trouble: string | null = null,
 ): Promise<Guide> {
   const at = view.snapshot.readAt
-  const observed: IncidentEvent = { type: 'observed', view, servers: ports.servers, at }
-  const incident = update(before, observed)
+  const observed = { type: 'observed', view, servers: ports.servers, at } satisfies IncidentEvent
+  const incident = await runInSlices(observing(before, observed), sharedSlices)
   const advise = (from: ClusterView): Promise<Advice> => runInSlices(advising(from, incident), sharedSlices)
   const troubled = async (problem: string): Promise<Guide> => {
     const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`

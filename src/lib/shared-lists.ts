@@ -47,3 +47,10 @@ function shared<Key, T>(lists: Map<Key, readonly T[]>, key: Key, list: readonly 
 
 /** Lists of broker ids, for the whole process. */
 export const brokerLists = new SharedLists<number>((id) => id)
+
+export const NONE: readonly never[] = []
+
+/** For a list that is kept for each partition: all empty ones are one, and others have no room to grow. */
+export function orNone<T>(list: readonly T[]): readonly T[] {
+  return list.length === 0 ? NONE : list.slice()
+}

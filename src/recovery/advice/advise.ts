@@ -9,7 +9,7 @@ import { after, afterStop } from './forecast.js'
 import { nextDrafts } from './rules.js'
 import { type Action, type Advice, type ChangedDisk, type Draft, type Step, stepKey } from './step.js'
 import { stepWords } from './text.js'
-import { type Case, type World, worldOf } from './world.js'
+import { type Case, describing, STRIDE, type World, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 8
@@ -40,9 +40,6 @@ const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
   'produce',
 ])
 
-/** Partitions between two points at which the caller may pause. */
-const STRIDE = 256
-
 /**
  * The steps from the present state to a healthy cluster. Pure. `incident`: the record after this view was observed.
  * It yields where a caller can pause, because a large outage takes seconds and the console must answer keys meanwhile.
@@ -53,7 +50,7 @@ export function* advising(view: ClusterView, incident: Incident): Generator<void
   const usedIds = new Set(done.map(({ id }) => id))
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
-  let world = worldOf(view, incident, skippedKeys(incident))
+  let world = yield* describing(view, incident, skippedKeys(incident))
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
     yield* examining(world)
@@ -65,6 +62,7 @@ export function* advising(view: ClusterView, incident: Incident): Generator<void
       const id = freeId(draft.action, usedIds)
       usedIds.add(id)
       steps.push(stepOf(draft, id, state, failed.has(id)))
+      yield
       world = after(world, draft)
     }
   }

@@ -1,5 +1,7 @@
 import type { ReplicaLog } from '../../cluster/replica-log.js'
+import { sameEpochs } from '../../cluster/same-reads.js'
 import { hasRole, lastLeader, type PartitionState } from '../../cluster/snapshot.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
 import { winnerOfReturn } from '../missing-brokers/return-effect.js'
 import { byEpoch, lossOf } from '../planning/loss.js'
@@ -31,7 +33,7 @@ export function offlineFindings(partition: Case): Findings {
   const { state, copies, isWatched } = partition
   const contest = contestOf(partition)
   const { live, best, touched, returning, mayLead } = contest
-  const unsaved = copies.flatMap((copy) => unsavedOn(copy, partition, contest) ?? [])
+  const unsaved = copies.map((copy) => unsavedOn(copy, partition, contest)).filter((entry) => entry !== null)
   const isAwaited = (copy: Copy): boolean => {
     // A role lets Kafka elect it cleanly, and producers may have written to it since it was read.
     if (hasRole(copy.broker, state) && !copy.isSuspect && victimsOf(copy, contest).length === 0) return true
@@ -59,13 +61,13 @@ function contestOf({ state, copies }: Case): Contest {
   const [first = null] = order
   const away = copies.filter(({ access, returns }) => access === 'away' && returns)
   const isLive = (broker: number): boolean => copies.some((copy) => copy.broker === broker && copy.access !== 'away')
-  const copyOf = (winner: PredictedWinner): Copy[] =>
-    copies.filter(({ broker }) => winner.kind === 'broker' && broker === winner.broker)
+  const copyOf = (winner: PredictedWinner): Copy | null =>
+    winner.kind === 'broker' ? (copies.find(({ broker }) => broker === winner.broker) ?? null) : null
   const leadersAfter = (copy: Copy): Copy[] => {
     const winners = (['clean', 'unclean'] as const).map((stop) =>
       winnerOfReturn(state, { broker: copy.broker, stop }, isLive, 'touch'),
     )
-    return winners.some(({ kind }) => kind === 'unknown') ? [copy] : [...new Set(winners.flatMap(copyOf))]
+    return winners.some(({ kind }) => kind === 'unknown') ? [copy] : distinct(winners.map(copyOf))
   }
   const touched = copyOf(predictedWinner(state, state.replicas, isLive, 'touch'))
   const returning = new Map(away.map((copy) => [copy, leadersAfter(copy)]))
@@ -74,13 +76,19 @@ function contestOf({ state, copies }: Case): Contest {
     best: first !== null && live?.log != null && !lacks(live.log, first) ? live : first,
     returning,
     unread: away.filter((copy) => copy.log === null && mayHold(copy)),
-    touched: touched[0] ?? null,
-    mayLead: [...new Set([...touched, ...[...returning.values()].flat()])],
+    touched,
+    mayLead: distinct([touched].concat(...returning.values())),
   }
+}
+
+/** Each once, in the order of first mention. For lists this short it is several times faster than a Set. */
+function distinct(copies: readonly (Copy | null)[]): Copy[] {
+  return copies.filter((copy, index): copy is Copy => copy !== null && copies.indexOf(copy) === index)
 }
 
 function lacks(log: ReplicaLog, other: Copy): boolean {
   if (other.log === null) return false
+  if (other.log.logEndOffset <= log.logEndOffset && sameEpochs(log.epochs, other.log.epochs)) return false
   const isComparable = log.epochs.length > 0 && other.log.epochs.length > 0
   return isComparable ? missingFrom(log, rangesOf(other.log)).length > 0 : other.log.logEndOffset > log.logEndOffset
 }
@@ -89,19 +97,20 @@ function isLiveEqual({ access, log }: Copy, best: Copy): boolean {
   return access === 'live' && log !== null && !lacks(log, best)
 }
 
+type Known = Copy & { readonly log: ReplicaLog }
+
 /** Replicas whose logs are known, the best first. A refilled log has the newest epoch, and the fewest records. */
 function ranked(state: PartitionState, copies: readonly Copy[]): Copy[] {
-  const known = copies.flatMap((copy) => (copy.log !== null && copy.returns ? [{ copy, log: copy.log }] : []))
+  const known = copies.filter((copy): copy is Known => copy.log !== null && copy.returns)
   const beganAgain = (log: ReplicaLog): boolean =>
     log.logStartOffset === 0 &&
     known.some(({ log: other }) => {
       const [first, last] = [log.epochs[0]?.epoch, other.epochs.at(-1)?.epoch]
       return first !== undefined && last !== undefined && last < first && other.logEndOffset > log.logEndOffset
     })
-  const tier = ({ copy, log }: (typeof known)[number]): number =>
-    isEmptyLog(log) ? 2 : copy.isRefilled || beganAgain(log) ? 1 : 0
+  const tier = ({ isRefilled, log }: Known): number => (isEmptyLog(log) ? 2 : isRefilled || beganAgain(log) ? 1 : 0)
   const order = rankOrder(state, 'rank')
-  return [...known].sort((a, b) => tier(a) - tier(b) || order(a.log, b.log)).map(({ copy }) => copy)
+  return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))
 }
 
 /** Unread replicas that may still have the partition's history. */
@@ -131,17 +140,23 @@ function mayLeadUnread(state: PartitionState, { mayLead, unread }: Contest): boo
 function possibleLeaders(contest: Contest): ReplicaLog[] {
   const { best, live, mayLead } = contest
   const harmless = mayLead.filter((copy) => victimsOf(copy, contest).length === 0)
-  return [...new Set([best, live, ...harmless])].flatMap((copy) => copy?.log ?? [])
+  return distinct([best, live, ...harmless])
+    .map(({ log }) => log)
+    .filter((log) => log !== null)
 }
 
 function unsavedOn(copy: Copy, { state, copies, secured }: Case, contest: Contest): Unsaved | null {
   const { held, returns, fate, source } = copy
   if (held === null) return null
-  const cutBy = (leaders: readonly ReplicaLog[]): LostRange[] =>
-    leaders.flatMap((log) => (log.broker === copy.broker ? [] : lossOf(log, held).ranges))
+  const cutBy = (leaders: readonly ReplicaLog[]): readonly LostRange[] =>
+    leaders.reduce<readonly LostRange[]>(
+      (cut, log) => (log.broker === copy.broker ? cut : cut.concat(lossOf(log, held).ranges)),
+      NONE,
+    )
   const unsaved = (lost: readonly LostRange[], tail: readonly LostRange[] = []): Unsaved | null => {
-    const diverged = withoutRanges(mergeRanges(lost), secured)
-    const doubtful = withoutRanges(tail, [...secured, ...diverged])
+    if (lost.length + tail.length === 0) return null
+    const diverged = orNone(withoutRanges(mergeRanges(lost), secured))
+    const doubtful = orNone(withoutRanges(tail, secured.concat(diverged)))
     return diverged.length + doubtful.length === 0 ? null : { copy, diverged, doubtful }
   }
   const leaders = possibleLeaders(contest)
@@ -163,7 +178,7 @@ function startEffect(copy: Copy, { state, copies }: Case, contest: Contest, unsa
   const last = lastLeader(state)
   // The last leader is elected as soon as the ELR is empty, which the start of any other broker can bring about.
   const leadersSoon = copy.broker === last ? [...leaders, copy] : leaders
-  const victims = new Set(leadersSoon.flatMap((leader) => victimsOf(leader, contest)))
+  const victims = distinct(([] as Copy[]).concat(...leadersSoon.map((leader) => victimsOf(leader, contest))))
   const isSuspect = leadersSoon.some((leader) => leader.isSuspect)
   const silent = copies.filter((other) => other.access === 'silent' && (isSuspect || leaders.includes(other)))
   // Live replicas, and the started one, follow the new leader at once.
@@ -179,10 +194,10 @@ function startEffect(copy: Copy, { state, copies }: Case, contest: Contest, unsa
     broker: copy.broker,
     risks: [
       ...silent.map((other) => risk('silent', other)),
-      ...[...victims].map((victim) => risk(victim.access === 'away' ? 'waitsFor' : 'wipes', victim)),
-      ...unsaved.flatMap(({ copy: other }) =>
-        follows(other) ? [risk(other.source === null ? 'unreadDisk' : 'unsaved', other)] : [],
-      ),
+      ...victims.map((victim) => risk(victim.access === 'away' ? 'waitsFor' : 'wipes', victim)),
+      ...unsaved
+        .filter(({ copy: other }) => follows(other))
+        .map(({ copy: other }) => risk(other.source === null ? 'unreadDisk' : 'unsaved', other)),
     ],
     leader: leaders[0]?.broker ?? null,
     passes: passed.some(({ broker }) => broker === last) ? 'last' : passed.length > 0 ? 'other' : null,

@@ -1,4 +1,7 @@
-import type { Findings } from './finding.js'
+import { orNone } from '../../lib/shared-lists.js'
+import type { LostRange } from '../planning/plan.js'
+import { SharedParts } from '../planning/shared-parts.js'
+import type { Findings, StartEffect } from './finding.js'
 import { ledFindings } from './findings-led.js'
 import { offlineFindings } from './findings-offline.js'
 import type { Case } from './world.js'
@@ -7,7 +10,38 @@ const cache = new WeakMap<Case, Findings>()
 
 /** Worked out once for each case: a forecast keeps the cases that a step does not change. */
 export function findingsOf(partition: Case): Findings {
-  const findings = cache.get(partition) ?? (partition.state.leader === null ? offlineFindings : ledFindings)(partition)
+  const known = cache.get(partition)
+  if (known !== undefined) return known
+  const findings = sharingParts((partition.state.leader === null ? offlineFindings : ledFindings)(partition))
   cache.set(partition, findings)
   return findings
+}
+
+/** The case after more of its offsets are saved. Saving affects findings only through what is unsaved. */
+export function withSecured(partition: Case, ranges: readonly LostRange[]): Case {
+  const secured = { ...partition, secured: partition.secured.concat(ranges) }
+  const known = cache.get(partition)
+  if (known?.unsaved.length === 0) cache.set(secured, known)
+  return secured
+}
+
+const effects = new SharedParts<StartEffect>()
+
+/** Findings are kept for every offline partition, and most of their lists are empty or alike. */
+function sharingParts({ candidate, awaited, dangers, unsaved, exposed, starts, blindLeader }: Findings): Findings {
+  return {
+    candidate,
+    awaited: orNone(awaited),
+    dangers: orNone(dangers),
+    unsaved: orNone(unsaved),
+    exposed: orNone(exposed),
+    starts: effects.list(starts.map(sharedEffect)),
+    blindLeader,
+  }
+}
+
+function sharedEffect(effect: StartEffect): StartEffect {
+  let key = `${effect.broker} ${effect.leader} ${effect.passes}`
+  for (const { code, holder } of effect.risks) key += ` ${code} ${holder}`
+  return effects.of(key, () => effect)
 }

@@ -1,6 +1,9 @@
+import { PartitionMap } from '../../cluster/partition-map.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { brokerLists, NONE } from '../../lib/shared-lists.js'
 import { winnerOfReturn } from '../missing-brokers/return-effect.js'
-import { type Draft, stepKey } from './step.js'
+import { withSecured } from './findings.js'
+import { type Draft, stepKey, type WantedRecords } from './step.js'
 import type { Case, Copy, Host, World } from './world.js'
 
 /**
@@ -16,10 +19,11 @@ export function after(before: World, { action, partitions }: Draft): World {
     case 'start':
       return afterStart(world, action.broker)
     case 'save': {
-      const wanted = new Map(action.records.map((records) => [partitionName(records), records.replicas]))
+      const wanted = new PartitionMap<WantedRecords>()
+      for (const records of action.records) wanted.set(records, records)
       const cases = world.cases.map((partition) => {
-        const saved = wanted.get(partitionName(partition.state))?.flatMap(({ ranges }) => ranges)
-        return saved === undefined ? partition : { ...partition, secured: [...partition.secured, ...saved] }
+        const replicas = wanted.get(partition.state)?.replicas ?? NONE
+        return replicas.reduce((saved, { ranges }) => withSecured(saved, ranges), partition)
       })
       return { ...world, cases, expectedCut: world.expectedCut + action.offsets }
     }
@@ -80,11 +84,11 @@ function ledBy(partition: Case, leader: number): Case {
   const { log = null } = copies.find(({ broker }) => broker === leader) ?? {}
   const following = copies.map((copy): Copy => {
     if (copy.access !== 'live') return copy
-    const own = log === null ? null : { ...log, broker: copy.broker }
+    const own = log === null || log.broker === copy.broker ? log : { ...log, broker: copy.broker }
     return { ...copy, log: own, held: own, isRefilled: false, isSuspect: false }
   })
-  const isr = copies.filter(({ access }) => access === 'live').map(({ broker }) => broker)
-  const led = { ...state, leader, leaderEpoch: state.leaderEpoch + 1, isr, elr: [], lastKnownElr: [] }
+  const isr = brokerLists.of(copies.filter(({ access }) => access === 'live').map(({ broker }) => broker))
+  const led = { ...state, leader, leaderEpoch: state.leaderEpoch + 1, isr, elr: NONE, lastKnownElr: NONE }
   return { ...partition, state: led, copies: following, evidence: null, isDoubtful: false }
 }
 
@@ -172,7 +176,7 @@ function afterStart(world: World, broker: number): World {
     const online = {
       ...back,
       evidence: null,
-      state: { ...state, offlineReplicas: state.offlineReplicas.filter((id) => id !== broker) },
+      state: { ...state, offlineReplicas: brokerLists.of(state.offlineReplicas.filter((id) => id !== broker)) },
     }
     if (typeof state.leader === 'number') return ledBy(online, state.leader)
     const isLive = (id: number): boolean => copies.some((copy) => copy.broker === id && copy.access !== 'away')

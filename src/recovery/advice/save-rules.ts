@@ -1,3 +1,4 @@
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { rangesOf } from '../incident/observe-partitions.js'
 import { byEpoch, distinctOffsets } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
@@ -50,7 +51,7 @@ export function saveFromBrokers(
   // Reading a broker with a failed directory is a risk, so it gives only what no other broker has.
   const healthy = wantedOf(false)
   if (healthy.length > 0) return saveDraft(healthy, null, [])
-  const failing = wantedOf(true)
+  const failing = [...world.hosts.keys()].some(isFailing) ? wantedOf(true) : []
   if (failing.length === 0) return null
   const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
   brokers.sort((a, b) => a - b)
@@ -115,13 +116,17 @@ function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Ext
     if (unsaved.length === 0 && exposed === undefined) continue
     const newest = exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount)
     const entries = unsaved.filter(({ copy }) => isSource(copy))
-    const replicas = partition.copies.flatMap((copy) => {
-      const { diverged = [], doubtful = [] } = entries.find((entry) => entry.copy === copy) ?? {}
-
-      const ranges = mergeRanges([...diverged, ...doubtful, ...(copy === exposed ? newest : [])])
-      return ranges.length === 0 ? [] : [{ broker: copy.broker, ranges }]
-    })
-    if (replicas.length > 0) wanted.push({ partition, replicas, diverged: entries.flatMap(({ diverged }) => diverged) })
+    if (entries.length + newest.length === 0) continue
+    const replicas: WantedRecords['replicas'][number][] = []
+    let diverged: readonly LostRange[] = NONE
+    for (const copy of partition.copies) {
+      const entry = entries.find((candidate) => candidate.copy === copy)
+      const own: readonly LostRange[] = entry?.diverged ?? NONE
+      const ranges = mergeRanges(own.concat(entry?.doubtful ?? NONE, copy === exposed ? newest : NONE))
+      if (ranges.length > 0) replicas.push({ broker: copy.broker, ranges })
+      if (own.length > 0) diverged = diverged.concat(own)
+    }
+    if (replicas.length > 0) wanted.push({ partition, replicas: orNone(replicas), diverged })
   }
   return wanted
 }

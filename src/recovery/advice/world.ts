@@ -1,12 +1,8 @@
+import { PartitionMap } from '../../cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
-import {
-  type BrokerState,
-  byTopicPartition,
-  isCountedOn,
-  type PartitionState,
-  partitionName,
-} from '../../cluster/snapshot.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
+import { type BrokerState, isCountedOn, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { runAtOnce } from '../../lib/slices.js'
 import { type BrokerDisks, disksIn, type Fate } from '../incident/disks.js'
 import type { Incident, Progress, WatchedPartition } from '../incident/record.js'
 import type { ClusterView } from '../incident/view.js'
@@ -82,7 +78,19 @@ export interface World {
   readonly isForecast: boolean
 }
 
+/** Partitions between two points at which the caller may pause. */
+export const STRIDE = 128
+
 export function worldOf(view: ClusterView, incident: Incident, settled: ReadonlySet<string>): World {
+  return runAtOnce(describing(view, incident, settled))
+}
+
+/** `worldOf`, yielding where a caller can pause. */
+export function* describing(
+  view: ClusterView,
+  incident: Incident,
+  settled: ReadonlySet<string>,
+): Generator<void, World> {
   const { snapshot, alarms, doubts } = view
   const { remembered, progress } = incident
   const disks = disksIn(incident)
@@ -108,15 +116,16 @@ export function worldOf(view: ClusterView, incident: Incident, settled: Readonly
     leadsEmpty: namesOf(alarms.filter(({ code }) => code === 'emptyLogLeads')),
     doubtful: namesOf(doubts.filter(({ why }) => why !== 'unread')),
   }
-  const watched = new Map(progress.partitions.map((partition) => [partitionName(partition), partition]))
-  const states = new Set(snapshot.partitions.filter(({ leader }) => leader === null))
-  for (const partition of [...progress.partitions, ...[...unread, ...doubts].flatMap(({ partitions }) => partitions)]) {
-    const state = findPartition(snapshot.partitions, partition)
-    if (state !== undefined) states.add(state)
+  const watched = new PartitionMap<WatchedPartition>()
+  for (const partition of progress.partitions) watched.set(partition, partition)
+  const named = new PartitionMap<true>()
+  for (const { partitions } of [...unread, ...doubts]) for (const partition of partitions) named.set(partition, true)
+  const cases: Case[] = []
+  for (const state of snapshot.partitions) {
+    const known = watched.get(state)
+    if (state.leader !== null && known === undefined && named.get(state) === undefined) continue
+    if (cases.push(caseOf(state, known, facts)) % STRIDE === 0) yield
   }
-  const cases = [...states]
-    .sort(byTopicPartition)
-    .map((state) => caseOf(state, watched.get(partitionName(state)), facts))
   const { declared } = facts
   return {
     view,
@@ -143,17 +152,16 @@ interface Facts {
   readonly doubtful: ReadonlySet<string>
 }
 
-const NOTHING: readonly LostRange[] = []
-
 function caseOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Case {
   const name = partitionName(state)
   const evidence = facts.view.logs.get(name) ?? null
   const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? []
+  const givenUp = watched?.givenUp ?? NONE
   const copies = holdersOf(state, watched).map((broker) => copyOf(broker, state, name, evidence, watched, facts))
   return {
     state,
     copies,
-    secured: watched === undefined ? NOTHING : [...watched.givenUp, ...saved.flatMap(({ ranges }) => ranges)],
+    secured: saved.length === 0 ? givenUp : givenUp.concat(...saved.map(({ ranges }) => ranges)),
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
     isWatched: watched !== undefined,
@@ -207,7 +215,7 @@ function copyOf(
       isAway &&
       fate !== 'lost' &&
       !isOnDisk &&
-      (facts.owed.has(`${broker} ${name}`) || (isRefilled && seen?.isGrowing === true)),
+      ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (isRefilled && seen?.isGrowing === true)),
   }
 }
 

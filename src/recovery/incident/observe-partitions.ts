@@ -1,4 +1,5 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
+import { sameRead, sameState } from '../../cluster/same-reads.js'
 import {
   byTopicPartition,
   hasRole,
@@ -7,6 +8,7 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../cluster/snapshot.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
 import { seenPartition } from '../missing-brokers/seen-partition.js'
 import { type UnreadDisk, withNewer, withoutPartitions } from '../missing-brokers/unread-disks.js'
@@ -21,8 +23,19 @@ import type { ClusterView } from './view.js'
 export const WATCH_LIMIT = 10_000
 
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
-  const none = { logs: [], held: [], cut: [], saved: [], givenUp: [], produced: [], unknownOn: [] }
-  return { topic, partition, state: null, ...none, producedRecords: 0 }
+  return {
+    topic,
+    partition,
+    state: null,
+    logs: NONE,
+    held: NONE,
+    cut: NONE,
+    saved: NONE,
+    givenUp: NONE,
+    produced: NONE,
+    producedRecords: 0,
+    unknownOn: NONE,
+  }
 }
 
 /** The offsets of a log whose leader epochs are known. */
@@ -36,13 +49,17 @@ export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): read
   return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
 }
 
+/** Partitions between two points at which the caller may pause. */
+const STRIDE = 64
+
 /** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
-export function observePartitions(incident: Incident, view: ClusterView): Incident {
+export function* observingPartitions(incident: Incident, view: ClusterView): Generator<void, Incident> {
   const { remembered, progress } = incident
   const knowledge = knowledgeOf(incident, view)
   const owed: UnreadDisk[] = []
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, view)) {
+    if (watched.size % STRIDE === 0) yield
     const state = findPartition(view.snapshot.partitions, before)
     // Without permission a topic is not listed, and its account must not vanish for that.
     if (state === undefined) {
@@ -50,15 +67,19 @@ export function observePartitions(incident: Incident, view: ClusterView): Incide
       continue
     }
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
-    const evidence = view.logs.get(partitionName(state))
+    const name = partitionName(state)
+    const evidence = view.logs.get(name)
     const passed = passedOver(kept, state, evidence, knowledge)
     for (const broker of passed) {
       if (kept.state !== null) owed.push({ broker, report: null, partitions: [seenPartition(kept.state)] })
     }
     const emptiedOnes = emptiedLeaders(kept, state, evidence, knowledge)
-    const unknownOn = [...new Set([...kept.unknownOn, ...passed, ...emptiedOnes])].sort((a, b) => a - b)
-    const after = withLogs({ ...kept, unknownOn }, state, evidence, knowledge)
-    if (after.logs.length > 0 || state.leader === null || hasAccount(after)) watched.set(partitionName(state), after)
+    const unknown = kept.unknownOn.concat(passed, emptiedOnes)
+    const noted = unknown.length === 0 ? kept : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
+    const after = withLogs(noted, state, evidence, knowledge)
+    if (after.logs.length > 0 || state.leader === null || hasAccount(after)) {
+      watched.set(name, isAsBefore(kept, after) ? kept : after)
+    }
   }
   const isNoted = new Set(
     remembered.unreadDisks.flatMap(({ broker, partitions }) =>
@@ -77,6 +98,33 @@ export function observePartitions(incident: Incident, view: ClusterView): Incide
     remembered: { ...remembered, unreadDisks },
     progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
   }
+}
+
+/** Whether `withLogs` has changed nothing. The object of before then stays, and the record is seen to be the same at once. */
+function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean {
+  return (
+    (before.state === null || after.state === null
+      ? before.state === after.state
+      : sameState(before.state, after.state)) &&
+    sameLists(before.logs, after.logs, isSameSeen) &&
+    sameLists(before.held, after.held, isSameRange) &&
+    sameLists(before.cut, after.cut, isSameRange) &&
+    sameLists(before.produced, after.produced, isSameRange) &&
+    sameLists(before.unknownOn, after.unknownOn, Object.is)
+  )
+}
+
+function sameLists<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
+  return a.length === b.length && a.every((member, index) => isSame(member, b[index] as T))
+}
+
+function isSameRange(a: LostRange, b: LostRange): boolean {
+  return a.from === b.from && a.to === b.to && a.epoch === b.epoch
+}
+
+function isSameSeen(a: SeenLog, b: SeenLog): boolean {
+  const isSameRead = a.leaderEpoch === b.leaderEpoch && a.source === b.source && sameRead(a.log, b.log)
+  return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
 function hasAccount({ cut, saved, unknownOn }: WatchedPartition): boolean {
@@ -110,32 +158,26 @@ function withLogs(
   knowledge: Knowledge,
 ): WatchedPartition {
   const { wasEmptied } = knowledge
-  const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
+  const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
   const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), watched, state)
-  const logs = state.replicas.flatMap((broker): SeenLog[] => {
+  const logs = state.replicas.map((broker): SeenLog | undefined => {
     const before = earlier(broker)
     const log = read.find((candidate) => candidate.broker === broker)
-    if (log === undefined) return before === undefined ? [] : [before]
+    if (log === undefined) return before
     const grew = before?.leaderEpoch === state.leaderEpoch && log.logEndOffset > before.log.logEndOffset
     const isGrowing =
       state.leader !== null && (grew || (before?.isGrowing === true && before.leaderEpoch === state.leaderEpoch))
     const shrunk =
       state.leader === null ? hasShrunk(log, before, watched, state) : hasLeaderShrunk && state.isr.includes(broker)
-    return [
-      {
-        log,
-        leaderEpoch: state.leaderEpoch,
-        source: 'broker',
-        ...(isGrowing ? { isGrowing } : {}),
-        ...(shrunk ? { hasShrunk: true } : {}),
-      },
-    ]
+    const seen: SeenLog = { log, leaderEpoch: state.leaderEpoch, source: 'broker' }
+    if (!isGrowing && !shrunk) return seen
+    return { ...seen, ...(isGrowing ? { isGrowing } : {}), ...(shrunk ? { hasShrunk: true } : {}) }
   })
   // A reassignment takes a broker out of the partition, and leaves the records on its disk.
   const former = watched.logs.filter(({ log, source }) => source === 'disk' && !state.replicas.includes(log.broker))
-  const held = mergeRanges([...watched.held, ...read.flatMap(rangesOf)])
+  const held = mergeRanges(watched.held.concat(...read.map(rangesOf)))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
   const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
@@ -151,12 +193,12 @@ function withLogs(
     ...watched,
     // Without logs the epoch stays, so that they are read next time.
     state: evidence === undefined && watched.logs.length === 0 && state.leader !== null ? watched.state : state,
-    logs: isSettled ? former : [...logs, ...former],
+    logs: isSettled ? orNone(former) : logs.filter((seen) => seen !== undefined).concat(former),
     held: isSettled ? cut : held,
     cut,
     // The next election may cut what was produced.
-    produced: state.leader === null ? [] : watched.produced,
-    unknownOn: watched.unknownOn.filter((broker) => !isFirstWholeRead(broker)),
+    produced: state.leader === null ? NONE : watched.produced,
+    unknownOn: orNone(watched.unknownOn.filter((broker) => !isFirstWholeRead(broker))),
   }
 }
 
@@ -174,6 +216,7 @@ function hasShrunk(
 ): boolean {
   if (before === undefined || !hasRole(log.broker, state)) return false
   if (before.hasShrunk === true) return true
+  if (before.log === log) return false
   const committed = within(rangesOf(before.log), 0, before.log.highWatermark ?? before.log.logEndOffset)
   return withoutRanges(missingFrom(log, committed), [...givenUp, ...saved.flatMap(({ ranges }) => ranges)]).length > 0
 }

@@ -1,6 +1,9 @@
 import { z } from 'zod'
 import type { ReplicaLog } from '../../cluster/replica-log.js'
 import type { Broker, PartitionState } from '../../cluster/snapshot.js'
+import { chunks } from '../../lib/groups.js'
+import { brokerLists, orNone } from '../../lib/shared-lists.js'
+import { runAtOnce } from '../../lib/slices.js'
 import type { Stored } from '../files/node-cluster-store.js'
 import {
   type FailedDir,
@@ -131,21 +134,103 @@ const progressFields = {
 
 const contents = z.object({ format: z.literal(PROGRESS_FORMAT), clusterId: z.string(), ...progressFields })
 
+/** A line is made, parsed and dropped as one: the text of a large record takes more memory than the record. */
+const PARTITIONS_IN_A_LINE = 50
+const LAST_LINE = ']}'
+const NEWLINE = 0x0a
+
+/** One JSON object, whose partitions come last and on lines of their own. */
+export function* progressLines(clusterId: string, { partitions, ...rest }: Progress): Generator<string> {
+  const head = JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...rest, partitions: [] })
+  yield head.slice(0, -LAST_LINE.length)
+  let separator = '\n'
+  for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
+    yield separator + JSON.stringify(some).slice(1, -1)
+    separator = ',\n'
+  }
+  yield `\n${LAST_LINE}\n`
+}
+
 export function progressText(clusterId: string, progress: Progress): string {
-  return `${JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...progress })}\n`
+  return [...progressLines(clusterId, progress)].join('')
 }
 
 /** Null: some part of the file cannot be understood. The rest is not returned, since it would look complete. */
 export function progressOf(bytes: Uint8Array): Stored<Progress> | null {
-  const parsed = contents.safeParse(jsonOrNull(bytes))
+  return runAtOnce(parsingProgress(bytes))
+}
+
+/** `progressOf`, yielding where a caller can pause. */
+export function* parsingProgress(bytes: Uint8Array): Generator<void, Stored<Progress> | null> {
+  return (yield* parsingLines(bytes)) ?? storedOf(jsonOrNull(new TextDecoder().decode(bytes)))
+}
+
+/** Null: it is damaged, or not laid out as `progressLines` does it. */
+function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | null> {
+  const decoder = new TextDecoder()
+  let start = 0
+  const nextLine = (): string => {
+    const end = bytes.indexOf(NEWLINE, start)
+    const line = end === -1 ? '' : decoder.decode(bytes.subarray(start, end))
+    start = end === -1 ? bytes.length : end + 1
+    return line
+  }
+  const first = nextLine()
+  const head = first.endsWith(',"partitions":[') ? storedOf(jsonOrNull(first + LAST_LINE)) : null
+  if (head === null) return null
+  const partitions: WatchedPartition[] = []
+  for (let goesOn = true; goesOn; ) {
+    const line = nextLine()
+    goesOn = line.endsWith(',')
+    const some = watchedList().safeParse(jsonOrNull(`[${goesOn ? line.slice(0, -1) : line}]`))
+    if (!some.success || some.data.length === 0) return null
+    for (const partition of some.data) partitions.push(sharingParts(partition))
+    yield
+  }
+  const isWhole = nextLine() === LAST_LINE && start === bytes.length
+  return isWhole ? { ...head, value: { ...head.value, partitions } } : null
+}
+
+let compiled: typeof progressFields.partitions | undefined
+
+/** Compiled on first use, which makes it several times faster. */
+function watchedList(): typeof progressFields.partitions {
+  compiled ??= z.compile(progressFields.partitions)
+  return compiled
+}
+
+/** Parsing gives each partition its own copy of lists that most have in common. */
+function sharingParts(parsed: z.infer<typeof watched>): WatchedPartition {
+  const { state: seen } = parsed
+  const brokers = (list: readonly number[] | null): readonly number[] | null => list && brokerLists.of(list)
+  return {
+    ...parsed,
+    state: seen && {
+      ...seen,
+      replicas: brokerLists.of(seen.replicas),
+      isr: brokerLists.of(seen.isr),
+      elr: brokers(seen.elr),
+      lastKnownElr: brokers(seen.lastKnownElr),
+      offlineReplicas: brokerLists.of(seen.offlineReplicas),
+    },
+    cut: orNone(parsed.cut),
+    saved: orNone(parsed.saved),
+    givenUp: orNone(parsed.givenUp),
+    produced: orNone(parsed.produced),
+    unknownOn: orNone(parsed.unknownOn),
+  }
+}
+
+function storedOf(json: unknown): Stored<Progress> | null {
+  const parsed = contents.safeParse(json)
   if (!parsed.success) return null
   const { format: _, clusterId, ...value } = parsed.data
   return { clusterId, value }
 }
 
-function jsonOrNull(bytes: Uint8Array): unknown {
+function jsonOrNull(text: string): unknown {
   try {
-    return JSON.parse(new TextDecoder().decode(bytes))
+    return JSON.parse(text)
   } catch {
     return null
   }

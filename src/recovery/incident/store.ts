@@ -1,16 +1,17 @@
 import { copyFile } from 'node:fs/promises'
 import { freeName } from '../../folders/free-name.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import type { ClusterStore } from '../files/cluster-store.js'
 import { nodeClusterStore, type StoredFormat, storedAt } from '../files/node-cluster-store.js'
 import { NO_PROGRESS, type Progress } from './record.js'
-import { PROGRESS_FORMAT, progressOf, progressText } from './record-file.js'
+import { PROGRESS_FORMAT, parsingProgress, progressLines } from './record-file.js'
 
 const FORMAT: StoredFormat<Progress> = {
   prefix: 'incident-',
   version: { key: 'format', newest: PROGRESS_FORMAT },
   nothing: NO_PROGRESS,
-  parse: progressOf,
-  text: progressText,
+  parse: (bytes) => runInSlices(parsingProgress(bytes), sharedSlices),
+  text: progressLines,
   async beforeWrite(path, kept, next) {
     if (kept.id === null || kept.id === next.id) return
     const began = kept.id.replace(/\.\d+Z$/, 'Z').replace(/\W/g, '')

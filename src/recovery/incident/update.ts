@@ -1,10 +1,11 @@
 import { byTopicPartition, isCountedOn, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { runAtOnce } from '../../lib/slices.js'
 import { type Declaration, declaredBrokers, isPending } from '../missing-brokers/declarations.js'
 import { withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { mergeRanges } from '../planning/ranges.js'
 import type { IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
-import { newlyWatched, observePartitions, rangesOf } from './observe-partitions.js'
+import { newlyWatched, observingPartitions, rangesOf } from './observe-partitions.js'
 import {
   type HandledDisk,
   type Incident,
@@ -31,7 +32,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
   const withProgress = (changes: Partial<Progress>): Incident => ({ remembered, progress: { ...progress, ...changes } })
   switch (event.type) {
     case 'observed':
-      return observed(incident, event)
+      return runAtOnce(observing(incident, event))
     case 'advised':
       return advised(incident, event)
     case 'declared':
@@ -109,10 +110,11 @@ function begun(incident: Incident, at: Date): Incident {
   return { ...incident, progress: { ...(id === null ? incident.progress : NO_PROGRESS), id: at.toISOString() } }
 }
 
-function observed(incident: Incident, { view, servers, at }: EventOf<'observed'>): Incident {
+/** `update` for a reading, which takes long in a large outage: it yields where a caller can pause. */
+export function* observing(incident: Incident, { view, servers, at }: EventOf<'observed'>): Generator<void, Incident> {
   const withBrokers = observeBrokers(begun(incident, at), view, at)
   if (!view.isLive) return withBrokers
-  const { remembered, progress } = observePartitions(withBrokers, view)
+  const { remembered, progress } = yield* observingPartitions(withBrokers, view)
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   const offline = view.snapshot.partitions.filter(({ leader }) => leader === null).length
   const first = { at, text: `Partitions offline: ${offline} of ${view.snapshot.partitions.length}.`, step: null }

@@ -34,6 +34,22 @@ test('a replaced incident stays under a dated name, and is no longer the current
 
 const GOOD = progressText('c', SAMPLE_PROGRESS)
 
+test('a record of many lines is plain JSON, reads the same in any layout, and is not taken for whole when cut', () => {
+  const [first] = SAMPLE_PROGRESS.partitions
+  const partitions = Array.from({ length: 120 }, (_, partition) => ({ ...first!, partition }))
+  const value = { ...SAMPLE_PROGRESS, partitions }
+  const text = progressText('c', value)
+  for (const layout of [text, JSON.stringify(JSON.parse(text)), JSON.stringify(JSON.parse(text), null, 2)]) {
+    expect(progressOf(Buffer.from(layout))).toEqual({ clusterId: 'c', value })
+  }
+  const lines = text.trimEnd().split('\n')
+  expect(lines.length).toBeGreaterThan(3)
+  for (let kept = 1; kept < lines.length; kept += 1) {
+    expect(progressOf(Buffer.from(`${lines.slice(0, kept).join('\n')}\n`))).toBeNull()
+  }
+  expect(progressOf(Buffer.from(`${text}]}\n`))).toBeNull()
+})
+
 test.each([
   ['cut short', GOOD.slice(0, 200), 'is damaged'],
   ['with a wrong value', GOOD.replace('"to":19', '"to":"19"'), 'is damaged'],
