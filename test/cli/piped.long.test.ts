@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { spawn } from '@lydell/node-pty'
 import { execa } from 'execa'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { ACCEPT_LOSS, bin, ownFolder, simulators, WRITES } from './harness.js'
 
 // `-` and the limits that a shell sets: these need real pipes and a real terminal.
@@ -90,4 +90,17 @@ test('status and an election that saves records run in 8 GiB of address space', 
   expect(exit, stderr).toBe(0)
   expect(stdout).toContain('SIMULATED-three-lags')
   expect(JSON.parse(readFileSync(folder.path('saved/manifest.json'), 'utf8'))).toHaveProperty('files')
+})
+
+test('in that space the console names the setting that lets it start, and starts with it', async () => {
+  const { server } = await simulated('three-lags')
+  const setting = 'NODE_OPTIONS=--disable-wasm-trap-handler'
+  const terminal = spawn('bash', script(`ulimit -v 8388608; k || ${setting} k`, server), { cols: 200, rows: 40 })
+  onTestFinished(() => process.kill(-terminal.pid, 'SIGKILL'))
+  let screen = ''
+  terminal.onData((data) => {
+    screen += data
+  })
+  await expect.poll(() => screen, { timeout: 120_000 }).toContain('SIMULATED')
+  expect(screen).toContain(`raise ulimit -v, or set ${setting}`)
 })

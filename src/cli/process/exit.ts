@@ -53,6 +53,10 @@ export function exitOfError(error: unknown): number {
 /** One line, whatever was thrown; never a stack trace. */
 export function messageOf(error: unknown): string {
   const text = errorText(error)
+  // V8 gives this failure no code, and the console's layout library passes on only its text.
+  if (/WebAssembly\.\w+\(\): (Out of memory|could not allocate)/.test(text)) {
+    return 'not enough address space for WebAssembly: raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler'
+  }
   // Several problems (a ConfigError) come as several lines.
   return text.trim().replace(/\s*\n\s*/g, '; ') || 'failed without a reason'
 }
