@@ -46,7 +46,7 @@ export function readStrictJson(
   return {
     file,
     value: parseChecked(text, file),
-    isWrittenAsFraction: (path) => fractions.has(JSON.stringify(path)),
+    isWrittenAsFraction: (path) => fractions.size > 0 && fractions.has(JSON.stringify(path)),
     errorAt: (path, what) =>
       new InputFileError(
         `${file}: ${place(text, path, originalColumn)}${path.length > 0 ? ` (${pathText(path)})` : ''}: ${what}`,

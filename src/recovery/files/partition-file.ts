@@ -46,19 +46,21 @@ export function partitionsOf(document: JsonDocument): PartitionFile {
 
   const extraFields = new Set(unexpectedFields(value, DOCUMENT_FIELDS))
   const partitions: NamedPartition[] = []
-  const places = new Map<string, JSONPath>()
+  // By topic, then number: a name for each of a million partitions takes seconds to make and hash.
+  const places = new Map<string, Map<number, JSONPath>>()
   list.forEach((entry: unknown, index) => {
-    for (const [partition, path] of entryPartitions(document, entry, ['partitions', index])) {
-      const name = partitionName(partition)
-      const before = places.get(name)
+    for (const [named, path] of entryPartitions(document, entry, ['partitions', index])) {
+      const { topic, partition, designatedLeader } = named
+      const ofTopic = places.get(topic) ?? new Map<number, JSONPath>()
+      const before = ofTopic.get(partition)
       if (before !== undefined) {
         throw document.errorAt(
           path,
-          `${name} was already named at ${document.place(before)} (${pathText(before)}), name each partition once`,
+          `${partitionName(named)} was already named at ${document.place(before)} (${pathText(before)}), name each partition once`,
         )
       }
-      places.set(name, path)
-      partitions.push({ ...partition, path: pathText(path) })
+      places.set(topic, ofTopic.set(partition, path))
+      partitions.push({ topic, partition, designatedLeader, path: pathText(path) })
     }
     for (const field of unexpectedFields(entry as object, ENTRY_FIELDS)) extraFields.add(field)
   })
