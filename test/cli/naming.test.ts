@@ -122,8 +122,24 @@ describe('in a file', () => {
   test.each([
     '# offline {today}\norders-0  # the first\n\norders:2\norders-0\n',
     '\ufeff"Topic";"Partition"\r\n"orders";"0"\r\n;\r\n"orders";"2"\r\n',
+    'replicas,Partition,Topic\n"1,2",0,orders\n,2,orders\n',
+    'GROUP  TOPIC   PARTITION  LAG\ng      orders  0          -\ng      orders  2          7\n',
+    '```\n\x1b[01;31morders\x1b[m-0\norders 2\n```\n',
   ])('%j', async (text) => {
     expect(await fromFile(text)).toEqual({ exit: 0, names: 'orders:0 orders:2', stderr: '' })
+  })
+
+  test('a file may list whole topics', async () => {
+    expect((await fromFile('orders\n')).names).toBe('orders:0 orders:1 orders:2')
+  })
+
+  test.each([
+    ['orders\norders-0\n', 'line 2: whole topics and single partitions are mixed'],
+    ['orders,0\norders,\n', 'line 2: whole topics and single partitions are mixed'],
+    ['topic,partition\norders,\n', 'line 2: expected a topic name in column 1 and a partition number in column 2'],
+    ['topic,partition\norders,1,200\n', 'line 2: expected 2 columns'],
+  ])('a title or a damaged row chooses nothing: %j', async (text, message) => {
+    await expect(fromFile(text)).rejects.toThrow(message)
   })
 
   test('the wrong file is refused by line, and is not quoted', async () => {

@@ -1,7 +1,8 @@
+import { stripVTControlCharacters } from 'node:util'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { LIMITS, tooManyPartitionsText } from '../../lib/limits.js'
 import { checkUtf8 } from '../../lib/strict-json.js'
-import { type PartitionName, parseNames, partitionOf } from './partition-names.js'
+import { isPartition, type PartitionName, parseNames, partitionOf } from './partition-names.js'
 
 /** Partitions that were saved as text. */
 export interface PartitionList {
@@ -10,6 +11,9 @@ export interface PartitionList {
   /** Numbers of the lines around describe output that are no part of it: prompts, log lines. */
   readonly ignoredLines: readonly number[]
 }
+
+/** Reads one line of a form. Null: the line is no part of the list. A string: its fault. */
+type LineReader = (line: string) => PartitionName[] | string | null
 
 /** The start of a file shows its form. Bytes. */
 const HEAD_BYTES = 64 * 1024
@@ -20,41 +24,60 @@ const DESCRIBED_PARTITION = /\bTopic:\s*(\S+)\s+Partition:\s*(\S+)\s+Leader:/g
 const DESCRIBED_TOPIC = /\bTopic:\s*\S+\s+(?:TopicId|PartitionCount):/
 const DESCRIBED_FIELD = /\b(?:Topic|Partition):/g
 
-/** What `awk '{print $2, $4}'` leaves of describe output, and a spreadsheet's two columns. */
+/** What `awk '{print $2, $4}'` leaves of describe output. */
 const TWO_COLUMNS = /^([\w.-]+)[\s,;]+(\d+)[\s,;]*$/
-const COLUMN_TITLES = /^topic[\s,;]+partition[\s,;]*$/i
+
+/** A blank line, an empty row, a comment, or the fence of a code block in a chat. */
+const EMPTY_LINE = /^\s*(?:#|```|$)|^[\s,;]*$/
 
 /**
- * Reads the output of `kafka-topics --describe`, or names as on the command line. Null: the file is meant as JSON.
+ * Reads the output of `kafka-topics --describe`, a table, or names as on the command line. Null: the file is meant as JSON.
  * @throws InputFileError with the line; it never quotes the file, which may be the wrong one and hold a secret
  */
 export function parsePartitionList(bytes: Uint8Array, file: string): PartitionList | null {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const head = buffer.toString('utf8', 0, HEAD_BYTES).trimStart()
-  const isDescribed = !head.startsWith('{') && /\bTopic:\s*\S+\s+(?:Partition|TopicId|PartitionCount):/.test(head)
-  if (!isDescribed && (file.endsWith('.json') || /^\[|^[^#\n]*\{/m.test(head))) return null
+  const read = readerFor(withoutColours(buffer.toString('utf8', 0, HEAD_BYTES)), file)
+  if (read === null) return null
   checkUtf8(bytes, file)
-  refuseTooMany(buffer, file, isDescribed)
+  refuseTooMany(buffer, file, read !== namedIn)
   const names: PartitionName[] = []
   const ignoredLines: number[] = []
   let number = 0
-  for (const [whole] of buffer.toString().matchAll(/[^\r\n]+(?:\r\n?|\n)?|\r\n?|\n/g)) {
+  const refusal = (what: string): InputFileError => new InputFileError(`${file}: line ${number}: ${what}`)
+  for (const [, text = ''] of buffer.toString().matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)) {
     number += 1
-    const line = whole.trim()
-    if (line === '' || line.startsWith('#')) continue
-    const found = isDescribed ? describedIn(line) : namedIn(line)
-    if (typeof found === 'string') throw new InputFileError(`${file}: line ${number}: ${found}`)
+    const line = withoutColours(text)
+    const found = EMPTY_LINE.test(line) ? [] : read(line)
+    if (typeof found === 'string') throw refusal(found)
     if (found === null) ignoredLines.push(number)
-    else for (const name of found) names.push(name)
-    if (names.length > LIMITS.partitions)
-      throw new InputFileError(`${file}: line ${number}: ${tooManyPartitionsText()}`)
+    for (const name of found ?? []) {
+      // A title, or a row that lacks its number, must not choose a whole topic.
+      if (isPartition(name) !== isPartition(names[0] ?? name)) {
+        throw refusal('whole topics and single partitions are mixed: list only one kind, and put # before a title')
+      }
+      if (names.push(name) > LIMITS.partitions) throw refusal(tooManyPartitionsText())
+    }
   }
   if (names.length === 0) throw new InputFileError(`${file}: names no partition, name at least one`)
   return { names, ignoredLines }
 }
 
-/** Null: the line is no describe output. A string: its fault. */
-function describedIn(line: string): PartitionName[] | string | null {
+/** `grep --color=always` leaves them. */
+function withoutColours(text: string): string {
+  return text.includes('\x1b') ? stripVTControlCharacters(text) : text
+}
+
+/** Null: JSON. */
+function readerFor(head: string, file: string): LineReader | null {
+  const lines = head.split(/[\r\n]/).filter((line) => !EMPTY_LINE.test(line))
+  const [first = ''] = lines
+  if (first.trimStart().startsWith('{')) return null
+  if (/\bTopic:\s*\S+\s+(?:Partition|TopicId|PartitionCount):/.test(head)) return describedIn
+  if (file.endsWith('.json') || lines.some((line) => /^\s*[[{]/.test(line))) return null
+  return tableReader(first) ?? namedIn
+}
+
+function describedIn(line: string): ReturnType<LineReader> {
   const fields = line.match(DESCRIBED_FIELD)?.length ?? 0
   if (fields === 0) return null
   const found = [...line.matchAll(DESCRIBED_PARTITION)].flatMap(
@@ -65,9 +88,31 @@ function describedIn(line: string): PartitionName[] | string | null {
   return 'expected "Topic: NAME Partition: NUMBER Leader: ...", as kafka-topics --describe prints it: copy the whole line'
 }
 
-function namedIn(line: string): PartitionName[] | string {
+/** For a table whose first line has the titles `topic` and `partition`, among any others. Null: it is no such line. */
+function tableReader(heading: string): LineReader | null {
+  const delimiter = /[,;\t]/.exec(heading)?.[0]
+  const cellsOf = (line: string): string[] => {
+    // No topic or number has a delimiter or blank inside, so such a quoted cell only has to stay one cell.
+    const plain = line.replace(/"([^"]*)"/g, (_all, cell: string) => cell.trim().replace(/[\s,;]/g, '?'))
+    return delimiter === undefined ? plain.trim().split(/\s+/) : plain.split(delimiter).map((cell) => cell.trim())
+  }
+  const titles = cellsOf(heading.toLowerCase())
+  const topicAt = titles.indexOf('topic')
+  const partitionAt = titles.indexOf('partition')
+  if (topicAt === -1 || partitionAt === -1) return null
+  return (line) => {
+    const cells = cellsOf(line)
+    const [topic = '', digits = ''] = [cells[topicAt], cells[partitionAt]]
+    if (digits.toLowerCase() === 'partition') return []
+    if (cells.length !== titles.length) return `expected ${titles.length} columns, as the titles have`
+    const partition = partitionOf(topic, digits)
+    if (partition !== null) return [partition]
+    return `expected a topic name in column ${topicAt + 1} and a partition number in column ${partitionAt + 1}`
+  }
+}
+
+function namedIn(line: string): ReturnType<LineReader> {
   const text = line.replace(/\s#.*/, '').replace(/["']/g, '').trim()
-  if (COLUMN_TITLES.test(text)) return []
   const [, topic = '', digits = ''] = TWO_COLUMNS.exec(text) ?? []
   const inColumns = partitionOf(topic, digits)
   if (inColumns !== null) return [inColumns]
@@ -76,22 +121,23 @@ function namedIn(line: string): PartitionName[] | string {
 }
 
 /** A quick count in the bytes, because parsing that many names takes seconds. */
-function refuseTooMany(buffer: Buffer, file: string, isDescribed: boolean): void {
+function refuseTooMany(buffer: Buffer, file: string, isOnePerLine: boolean): void {
+  const limit = LIMITS.partitions
   let lines = 1
+  let named = 0
   let words = 0
-  let lineWords = 0
   let isInWord = false
   for (let at = 0; at < buffer.length; at += 1) {
     const byte = buffer[at] ?? 0
     const isSeparator = byte <= 0x20 || byte === 0x2c || byte === 0x3b
     if (!isSeparator && !isInWord) {
-      lineWords += 1
-      // A line of describe output names one partition, and so does a line of two columns.
-      if (lineWords === 1 || (!isDescribed && lineWords > 2)) words += lineWords === 3 ? 2 : 1
-      if (words > LIMITS.partitions) throw new InputFileError(`${file}: line ${lines}: ${tooManyPartitionsText()}`)
+      words += 1
+      // Two words may be the two columns of one partition, so the second counts only with the third.
+      if (words === 1 || (!isOnePerLine && words > 2)) named += words === 3 ? 2 : 1
+      if (named > limit) throw new InputFileError(`${file}: line ${lines}: ${tooManyPartitionsText()}`)
     }
     isInWord = !isSeparator
     if (byte === LINE_FEED) lines += 1
-    if (byte === LINE_FEED || byte === 0x0d) lineWords = 0
+    if (byte === LINE_FEED || byte === 0x0d) words = 0
   }
 }
