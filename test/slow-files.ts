@@ -14,6 +14,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/guide/oracle.test.ts',
   'test/guide/robot.property.test.ts',
   'test/hostile/files.test.ts',
+  'test/lib/limits.test.ts',
   'test/hostile/shown-names.test.ts',
   'test/recovery/apply/during-reassignment.test.ts',
   'test/recovery/confirm/both-front-ends.test.ts',

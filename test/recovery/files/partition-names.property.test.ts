@@ -5,8 +5,9 @@ import { isTopicName } from '../../../src/cluster/topic-name.js'
 import { InputFileError } from '../../../src/lib/input-file-error.js'
 import { parsePartitionList } from '../../../src/recovery/files/partition-list.js'
 import { MAX_ID, type PartitionName, parseNames } from '../../../src/recovery/files/partition-names.js'
+import { runs } from '../../runs.js'
 
-const runs = { numRuns: Math.ceil(1000 * Number(process.env.FC_RUNS ?? 1)) }
+const RUNS = { numRuns: runs(1000) }
 
 /** Mostly the characters that can be taken for a partition number. */
 const topics = fc.string({ unit: fc.constantFrom(...'a-0-19._Z'), minLength: 1, maxLength: 9 }).filter(isTopicName)
@@ -31,7 +32,7 @@ test('every spelling of a list gives its partitions, in order', () => {
       const text = wanted.map(({ topic, partition }) => `${topic}${marks.next().value}${partition}`).join(separator)
       expect(parsed(text)).toEqual(wanted)
     }),
-    runs,
+    RUNS,
   )
 })
 
@@ -43,7 +44,7 @@ test('numbers after TOPIC: belong to that topic', () => {
         wanted.flatMap(([topic, some]) => some.map((partition) => ({ topic, partition }))),
       )
     }),
-    runs,
+    RUNS,
   )
 })
 
@@ -55,7 +56,7 @@ test('a word that the releases took keeps its meaning, and no other word is a pa
       else if (/^\d+$/.test(word)) expect(parseNames(word)).toMatchObject({ item: word })
       else expect(parseNames(word)).toEqual([{ topic: word, partition: null }])
     }),
-    runs,
+    RUNS,
   )
 })
 
@@ -64,7 +65,7 @@ test('--topic reaches every topic, whatever its name looks like', () => {
     fc.property(fc.array(topics, { minLength: 1 }), (wanted) => {
       expect(parsed(wanted.join(','), 'topics')).toEqual(wanted.map((topic) => ({ topic, partition: null })))
     }),
-    runs,
+    RUNS,
   )
 })
 
@@ -84,7 +85,7 @@ test('describe output, names and two columns give the same partitions, with any 
         expect(listed(wanted.map(({ topic, partition }) => topic + tab + partition).join(end))).toEqual(wanted)
       },
     ),
-    runs,
+    RUNS,
   )
 })
 
@@ -100,7 +101,7 @@ test('a broken line of describe output is refused or read right, never as anothe
         expect(error.message).toMatch(/^list: line \d+: expected "Topic: NAME/)
       }
     }),
-    runs,
+    RUNS,
   )
 })
 
@@ -111,6 +112,6 @@ test('any text gives valid names or a fault', () => {
       if (!Array.isArray(names)) expect(text).toContain(names.item)
       else expect(names.filter(({ topic, partition }) => !isTopicName(topic) || (partition ?? 0) > MAX_ID)).toEqual([])
     }),
-    runs,
+    RUNS,
   )
 })
