@@ -96,7 +96,7 @@ test('in that space the console names the setting that lets it start, and starts
   const { server } = await simulated('three-lags')
   const setting = 'NODE_OPTIONS=--disable-wasm-trap-handler'
   const terminal = spawn('bash', script(`ulimit -v 8388608; k || ${setting} k`, server), { cols: 200, rows: 40 })
-  onTestFinished(() => process.kill(-terminal.pid, 'SIGKILL'))
+  onTestFinished(() => void process.kill(-terminal.pid, 'SIGKILL'))
   let screen = ''
   terminal.onData((data) => {
     screen += data
