@@ -184,7 +184,7 @@ describe('a log directory that fails while the console is open', () => {
     await screen.waitFor('the host says')
     await screen.waitFor(/exit 0 after/)
     screen.send('h')
-    await screen.waitFor('the broker is down')
+    await screen.waitFor('(127.0.0.1): the broker is down')
 
     // The gate is shut, and says by which broker; exactly those are planned.
     screen.send('n')

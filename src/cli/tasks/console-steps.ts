@@ -21,8 +21,8 @@ export function stepToolsFor(
     folders,
     demo,
     hostAdvice,
-    account: ({ view, incident }) =>
-      accountIn({ reports: folders.reports, seen: connected.recordFolder }, view.snapshot.clusterId, incident.progress),
+    account: (clusterId, progress) =>
+      accountIn({ reports: folders.reports, seen: connected.recordFolder }, clusterId, progress),
     hostCommand: (step, guide) => hostCommandOf(step, guide, { ...connected, connect: async () => connected }),
     async preview(step, guide, width) {
       const { action } = step

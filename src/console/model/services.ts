@@ -5,6 +5,7 @@ import type { Performer } from '../../guide/performing.js'
 import type { Guide, GuidePorts, LiveGuide } from '../../guide/read-guide.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
 import type { DraftStorage } from '../../recovery/drafts/draft.js'
+import type { Progress } from '../../recovery/incident/record.js'
 import type { JournalPlace } from '../../recovery/journal/journal.js'
 import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
 import type { MethodChoice } from '../../recovery/planning/election-method.js'
@@ -73,8 +74,8 @@ export interface StepTools {
   readonly demo: DemoHands | null
   /** What the step changes, and what its codes mean. Sends nothing that writes. */
   preview(step: Step, guide: Guide | LiveGuide, width: number): Promise<readonly string[]>
-  /** The account of the reading's incident, with this machine's reports. */
-  account(guide: Guide): Promise<ReadAccount>
+  /** The account of an incident, with this machine's reports. */
+  account(clusterId: string, progress: Progress): Promise<ReadAccount>
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
   hostAdvice(step: Step, guide: Guide): string
   /** The profile's command for it. A string: why that cannot be used. Null: there is none. */

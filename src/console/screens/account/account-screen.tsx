@@ -23,7 +23,7 @@ interface AccountRow {
 }
 
 /** Reads the account as `incident show` does, and opens it. */
-export function accountAction({ stepTools }: ConsoleServices): Action<ActionContext<ConsoleData>> {
+export function accountAction({ stepTools, guidePorts }: ConsoleServices): Action<ActionContext<ConsoleData>> {
   return {
     id: 'account',
     keys: ['A'],
@@ -37,7 +37,9 @@ export function accountAction({ stepTools }: ConsoleServices): Action<ActionCont
       screen.id !== ACCOUNT_SCREEN && (data.steps.guide?.incident.progress.id != null || 'no incident is recorded'),
     async run({ control, data: { steps } }) {
       if (steps.guide === null) return
-      const account = await stepTools.account(steps.guide)
+      const { clusterId } = steps.guide.view.snapshot
+      // The steps' own copy of the record lags behind a step that has just ended.
+      const account = await stepTools.account(clusterId, await guidePorts.progress.load(clusterId))
       control.update((data) => ({ ...data, saved: { ...data.saved, account } }), 'now')
       control.open(ACCOUNT_SCREEN)
     },
