@@ -1,15 +1,11 @@
 import { expect, it } from 'vitest'
-import { DEFAULT_SCENARIO_NAME } from '../../src/simulator/scenarios/named.js'
 import { pressOn, startDemo } from './harness/played-demo.js'
 
-it('the default demo takes at most 30 keys besides confirmations, and loses nothing unsaved', async () => {
-  const { screen, progress, outcome } = await startDemo(DEFAULT_SCENARIO_NAME)
-  const { keys, confirmations } = await pressOn(screen, progress)
-  await screen.waitFor('No step is left')
+// The shortest demo that saves, elects and produces. demos.long.test.ts plays the others.
 
-  expect(keys).toBeLessThanOrEqual(30)
-  expect(confirmations.join()).toMatch(
-    /^stop broker 6,.*elect 1 demo,.*start broker 6,.*start broker 3,.*produce \d+ demo/,
-  )
+it('Enter and the typed confirmations finish the demo save-first, and nothing is lost unsaved', async () => {
+  const { screen, progress, outcome } = await startDemo('save-first')
+  expect(await pressOn(screen, progress)).toEqual({ keys: 3, confirmations: ['elect 2 demo', 'produce 2 demo'] })
+  await screen.waitFor('No step is left')
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
-}, 240_000)
+})

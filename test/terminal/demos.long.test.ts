@@ -9,7 +9,19 @@ const UNREADABLE: Readonly<Record<string, readonly string[]>> = {
   'slow-and-silent': [0, 1, 2].flatMap((partition) => [`events-${partition} on 4: 20`, `events-${partition} on 3: 10`]),
 }
 
-const others = listNamedScenarios().filter(({ name }) => name !== DEFAULT_SCENARIO_NAME)
+it('the default demo takes at most 30 keys besides confirmations, and loses nothing unsaved', async () => {
+  const { screen, progress, outcome } = await startDemo(DEFAULT_SCENARIO_NAME)
+  const { keys, confirmations } = await pressOn(screen, progress)
+  await screen.waitFor('No step is left')
+
+  expect(keys).toBeLessThanOrEqual(30)
+  expect(confirmations.join()).toMatch(
+    /^stop broker 6,.*elect 1 demo,.*start broker 6,.*start broker 3,.*produce \d+ demo/,
+  )
+  expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
+})
+
+const others = listNamedScenarios().filter(({ name }) => ![DEFAULT_SCENARIO_NAME, 'save-first'].includes(name))
 
 it.each(others)('Enter and the typed confirmations finish the demo $name', async ({ name }) => {
   const { screen, progress, outcome } = await startDemo(name)
@@ -60,4 +72,17 @@ it("the Repair screen's recommended method, a restart with the same disk, succee
   screen.send('restart broker 1 with its old disk\r')
   await screen.waitFor(/exit 0 after/)
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
+})
+
+it('Enter, pressed again while the demo mounts a disk, does not start the step a second time', async () => {
+  const { screen, progress } = await startDemo(DEFAULT_SCENARIO_NAME)
+  await pressOn(screen, progress, { until: 'declare' })
+  await screen.waitFor(/Declare the state of the disks of broker 2[\s\S]*do this step/)
+  screen.send('\r')
+  await screen.waitFor('Type one of')
+  screen.send('\r')
+  await screen.waitFor('The demo is mounting the disk.')
+  screen.send('\r')
+  await screen.waitFor(/step is running|Recorded: broker 2/)
+  expect(screen.text()).not.toContain('Type one of')
 })

@@ -14,7 +14,7 @@ import type { ConsoleControl } from '../../app/screen.js'
 import type { Sentence } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { runStep } from './run-step.js'
+import { preparing, runStep } from './run-step.js'
 
 type Control = ConsoleControl<ConsoleData>
 type Declare = Action & { readonly kind: 'declare' }
@@ -25,7 +25,11 @@ export async function declareStep(
   services: ConsoleServices,
   { step, action, guide }: { readonly step: Step; readonly action: Declare; readonly guide: Guide },
 ): Promise<void> {
-  const demo = services.stepTools.demo?.answerer(step, action, guide) ?? null
+  const truth = services.stepTools.demo?.answerer(step, action, guide)
+  const mounting = { title: step.title, text: 'The demo is mounting the disk.' }
+  const demo: Answerer | null = truth
+    ? { ...truth, mounts: (disks) => preparing(control, services, mounting, () => truth.mounts(disks)) }
+    : null
   const statement = await askStatement(action, guide, dialogs(control, step, demo))
   if (statement === null) return
   await runStep(control, services, step, async () => {
@@ -66,12 +70,12 @@ function dialogs(control: Control, { title, reason, broker }: Step, demo: Answer
       if (disks === null) control.notice(`Nothing was recorded. The answers are: ${words}.`, 'warning')
       return disks
     },
-    mounts: async (disks) =>
-      paths(
-        `Paths of the log directories of broker ${broker} on this machine, with commas (empty: none):`,
-        note(mountAdvice(broker, disks), 'The demo has mounted what can be read, and filled in the paths.'),
-        (await demo?.mounts(disks)) ?? [],
-      ),
+    async mounts(disks) {
+      const mounted = demo === null ? [] : await demo.mounts(disks)
+      const label = `Paths of the log directories of broker ${broker} on this machine, with commas (empty: none):`
+      const hint = note(mountAdvice(broker, disks), 'The demo has mounted what can be read, and filled in the paths.')
+      return mounted && paths(label, hint, mounted)
+    },
     emptiedDirs: () =>
       paths(`Paths of the emptied directories on broker ${broker}, with commas (empty: all):`, {
         sentence: 'Spell each as in log.dirs.',

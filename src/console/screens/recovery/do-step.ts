@@ -21,7 +21,7 @@ import type { Question } from '../../state/ui-state.js'
 import { shownCommand } from '../../steps/shown-command.js'
 import { followProgress } from '../../steps/step-progress.js'
 import { declareStep } from './declare-step.js'
-import { type RunningStep, runStep, type StepResult } from './run-step.js'
+import { preparing, type RunningStep, runStep, type StepResult } from './run-step.js'
 
 type Control = ConsoleControl<ConsoleData>
 
@@ -50,7 +50,11 @@ export async function doStep(
   if (step.args === null) return onHost(control, services, shown, width)
   if (writesToCluster(step) && services.readOnly) return control.notice(readOnlyText('nothing is changed'), 'danger')
   const phrase = phraseOf(step, confirmedIn(control.data))
-  const preview = await services.stepTools.preview(step, guide, width)
+  const previewed = (): Promise<readonly string[]> => services.stepTools.preview(step, guide, width)
+  // Only this preview reads anything: every saved file, and the leaders' logs.
+  const comparing = { title: step.title, text: 'Comparing the saved records with the leaders. Nothing is sent yet.' }
+  const preview = await (step.kind === 'produce' ? preparing(control, services, comparing, previewed) : previewed())
+  if (preview === null) return
   if (!(await confirm(control, step, phrase, [...heading(step), ...preview]))) return
   await runStep(control, services, step, (running) =>
     ifStillAdvised(services, shown, running, (fresh) => perform(control, services, fresh, running)),
@@ -124,15 +128,15 @@ async function onHost(control: Control, services: ConsoleServices, shown: Advise
     if (step.kind === 'stop' && step.isOptional && !(await confirm(control, step, null, effects))) return
     return control.notice(`Do this yourself now. ${stepTools.hostAdvice(step, guide)} ${work}`.trim(), 'warning')
   }
-  if (!(await confirm(control, step, work.phrase, [...work.first, ...effects]))) return
+  if (!(await confirm(control, step, work.phrase, work.body(effects)))) return
   await runStep(control, services, step, (running) => ifStillAdvised(services, shown, running, () => work.run(running)))
 }
 
 interface HostWork {
   /** What confirms it. */
   readonly phrase: string
-  /** What is run. It stands first, because what follows may have to be scrolled to. */
-  readonly first: Question['body']
+  /** The confirmation's text around the step's effects. */
+  body(effects: Question['body']): Question['body']
   run(running: RunningStep): Promise<StepResult>
 }
 
@@ -143,8 +147,9 @@ function hostWork({ stepTools, guidePorts }: ConsoleServices, { step, guide }: A
   if (demo !== null && (isBrokerStep || step.kind === 'restoreQuorum')) {
     return {
       phrase: isBrokerStep ? `${step.kind} broker ${step.broker}` : 'start controllers',
-      first: [
-        { sentence: "The demo does this on the simulated host, in place of a profile's command.", token: 'muted' },
+      body: (effects) => [
+        ...effects,
+        { sentence: 'The demo does this for you on the simulated host.', token: 'muted' },
       ],
       run: () => demo.onHost(step).then(() => ({ isDone: true, text: `Done: ${step.title}` })),
     }
@@ -155,7 +160,12 @@ function hostWork({ stepTools, guidePorts }: ConsoleServices, { step, guide }: A
   if (line === null) return `repair.commands.${command.name} is too long to be shown whole.`
   return {
     phrase: `${command.name} broker ${step.broker}`,
-    first: [line, { sentence: 'This command runs on this machine, without a shell.', token: 'muted' }],
+    // The command stands first, because what follows may have to be scrolled to.
+    body: (effects) => [
+      line,
+      { sentence: 'This command runs on this machine, without a shell.', token: 'muted' },
+      ...effects,
+    ],
     async run({ stop, show }) {
       const onLine = (text: string): void => show(({ lines }) => ({ lines: [...lines, text].slice(-OUTPUT_LINES) }))
       const options = { timeLimitMs: COMMAND_TIME_LIMIT_MS, signal: stop, onLine }
