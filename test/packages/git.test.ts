@@ -32,6 +32,7 @@ test('npm install --global of a git URL builds both programs, and they outlast t
   expect((await lstat(installed)).isDirectory()).toBe(true)
   expect(await readdir(installed)).not.toContain('node_modules')
   expect(await readdir(join(installed, 'dist/native'))).toEqual([`koffi-${process.platform}-${process.arch}.node`])
+  expect(await readdir(join(installed, 'dist/native'))).toEqual([`koffi-${process.platform}-${process.arch}.node`])
   const { server } = await simulated('three-lags')
   const status = await execa(join(prefix, 'bin/kafka-recovery'), ['status', ...server], { stdin: 'ignore' })
   expect(status.stdout).toContain('SIMULATED-three-lags')
