@@ -146,7 +146,7 @@ describe('an election with --salvage', () => {
       const elect = ['elect', '--plan', plan, '--yes', '--salvage', saved, '--json', ...ACCEPT_ALL, ...server]
       const child = start('kafka-recovery', [...elect, '--max-bytes-per-second', '20000'])
       const names = async () => (await readManifest(saved).catch(() => null))?.files.length ?? 0
-      await expect.poll(names).toBeGreaterThan(0)
+      await expect.poll(names, { timeout: 300_000 }).toBeGreaterThan(0)
       child.kill(signal)
       const ended = await child
       expect(signal === 'SIGTERM' ? ended.exitCode : ended.signal).toBe(signal === 'SIGTERM' ? 143 : signal)
