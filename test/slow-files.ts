@@ -22,7 +22,6 @@ export const SLOW_FILES: readonly string[] = [
   'test/lib/limits.test.ts',
   'test/recovery/apply/during-reassignment.test.ts',
   'test/recovery/confirm/both-front-ends.test.ts',
-  'test/recovery/journal/node-storage.test.ts',
   'test/recovery/live/racing-reads.property.test.ts',
   'test/recovery/missing-brokers/advice-on-simulator.test.ts',
   'test/recovery/missing-brokers/never-written.property.test.ts',

@@ -15,7 +15,7 @@ const offers = (line: string, program = recovery) => wanted(line, program).offer
 describe('where a word is being typed', () => {
   it('commands are offered, with what they do, and options after a dash', () => {
     expect(wanted('kafka-recovery st').offers).toEqual([
-      { word: 'status', description: expect.stringMatching(/^what is wrong/) },
+      { word: 'status', description: expect.stringMatching(/^show what is wrong/) },
     ])
     expect(offers('kafka-recovery profiles re')).toEqual(['remove'])
     expect(offers('kafka-recovery status --until')).toEqual(['--until-healthy'])
