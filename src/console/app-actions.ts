@@ -18,7 +18,7 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
     action({
       id: 'run.stop',
       keys: ['ctrl+c'],
-      label: 'stop what is running: a recovery after its batch, a command at once',
+      label: 'stop the running step or command; an election finishes its batch first',
       enabled: ({ data }) =>
         data.run !== null ||
         data.stepRun?.state === 'running' ||
@@ -54,7 +54,7 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
     action({
       id: 'wait',
       keys: ['W'],
-      label: 'wait for missing replicas, with a countdown; again: end it',
+      label: 'start or stop a countdown for missing brokers',
       argument: 'TIME',
       enabled: ({ data }) => data.diagnosis !== null && (data.diagnosis.overview.offline !== 0 || 'nothing is offline'),
       run: ({ control }, time) => waitOrStop(control, time),

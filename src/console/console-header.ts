@@ -84,7 +84,7 @@ export function lostText({
   if (failure === null) return []
   if (failingSince === null || snapshot === null) return [failure]
   return [
-    `CONNECTION LOST since ${clockText(failingSince)}. What is shown is the last known state, of ${clockText(snapshot.readAt)}: ${failure}`,
+    `CONNECTION LOST since ${clockText(failingSince)}. The screen shows the state of ${clockText(snapshot.readAt)}: ${failure}`,
   ]
 }
 
@@ -94,7 +94,7 @@ function offers({ unfinished, earlierDraft }: ConsoleData): string[] {
   return [
     ...(unfinished.length === 0
       ? []
-      : [`An earlier run may have left ${counted(orders, 'assignment')} re-ordered: R shows what to restore`]),
+      : [`An earlier run may have left ${counted(orders, 'assignment')} re-ordered. Press R to restore.`]),
     ...(earlierDraft === null
       ? []
       : [
@@ -114,7 +114,8 @@ function runningText({ run, restore, command, now }: ConsoleData): string | null
   }
   if (restore?.kind === 'running') return 'RESTORING: assignments are being restored'
   if (run === null) return null
-  if (isSaving(run)) return `SAVING what is lost, nothing is elected yet${run.stopping === null ? '' : '; stopping'}`
+  if (isSaving(run))
+    return `SAVING the records that will be cut; nothing is elected yet${run.stopping === null ? '' : '; stopping'}`
   const { done, total } = attempted(run)
   return `ELECTING: ${phaseText(run)}, ${wholeNumber(done)} of ${wholeNumber(total)}, ${durationText(now.getTime() - run.startedAt.getTime())}${run.stopping === null ? '' : '; stopping'}`
 }
@@ -142,7 +143,7 @@ function brokersText({ diagnosis, watched, place }: ConsoleData, width: number):
   return [`${up.length} of ${all} up`, ...missing].join(', ')
 }
 
-/** Blanks, and "read 12 s ago, in part" at the right end. */
+/** Blanks, and "partly read 12 s ago" at the right end. */
 const READ_WIDTH = 28
 
 /** The alarms, the first with the key that opens the steps. */

@@ -14,7 +14,7 @@ export type FarewellLine = string | { readonly command: readonly string[] }
 /** What is left on the normal screen: where things stand, and how to go on. Without escape sequences; names are not escaped here. */
 export function farewellLines(data: ConsoleData, now: Date): FarewellLine[] {
   const { diagnosis, place } = data
-  if (diagnosis === null) return [`${place.name}: left before anything was read`]
+  if (diagnosis === null) return [`${place.name}: closed before the cluster was read`]
   const { overview } = diagnosis
   const simulated = overview.simulated ? 'SIMULATED ' : ''
   return [

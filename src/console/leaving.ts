@@ -37,12 +37,12 @@ function quitQuestion(data: ConsoleData): { readonly label: string; readonly bod
   }
   if (runs(command)) {
     return {
-      label: `${command.name} of broker ${command.broker} runs. End it and leave? y/n`,
-      body: [`If you leave, ${then}.`],
+      label: `${command.name} of broker ${command.broker} is running. Stop the command, then quit? y/n`,
+      body: [`If you quit, ${then}.`],
     }
   }
   if (run !== null && isSaving(run)) {
-    return { label: 'What is lost is being saved. Stop that, then quit? y/n', body: [`If you quit, ${then}.`] }
+    return { label: 'Records are being saved. Stop saving, then quit? y/n', body: [`If you quit, ${then}.`] }
   }
   return {
     label: 'A recovery is running. Quit after this batch? y/n',

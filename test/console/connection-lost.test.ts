@@ -12,7 +12,7 @@ it('a lost connection is said with since when, and that what shows is the last k
   const [text, ...more] = lostText({ failure: 'no broker could be reached: refused', failingSince: since, snapshot })
   expect(more).toEqual([])
   expect(text).toContain(`CONNECTION LOST since ${clockText(since)}`)
-  expect(text).toContain(`the last known state, of ${clockText(snapshot.readAt)}`)
+  expect(text).toContain(`shows the state of ${clockText(snapshot.readAt)}`)
   expect(text).toContain('no broker could be reached: refused')
 })
 

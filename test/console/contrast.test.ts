@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { drawLine, selectedLine, span } from '../../src/console/engine/layout/line.js'
 import { LOOKS, themeFor } from '../../src/console/engine/terminal/theme.js'
-import { COLOURS, type Colour } from '../../src/text/terminal-colours.js'
+import { COLOURS, type Colour, PALETTES as KNOWN } from '../../src/text/terminal-colours.js'
 
 // Computes how well each colour of the theme can be read, by WCAG 2.1 ("contrast ratio"), on the terminals that people have.
 
@@ -69,6 +70,24 @@ describe.each(Object.entries(PALETTES))('the colours of the theme on %s', (_name
     const papers = paper === null ? [WHITE, BLACK] : [shown(paper, palette)]
     for (const under of papers)
       expect(contrast(shown(text, palette), under)).toBeGreaterThanOrEqual(name === 'amber' ? LEAST_OF_AMBER : LEAST)
+  })
+})
+
+describe.each([
+  ['dark', [BLACK, 0x1e1e1e, 0x282c34, 0x002b36]],
+  ['light', [WHITE]],
+] as const)('the colours on a background that is known to be %s', (background, papers) => {
+  const { text, selection } = KNOWN[background]
+  it.each(Object.entries(text))('%s can be read, and stays visible in the selected row', (_name, index) => {
+    for (const paper of papers) expect(contrast(shown(index, []), paper)).toBeGreaterThanOrEqual(LEAST)
+    expect(contrast(shown(index, []), shown(selection, []))).toBeGreaterThanOrEqual(3.5)
+  })
+
+  it('shades the selected row, whose pieces keep their colours', () => {
+    const profile = { colours: true, attributes: false, unicode: true, addressable: true, screenReader: false }
+    expect(drawLine(selectedLine([span('offline', 'a')], 2), 2, themeFor(profile, background))).toBe(
+      `\x1b[48;5;${selection}m\x1b[38;5;${text.red}ma\x1b[39m \x1b[49m`,
+    )
   })
 })
 

@@ -58,7 +58,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   expect(opened.text()).not.toContain('SIMULATED')
   await moveTo(opened, /^> +B /)
   opened.send('\r')
-  await opened.waitFor(/group B +1 of 3/)
+  await opened.waitFor(/waiting partitions +1 of 3/)
   await moveTo(opened, /^> +lags-0 /)
 
   // What the logs hold was written by this test: 10 to all, 5 more to 1 and 2, 3 more to 1 alone.

@@ -8,9 +8,13 @@ const BASELINE = 13.5
 const MARGIN = 14
 const FONTS = "'DejaVu Sans Mono', Menlo, Consolas, monospace"
 
-/** A dark terminal of today: legible on white and on black pages. */
-const FOREGROUND = '#d8dee9'
-const BACKGROUND = '#14181f'
+/** A terminal's own colours, and how it reports its background. */
+export const SCHEMES = {
+  dark: { ink: '#d8dee9', paper: '#14181f', reported: 'rgb:14/18/1f' },
+  light: { ink: '#1f2328', paper: '#ffffff', reported: 'rgb:ff/ff/ff' },
+} as const
+type Scheme = (typeof SCHEMES)[keyof typeof SCHEMES]
+
 const PALETTE = [
   '#3b4252',
   '#ff6b70',
@@ -47,17 +51,19 @@ interface Run extends Look {
 }
 
 /** The screen as an SVG document; every run of text is held to its columns, whatever font the viewer has. */
-export function svgOf(rows: readonly (readonly ScreenCell[])[], title: string): string {
+export function svgOf(rows: readonly (readonly ScreenCell[])[], title: string, scheme: Scheme = SCHEMES.dark): string {
   const columns = Math.max(...rows.map((row) => row.length))
   const width = number(columns * CELL_WIDTH + 2 * MARGIN)
   const height = number(rows.length * CELL_HEIGHT + 2 * MARGIN)
-  const runs = rows.map(runsOf)
+  const runs = rows.map((row) => runsOf(row, scheme))
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="${FONTS}" font-size="${FONT_SIZE}">`,
     `<title>${escaped(title)}</title>`,
-    `<rect width="100%" height="100%" rx="8" fill="${BACKGROUND}"/>`,
-    ...runs.flatMap((row, index) => row.map((run) => backgroundOf(run, index))),
-    ...runs.flatMap((row, index) => row.map((run) => textOf(run, index))),
+    `<rect width="100%" height="100%" rx="8" fill="${scheme.paper}"/>`,
+    ...runs.flatMap((row, index) =>
+      row.map((run) => (run.background === scheme.paper ? '' : backgroundOf(run, index))),
+    ),
+    ...runs.flatMap((row, index) => row.map((run) => shapeOf(run, index) ?? textOf(run, index))),
     '</svg>',
     '',
   ]
@@ -66,11 +72,11 @@ export function svgOf(rows: readonly (readonly ScreenCell[])[], title: string): 
 }
 
 /** Text apart from blanks, and what is not ASCII apart from what is: fonts differ most there. */
-function runsOf(cells: readonly ScreenCell[]): Run[] {
+function runsOf(cells: readonly ScreenCell[], scheme: Scheme): Run[] {
   const runs: Run[] = []
   for (const [column, cell] of cells.entries()) {
     if (cell.width === 0) continue
-    const look = lookOf(cell)
+    const look = lookOf(cell, scheme)
     const last = runs.at(-1)
     if (last !== undefined && last.column + last.columns === column && sameLook(last, look) && joins(last, cell)) {
       runs[runs.length - 1] = { ...last, columns: last.columns + cell.width, text: last.text + cell.text }
@@ -80,13 +86,13 @@ function runsOf(cells: readonly ScreenCell[]): Run[] {
 }
 
 function joins(run: Run, cell: ScreenCell): boolean {
-  const kind = (text: string) => /^[\x20-\x7e]*$/.test(text)
+  const kind = (text: string) => (/^[\x20-\x7e]*$/.test(text) ? 'ascii' : text.charAt(0))
   return cell.width === 1 && kind(run.text) === kind(cell.text)
 }
 
-function lookOf({ foreground, background, bold, dim, italic, underline, inverse }: ScreenCell): Look {
-  const ink = shown(foreground, FOREGROUND)
-  const paper = shown(background, BACKGROUND)
+function lookOf({ foreground, background, bold, dim, italic, underline, inverse }: ScreenCell, scheme: Scheme): Look {
+  const ink = shown(foreground, scheme.ink)
+  const paper = shown(background, scheme.paper)
   return { colour: inverse ? paper : ink, background: inverse ? ink : paper, bold, dim, italic, underline }
 }
 
@@ -116,8 +122,33 @@ const number = (value: number) => String(Math.round(value * 100) / 100)
 const x = (column: number) => number(MARGIN + column * CELL_WIDTH)
 
 function backgroundOf({ background, column, columns }: Run, row: number): string {
-  if (background === BACKGROUND) return ''
   return `<rect x="${x(column)}" y="${MARGIN + row * CELL_HEIGHT}" width="${number(columns * CELL_WIDTH)}" height="${CELL_HEIGHT}" fill="${background}" shape-rendering="crispEdges"/>`
+}
+
+/** How much of a cell each block character covers. */
+const SHADES: Readonly<Record<string, number>> = { '█': 1, '▒': 0.55, '░': 0.25 }
+
+/** Borders and bars as a terminal draws them, across the whole cell: a font's characters leave gaps. Null: it is text. */
+function shapeOf({ text, column, columns, colour, dim }: Run, row: number): string | null {
+  const top = MARGIN + row * CELL_HEIGHT
+  const [middle, bottom] = [top + CELL_HEIGHT / 2, top + CELL_HEIGHT]
+  const strength = dim ? 0.62 : 1
+  const shade = SHADES[text.charAt(0)]
+  if (shade !== undefined) {
+    return `<rect x="${x(column)}" y="${top + 3}" width="${number(columns * CELL_WIDTH)}" height="${CELL_HEIGHT - 6}" fill="${colour}" opacity="${number(shade * strength)}"/>`
+  }
+  const corner = (y: number, side: number): string =>
+    `M${x(column + 0.5)} ${y}Q${x(column + 0.5)} ${middle} ${x(column + side)} ${middle}`
+  const paths: Readonly<Record<string, string>> = {
+    '─': `M${x(column)} ${middle}H${x(column + columns)}`,
+    '│': Array.from(text, (_, at) => `M${x(column + at + 0.5)} ${top}V${bottom}`).join(''),
+    '╭': corner(bottom, 1),
+    '╮': corner(bottom, 0),
+    '╰': corner(top, 1),
+    '╯': corner(top, 0),
+  }
+  const path = paths[text.charAt(0)]
+  return path === undefined ? null : `<path d="${path}" fill="none" stroke="${colour}" opacity="${strength}"/>`
 }
 
 function textOf(run: Run, row: number): string {

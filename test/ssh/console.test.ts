@@ -98,7 +98,7 @@ describe('over an SSH login', () => {
     await screen.waitFor(/ B .* 8\b/)
     await moveTo(screen, /^> +B /)
     screen.send('\r')
-    await screen.waitFor('group B')
+    await screen.waitFor('waiting partitions')
     screen.send('\r')
     await screen.waitFor('IF THIS LEADS')
     expect(processesWith(temporary)).not.toEqual([])

@@ -38,7 +38,7 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
 const groupB: Way = async (job) => {
   await job.waitFor(/ B .* 8\b/)
   await moveTo(job, /^> +B /)
-  await press(['\r', /group B +1 of 8/])(job)
+  await press(['\r', /waiting partitions +1 of 8/])(job)
 }
 const planOfB: Way = ways(groupB, press(['P', 'Type "gone 1 2"'], ['gone 1 2\r', '8 to elect']))
 
@@ -63,7 +63,7 @@ describe('a bad night', () => {
   const views: readonly [screen: string, Way][] = [
     ['partitions', press(['', 'ALARM, broker 6'])],
     ['group', groupB],
-    ['topics', ways(groupB, press(['t', 'group B, by topic']))],
+    ['topics', ways(groupB, press(['t', 'waiting partitions, by topic']))],
     ['led', underMinIsr],
     ['led-topics', ways(underMinIsr, press(['t', 'Partitions under min ISR, by topic']))],
     ['compare', ways(groupB, press(['\r', 'IF THIS LEADS'], ['i', 'high watermark']))],
@@ -75,7 +75,7 @@ describe('a bad night', () => {
         press(['\r', 'IF THIS LEADS'], ['v', 'Type y to read records'], ['y\r', /1,844 +1 /]),
       ),
     ],
-    ['recovery', press(['', 'ALARM, broker 6'], ['!', 'Stop broker 6.'])],
+    ['recovery', press(['', 'ALARM, broker 6'], ['!', 'DANGER: Stop broker 6'])],
     ['log-dirs', press(['', '[2]Log dirs 1'], ['2', /\/data\/b +FAILED/])],
     ['dir', ways(failedDir, press(['o', 'offline because of 3 /data/b']))],
     ['repair', failedDirRepair],
@@ -83,7 +83,7 @@ describe('a bad night', () => {
     ['repair-gate', ways(failedDirRepair, press(['t', 'elsewhere']))],
     ['repair-return', ways(failedDirRepair, press(['v', 'caught up']))],
     ['brokers', press(['3', /^> +\d {2}DOWN/m])],
-    ['plan', ways(press(['4', 'Nothing is planned']), press(['1', 'WHAT CAN BE DONE']), planOfB)],
+    ['plan', ways(press(['4', 'Nothing is planned']), press(['1', 'GROUPS TO PLAN BY HAND']), planOfB)],
     ['planned', ways(planOfB, press(['\r', /of \d+, |broker \d leads, /]))],
     ['consumers', ways(planOfB, press(['C', /consumer groups/]))],
     ['rehearsal', rehearsalOfB],
@@ -100,7 +100,7 @@ describe('a bad night', () => {
   })
 
   const overlays: readonly [string, Way][] = [
-    ['help', press(['?', '── help '])],
+    ['help', press(['?', '─ Help '])],
     ['the palette', press([':', '── commands: the arrow keys choose'], ['pla', '> '])],
     ['a filter', ways(groupB, press(['/ord', '/ord']))],
     ['a question with an expected text', ways(groupB, press(['P', 'Type "gone 1 2"'], ['gone 1', '>']))],
@@ -112,7 +112,7 @@ describe('a bad night', () => {
         await job.waitFor('Too small')
         // What bash shows afterwards needs its room again.
         job.resize(80, 24)
-        await job.waitFor('WHAT CAN BE DONE')
+        await job.waitFor('GROUPS TO PLAN BY HAND')
       },
     ],
   ]
@@ -149,7 +149,7 @@ describe('a recovery', () => {
       ['a', '13 to elect'],
       ['a', 'Type: accept internalTopic 1'],
       ['accept internalTopic 1\r', `Type: elect 13 ${place}`],
-      [`elect 13 ${place}\r`, /elect +\[|13 elected/],
+      [`elect 13 ${place}\r`, /elect +█|13 elected/],
     )(job)
   }
   const slow = ({ simulator }: SimulatedConsoles, delayMs: number) => {
@@ -171,7 +171,7 @@ describe('a recovery', () => {
       // Long enough to be seen on a busy machine.
       slow(night, 5_000)
       await elect(night, job)
-      await job.waitFor(/elect +\[/)
+      await job.waitFor(/elect +█/)
       await endedBySigterm(job)
       expect(night.assignments()).toEqual(before)
       expect(night.leaderOf('orders', 0)).toBe(2)

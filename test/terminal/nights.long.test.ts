@@ -6,7 +6,14 @@ import { calmNight } from './harness/calm-night.js'
 import { emptiedLeaderNight } from './harness/emptied-leader-night.js'
 import { lossOf, partitionKinds, RACK_OUTAGE, rackOutage } from './harness/rack-outage.js'
 import type { ScreenProgram } from './harness/screen-program.js'
-import { acknowledge, moveTo, placeOf, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
+import {
+  acknowledge,
+  moveTo,
+  placeOf,
+  type SimulatedConsoles,
+  simulatedConsoles,
+  unboxed,
+} from './harness/simulated-console.js'
 
 // Proves, in a real pty at 80x24 against a simulated cluster: whole nights, from what is wrong first to the report. What changes meanwhile changes nothing that
 // was marked or planned, and nothing is sent but what was shown.
@@ -23,7 +30,7 @@ async function night(scenario: Scenario): Promise<SimulatedConsoles> {
 }
 
 /** Everything in one line, as a reader takes it. */
-const flat = (screen: ScreenProgram) => screen.lines().join(' ').replace(/\s+/g, ' ')
+const flat = (screen: ScreenProgram) => unboxed(screen.lines()).join(' ').replace(/\s+/g, ' ')
 const marked = (screen: ScreenProgram) => screen.lines().flatMap((line) => /^[> ]\* (\S+)/.exec(line)?.[1] ?? [])
 const wholeNumber = (number: number) => number.toLocaleString('en-US')
 
@@ -61,19 +68,19 @@ describe('a rack outage', () => {
     await screen.waitFor((lines) => lines.join('\n').includes('6 of 9 up, DOWN 7 8 9'))
     await screen.waitFor(/ B .* 490 /)
     await screen.waitFor(/ C {2}.*contested 10 +10$/m)
-    await screen.waitFor(/broker 9\.\s+Start broker 8 without/)
+    await screen.waitFor(/DO NOW +Save /)
 
     // Marked: some that 8 led last, some that 7 did.
     await moveTo(screen, /^> +B /)
     screen.send('\r')
-    await screen.waitFor(/group B .* of 490/)
+    await screen.waitFor(/waiting partitions .* of 490/)
     screen.send('/payments\r')
     await screen.waitFor('(filter payments)')
     for (const row of [
-      /^> +\S+ +wait for 8 /,
-      /^> +\S+ +wait for 7 /,
-      /^> +\S+ +wait for 8 /,
-      /^> +\S+ +wait for 7 /,
+      /^> +\S+ +wait for broker 8 /,
+      /^> +\S+ +wait for broker 7 /,
+      /^> +\S+ +wait for broker 8 /,
+      /^> +\S+ +wait for broker 7 /,
     ]) {
       await moveTo(screen, row)
       const count = marked(screen).length + 1
@@ -187,7 +194,7 @@ describe('state Z', () => {
     expect(screen.text()).not.toMatch(/DO NOW +Start/)
 
     screen.send('\r')
-    await screen.waitFor(/^> +1 +ready +Stop broker 4\./m)
+    await screen.waitFor(/> +1 +Stop broker 4 +now/)
     // Too early: nothing is sent for what would make 4 the leader.
     screen.send('p')
     await screen.waitFor('nothing to elect')
@@ -195,11 +202,11 @@ describe('state Z', () => {
     screen.send('a')
     await screen.waitFor('There is nothing to elect')
     screen.send('\x1b')
-    await screen.waitFor(/^> +1 +ready +Stop broker 4\./m)
+    await screen.waitFor(/> +1 +Stop broker 4 +now/)
     expect(started.writes()).toEqual([])
 
     await started.simulator.apply({ brokerDown: 4 })
-    await screen.waitFor(/done +Stop broker 4\./)
+    await screen.waitFor(/Stop broker 4 +✓ done/)
     screen.send('p')
     await screen.waitFor('15 to elect')
     await screen.waitFor((lines) => lines.join('\n').includes('Plan for the 15 of the alarm about broker 4'))
@@ -213,7 +220,7 @@ describe('state Z', () => {
     expect(started.leaderOf('audit', 0)).toBe(-1)
 
     screen.send('1')
-    await screen.waitFor(/^\W+B .*wait: a missing replica/m)
+    await screen.waitFor(/^\W+B .*waiting: a missing replica/m)
     screen.send('!')
     await screen.waitFor(/Start broker 4/)
     await screen.waitFor((lines) => !/DANGER|Elect .* (15 partitions|ledger)/.test(lines.join('\n')))
@@ -272,7 +279,7 @@ describe('a plan that two consoles share', () => {
     wide.send('g')
     await wide.waitFor(/── stock-0 /)
     await wide.waitFor(() =>
-      flat(wide).includes('CHANGED since it was seen, so not elected: broker 4 was unread, and would lose records'),
+      flat(wide).includes('CHANGED since it was planned, and skipped: broker 4 was unread, and would lose records'),
     )
     await wide.waitFor(/refunds-0 .*led by 4 now/)
     wide.send('a')

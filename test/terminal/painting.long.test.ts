@@ -278,7 +278,7 @@ describe('what counts as a key', () => {
     screen.send('pelect 2 prod-eu\r')
     await screen.waitFor('Type: elect 2 prod-eu')
     // All of it was dropped: the question stands, its line is empty, and it can be answered.
-    await screen.waitFor(/^> ?$/m)
+    await screen.waitFor(/^│ > +│$/m)
     screen.send('elect 2 prod-eu\r')
     await screen.waitFor('ELECTED')
   })

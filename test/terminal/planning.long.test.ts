@@ -5,7 +5,14 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
 import { planA, upToConfirmation } from './harness/plan-a.js'
-import { acknowledge, moveTo, placeOf, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
+import {
+  acknowledge,
+  moveTo,
+  placeOf,
+  type SimulatedConsoles,
+  simulatedConsoles,
+  unboxed,
+} from './harness/simulated-console.js'
 
 // Proves, in a real pty against a simulated cluster: a plan is a dry run until its text is typed, and what was typed is what happens.
 
@@ -239,7 +246,7 @@ describe('a plan', () => {
     const screen = await started.open({ env: { EDITOR: editor } })
     await planA(screen)
     screen.send('e\r')
-    await screen.waitFor('Take these 2 changes into the draft?')
+    await screen.waitFor('Apply these 2 changes to the plan?')
     await screen.waitFor(/orders-4: leader 2 -> 1, lost at least .*-> /)
     await screen.waitFor((lines) => lines.join('\n').includes('orders-5: taken out'))
     screen.send('y\r')
@@ -301,7 +308,8 @@ describe('a plan', () => {
       writeFileSync(editor, `#!/bin/sh\necho EDITING\n${command}\n`, { mode: 0o755 })
       screen.send(keys)
       await screen.waitFor(
-        (lines) => /designated-leaders.json: (.*) Edit it again/.exec(lines.join(' '))?.[1]?.includes(said) === true,
+        (lines) =>
+          /designated-leaders.json: (.*) Edit it again/.exec(unboxed(lines).join(' '))?.[1]?.includes(said) === true,
       )
       keys = '\r'
     }
@@ -335,7 +343,7 @@ describe('the text that confirms', () => {
     await screen.waitFor('Too small: 41x10')
     screen.resize(80, 24)
     await screen.waitFor(`Type: ${text}`)
-    await screen.waitFor(/^>$/m)
+    await screen.waitFor(/^│ > +│$/m)
     expect(started.writes()).toEqual([])
     // Seen again, it does.
     screen.send(`${text}\r`)

@@ -230,7 +230,7 @@ describe('a log directory that fails while the console is open', () => {
     expect(endsOf(started, 'audit', 0)).toEqual({ 1: 900 })
 
     screen.send('5')
-    await screen.waitFor('Broker 1: a log directory is there again: /data/b')
+    await screen.waitFor('Broker 1: a log directory is online again: /data/b')
     await screen.waitFor(/RAN: start of broker 1: exit 0/)
     await screen.waitFor(/SENT: Elected 1 of 1/)
     screen.send('q')

@@ -29,7 +29,7 @@ async function electing(started: SimulatedConsoles, delayMs = 1_500, many = 13):
   screen.send('a')
   await acknowledge(screen, `elect ${many}`)
   screen.send(`elect ${many} ${placeOf(started)}\r`)
-  await screen.waitFor(/elect +\[/)
+  await screen.waitFor(/elect +█/)
   await expect.poll(() => started.writes().map(({ api }) => api)).toContain('ElectLeaders')
   return screen
 }
@@ -74,7 +74,7 @@ describe('a recovery under way', () => {
     const started = await night(1_039)
     const before = started.assignments()
     const screen = await electing(started, 1_500, 1_040)
-    await screen.waitFor(/batch 1 of 2: elect +\[█/)
+    await screen.waitFor(/batch 1 of 2: elect +█/)
     await screen.waitFor(/ELECTING: batch 1 of 2: elect, 0 of 1,040/)
     screen.send('\x03')
     await screen.waitFor('Stopping: ctrl-c')
@@ -175,6 +175,7 @@ describe('saved clusters', () => {
     await screen.waitFor(/far away: .*127\.0\.0\.1:1/)
     screen.send('j\r')
     await screen.waitFor('OFFLINE of')
+    screen.send('1')
     await screen.waitFor((lines) => lines.join('\n').includes('READ-ONLY prod-eu'))
     await screen.waitFor(/ A .* 13\b/)
     screen.send('a')

@@ -101,7 +101,7 @@ describe('a night on which records diverged', () => {
     const text = `elect 2 ${placeOf(started)}`
     await acknowledge(screen, text)
     screen.send(`${text}\r`)
-    await screen.waitFor('SAVING what is lost')
+    await screen.waitFor('SAVING the records')
     screen.send('\x03')
     await screen.waitFor('Nothing was elected: stopped')
     screen.send('q')
@@ -114,7 +114,7 @@ describe('a night on which records diverged', () => {
     reader.send('a')
     await reader.waitFor('2 to elect')
     reader.send('w')
-    await reader.waitFor('Type y to save it')
+    await reader.waitFor('Type y to save these records')
     reader.send('y\r')
     await reader.waitFor('Saved, nothing elected: the plan cuts 601 offsets, saved 601')
     expect(started.writes()).toEqual([])

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
 import type { ScreenProgram } from './harness/screen-program.js'
-import { moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
+import { moveTo, type SimulatedConsoles, simulatedConsoles, unboxed } from './harness/simulated-console.js'
 
 // Proves, in a real pty against a simulated cluster: what is wrong is there first, each step leads to the next, and a list that changes under the
 // cursor never changes what is marked.
@@ -30,13 +30,13 @@ function still(name: string) {
 }
 
 /** Everything in one line, as a reader takes it. */
-const flat = (lines: readonly string[]) => lines.join(' ').replace(/\s+/g, ' ')
+const flat = (lines: readonly string[]) => unboxed(lines).join(' ').replace(/\s+/g, ' ')
 
 async function openB(screen: ScreenProgram): Promise<void> {
   await screen.waitFor(/ B .* 8\b/)
   await moveTo(screen, /^> +B /)
   screen.send('\r')
-  await screen.waitFor(/group B +1 of 8/)
+  await screen.waitFor(/waiting partitions +1 of 8/)
 }
 
 describe('the first screen', () => {
@@ -49,7 +49,7 @@ describe('the first screen', () => {
     const lines = await screen.waitFor(/ B .* 8 /)
     expect(lines[0]).toMatch(/^! Broker 6 \(127.0.0.1\) is up with an EMPTY log/)
     const text = flat(lines)
-    expect(text).toContain('until it returns. !: steps.')
+    expect(text).toContain('Press ! for the steps.')
     expect(text).toContain('SIMULATED')
     expect(text).toContain(
       '16 OFFLINE of 74, in 6 topics. 1 alarm. Not checked: brokers 1 and 2, one disk of broker 3.',
@@ -87,7 +87,7 @@ describe('the first screen', () => {
     screen.resize(59, 19)
     await screen.waitFor('Too small: 59x19')
     screen.resize(80, 24)
-    await screen.waitFor(/group B +1 of 8/)
+    await screen.waitFor(/waiting partitions +1 of 8/)
   })
 })
 
@@ -96,13 +96,13 @@ describe('lists', () => {
     const screen = await (await night(still('night-shift'))).open()
     await screen.waitFor(/ B .* 8\b/)
     await moveTo(screen, /^> +B /)
-    screen.send('/2x')
+    screen.send('/2 down')
     await screen.waitFor(/ B .* 5 of 8 /)
     screen.send('\r\r')
-    await screen.waitFor(/group B +1 of 5 of 8 \(filter 2x\)/)
+    await screen.waitFor(/waiting partitions +1 of 5 of 8 \(filter 2 down\)/)
     screen.send('/\x15!orders\r')
     await screen.waitFor(/1 of 6 of 8 \(filter !orders\)/)
-    screen.send('/\x15wait for 3\r')
+    screen.send('/\x15wait for broker 3\r')
     await screen.waitFor(/1 of 1 of 8/)
     await screen.waitFor((lines) => lines.join('\n').includes('payments-0'))
   })
@@ -111,14 +111,14 @@ describe('lists', () => {
     const screen = await (await night(still('night-shift'))).open()
     await openB(screen)
     screen.send('t')
-    await screen.waitFor('group B, by topic')
+    await screen.waitFor('waiting partitions, by topic')
     await moveTo(screen, /^> +orders +2 /)
     screen.send('\r')
-    await screen.waitFor(/group B, topic orders +1 of 2/)
+    await screen.waitFor(/waiting partitions, topic orders +1 of 2/)
     screen.send('\x1b')
-    await screen.waitFor('group B, by topic')
+    await screen.waitFor('waiting partitions, by topic')
     screen.send('t')
-    await screen.waitFor(/group B +1 of 8/)
+    await screen.waitFor(/waiting partitions +1 of 8/)
   })
 
   it('marks follow their partition, and what left the list is neither planned nor replaced by its neighbour', async () => {
@@ -142,7 +142,7 @@ describe('lists', () => {
     screen.send('\r')
     // Enter on what is gone opens nothing.
     await screen.waitFor((lines) => !flat(lines).includes('but none in this list'))
-    await screen.waitFor(/group B/)
+    await screen.waitFor(/waiting partitions/)
     screen.send('5')
     await screen.waitFor(/Broker 2 is up, was/)
     await screen.waitFor('6 partitions have a leader again, broker 2, by itself')
@@ -161,7 +161,7 @@ describe('lists', () => {
     await screen.waitFor('Type "gone 2"')
     screen.send('gone 2\r')
     await screen.waitFor('1 to elect')
-    await screen.waitFor((lines) => flat(lines).includes('1 of 8 (marked in group B); gone 2'))
+    await screen.waitFor((lines) => flat(lines).includes('1 of 8 (marked in waiting partitions); gone 2'))
   })
 })
 
@@ -171,25 +171,29 @@ describe('Compare', () => {
     await openB(screen)
     await moveTo(screen, /^> +orders-0 /)
     screen.send('\r')
-    await screen.waitFor('[6 of 8 in B]')
-    await screen.waitFor((lines) => flat(lines).includes('> 4 (rank) 3: 11,900-12,649 (750); 1: ? 750 + ?'))
-    await screen.waitFor((lines) => flat(lines).includes('3 (by hand) 4: 11,900-12,309 (410); 1: ? 410 + ?'))
-    await screen.waitFor((lines) => flat(lines).includes('of these 380 or more had been committed'))
+    await screen.waitFor('[6 of 8 waiting partitions]')
+    await screen.waitFor((lines) =>
+      flat(lines).includes('> 4 (rank) broker 3: 11,900-12,649 (750); broker 1: ? 750 + ?'),
+    )
+    await screen.waitFor((lines) =>
+      flat(lines).includes('3 (by hand) broker 4: 11,900-12,309 (410); broker 1: ? 410 + ?'),
+    )
+    await screen.waitFor((lines) => flat(lines).includes('at least 380 of these were committed'))
     await screen.waitFor((lines) => flat(lines).includes('IF 1 STARTS new disk 3 AND 4 MAY BE WIPED: elect before all'))
     screen.send('jc')
-    await screen.waitFor('Chosen by hand: 3 leads orders-0')
-    await screen.waitFor((lines) => flat(lines).includes('Decided: by hand: 3, 380 committed.'))
+    await screen.waitFor('Chosen by hand: broker 3 leads orders-0')
+    await screen.waitFor((lines) => flat(lines).includes('Decided: by hand: broker 3, 380 committed.'))
     screen.send('gc')
     await screen.waitFor('Broker 1 cannot be elected')
-    await screen.waitFor((lines) => flat(lines).includes('Decided: by hand: 3, 380 committed.'))
+    await screen.waitFor((lines) => flat(lines).includes('Decided: by hand: broker 3, 380 committed.'))
     screen.send('-')
     await screen.waitFor('Decided: taken out')
     screen.send('=')
-    await screen.waitFor('As it stands: 4 by rank, group B')
+    await screen.waitFor('A plan would elect broker 4')
     screen.send('n')
-    await screen.waitFor('[7 of 8 in B]')
+    await screen.waitFor('[7 of 8 waiting partitions]')
     screen.send('NN')
-    await screen.waitFor('[5 of 8 in B]')
+    await screen.waitFor('[5 of 8 waiting partitions]')
     screen.send('h')
     await screen.waitFor(/^> +clickstream-57 /m)
   })
@@ -199,7 +203,7 @@ describe('Compare', () => {
     await openB(screen)
     await moveTo(screen, /^> +orders-0 /)
     screen.send('\r')
-    await screen.waitFor('[6 of 8 in B]')
+    await screen.waitFor('[6 of 8 waiting partitions]')
     screen.send('iT')
     await screen.waitFor('This makes broker 4 read 1 log from disk')
     await screen.waitFor((lines) => flat(lines).includes('broker 3 has a failed log directory (/data/b)'))
@@ -230,10 +234,10 @@ describe('an alarm', () => {
     await screen.waitFor('ALARM, broker 1')
     screen.send('!')
     await screen.waitFor('DANGER')
-    await screen.waitFor(/^> +1 +ready +Stop broker 1\./m)
+    await screen.waitFor(/> +1 +Stop broker 1 +now/)
     await started.simulator.apply({ brokerDown: 1 })
-    await screen.waitFor(/done +Stop broker 1\./)
-    await screen.waitFor(/blocked +Start broker 1/)
+    await screen.waitFor(/Stop broker 1 +✓ done/)
+    await screen.waitFor(/\d +Start broker 1/)
     screen.send('p')
     await screen.waitFor('the 2 of the alarm about broker 1')
     await screen.waitFor('2 to elect')
@@ -255,13 +259,13 @@ describe('a broker that was seen emptied', () => {
     const screen = await started.open({ columns: 100, rows: 40 })
     await screen.waitFor((lines) => /DO NOW .*Do NOT start brokers? 1\b.* yet/.test(flat(lines)))
     screen.send('!')
-    await screen.waitFor(/Elect .*blocked +Start broker 1/s)
+    await screen.waitFor(/Elect .*\d +Start broker 1/s)
     screen.send('h')
     await screen.waitFor(/ A .* 2 /)
     expect(screen.text()).not.toMatch(/DO NOW +Start broker 1/)
     screen.send('o\r')
     await screen.waitFor(/DOWN, LED LAST.*SEEN EMPTY/)
-    await screen.waitFor('Broker 1 was up with an EMPTY log of it')
+    await screen.waitFor('Broker 1 was up with an EMPTY log of this partition')
     screen.send('hh3')
     await screen.waitFor((lines) => flat(lines).includes('Broker 1 is down. Do NOT start broker 1'))
     screen.send('1a')
@@ -278,7 +282,7 @@ describe('the other views', () => {
     await screen.waitFor('[2]Log dirs 1')
     screen.send('2')
     await screen.waitFor(/^> +3 {2}\/data\/b +FAILED/m)
-    await screen.waitFor((lines) => flat(lines).includes('Broker 3 reports it offline'))
+    await screen.waitFor((lines) => flat(lines).includes('Broker 3 reports /data/b offline'))
     screen.send('o')
     await screen.waitFor('offline because of 3 /data/b')
     await moveTo(screen, /^> +payments-0 +OFFLINE, no leader/)
@@ -288,13 +292,13 @@ describe('the other views', () => {
 
   it('brokers: the missing first, in the order to start them', async () => {
     const screen = await (await night(still('nobody-can-serve'))).open()
-    await screen.waitFor('[3]Brokers 2 down')
+    await screen.waitFor('DOWN 2 3, FENCED 4')
     screen.send('3')
     await screen.waitFor(/4 {2}FENCED .* step 3\n.*2 {2}DOWN +before \d\d:\d\d.* step 5\n.*3 {2}DOWN .* step 6/)
     screen.send('gj')
     await screen.waitFor((lines) => flat(lines).includes('Step 1, now: Declare the state of the disks of broker 2.'))
     screen.send('\r')
-    await screen.waitFor('all offline partitions, with a replica on 2')
+    await screen.waitFor('all offline partitions, with a replica on broker 2')
   })
 
   it('activity: saved for its owner alone', async () => {

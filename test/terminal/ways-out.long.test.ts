@@ -68,7 +68,7 @@ describe('every way out gives the terminal back', () => {
   it.each([
     ['an unfinished paste', 'j\x1b[200~pasted', '2 of 200'],
     ['a filter', '/orders-eu-77', /filter.*orders-eu-77|\/ ?orders-eu-77/],
-    ['help', '?', '── help'],
+    ['help', '?', '─ Help'],
     ['the palette', ':mark', /: ?mark/],
     ['a question', 'p', 'Type: elect'],
   ])('SIGTERM while %s lies over the view', async (_name, keys_, shown) => {

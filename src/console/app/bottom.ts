@@ -75,7 +75,7 @@ function overlayLines<Data>(
 /** While a filter is typed that nothing passes. */
 function noMatchLines<Data>(context: ActionContext<Data>, width: number): Line[] {
   const text = noMatchText(context)
-  return text === null ? [] : sentenceLines(`${text} Backspace or esc takes the filter back.`, width, 'warning')
+  return text === null ? [] : sentenceLines(`${text} Press backspace or esc to change the filter.`, width, 'warning')
 }
 
 /** Why the command under the cursor does nothing now, whole, where that has no room beside it. */

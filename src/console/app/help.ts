@@ -42,8 +42,8 @@ export function helpLines<Data>(screen: Screen<Data>, registry: Registry<ActionC
 const SIGNS: readonly (readonly [string, string])[] = [
   ['>', 'the row that keys act on'],
   ['~', 'that row has left the list: keys act on nothing until the cursor is moved'],
-  ['*', 'marked'],
-  ['1,200 + ?', 'at least 1,200; what was not read comes on top'],
+  ['*', 'marked; on Recovery, the partition whose replicas are shown'],
+  ['1,200 + ?', 'at least 1,200, plus what unread replicas hold'],
   ['ALL', 'every record is lost; ALL in 2: in 2 partitions'],
   ['NOT YET', 'a step that must not be done now: the reason is below it'],
   ['later', 'a step whose turn comes after the others'],

@@ -1,5 +1,6 @@
 import './react-mode.js'
 import { render } from 'ink'
+import type { ReactElement } from 'react'
 import { errorText } from '../../text/error-text.js'
 import { lookFor } from '../components/look.js'
 import { panelRows } from '../components/panel.js'
@@ -286,9 +287,21 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
       refuseSuspend: () => options.refuseSuspend?.(store.get().data) ?? null,
     }),
   ])
-  const look = lookFor(terminal.profile)
-  const parts: LayoutParts<Data> = { screens, registry, control, look, header: options.header }
+  let parts: LayoutParts<Data> = { screens, registry, control, look: lookFor(terminal.profile), header: options.header }
   let ink: ReturnType<typeof render> | null = null
+
+  const tree = (): ReactElement => (
+    <LineMarksProvider value={marks}>
+      <Root
+        store={store}
+        look={parts.look}
+        layout={(state) => layoutOf(state, parts)}
+        onRendered={(id) => {
+          renderedQuestion = id
+        }}
+      />
+    </LineMarksProvider>
+  )
 
   terminal.enter({
     onInput,
@@ -299,6 +312,11 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
       set({ size, ui: unarmed(store.get().ui) }, 'now')
     },
     onRedraw: () => painter.redraw(),
+    onBackground(background) {
+      parts = { ...parts, look: lookFor(terminal.profile, background) }
+      painter.urgent()
+      ink?.rerender(tree())
+    },
     onSignal(signal) {
       const exit = SIGNAL_EXIT[signal]
       if (options.onSignal === undefined) control.quit(exit)
@@ -308,26 +326,14 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     onFatal: (error) => end({ kind: 'failed', error }),
   })
   set({}, 'now')
-  ink = render(
-    <LineMarksProvider value={marks}>
-      <Root
-        store={store}
-        look={look}
-        layout={(state) => layoutOf(state, parts)}
-        onRendered={(id) => {
-          renderedQuestion = id
-        }}
-      />
-    </LineMarksProvider>,
-    {
-      stdout: stdout.stream,
-      stdin: process.stdin,
-      debug: true,
-      exitOnCtrlC: false,
-      patchConsole: false,
-      isScreenReaderEnabled: terminal.profile.screenReader,
-    },
-  )
+  ink = render(tree(), {
+    stdout: stdout.stream,
+    stdin: process.stdin,
+    debug: true,
+    exitOnCtrlC: false,
+    patchConsole: false,
+    isScreenReaderEnabled: terminal.profile.screenReader,
+  })
   // Ink catches what a screen throws while rendering, and unmounts.
   ink.waitUntilExit().then(
     () => {},

@@ -29,8 +29,8 @@ export interface HeaderFacts {
   readonly tabs: readonly { readonly digit: number; readonly label: string; readonly active: boolean }[]
 }
 
-/** Room for "read 12 s ago, in part" and a blank: what stands beside it must not jump with the age, nor as the last log comes in. */
-const READ_ROOM = 23
+/** Room for "partly read 12 s ago" and a blank: what stands beside it must not jump with the age, nor as the last log comes in. */
+const READ_ROOM = 21
 
 /** The header's lines. Ages are left out for screen readers: they would be spoken again and again. */
 export function headerLines(facts: HeaderFacts, width: number, glyphs: Glyphs, screenReader: boolean): Line[] {
@@ -59,32 +59,35 @@ export function headerLines(facts: HeaderFacts, width: number, glyphs: Glyphs, s
 
 function readText(read: HeaderFacts['read'], screenReader: boolean): Line {
   if (read === null) return [span('muted', 'reading')]
-  const age = screenReader ? 'read' : `read ${ageText(read.ageMs)}`
-  const what = read.complete ? 'all' : 'in part'
-  return read.stale ? [span('warning', `STALE, ${age}, ${what}`)] : [span('muted', `${age}, ${what}`)]
+  const age = screenReader ? '' : ` ${ageText(read.ageMs)}`
+  const text = `${read.complete ? 'updated' : 'partly read'}${age}`
+  return [read.stale ? span('warning', `STALE: ${text}`) : span('muted', text)]
 }
 
 /** Tabs that keep their numbers longest: they count what is offline and what has failed. */
 const LEADING_TABS = 3
+const SECOND_NUMBER = /, .*$/
+const NUMBER = / [\d?].*$/
+const NAME = /.*/
 
 /** Where the line is too narrow, labels lose their second number, then their first, then their name: the last tabs first. */
 function tabsLine(tabs: HeaderFacts['tabs'], width: number): Line {
   const labels = tabs.map(({ label }) => label)
   const fits = (gap: number): boolean => labels.reduce((sum, label) => sum + label.length + 4 + gap, 0) <= width
-  const shorten = (from: number, pattern: RegExp, isActiveKept = false): void => {
-    for (let index = tabs.length - 1; index >= from && !fits(0); index -= 1) {
-      if (!isActiveKept || tabs[index]?.active !== true) labels[index] = labels[index]?.replace(pattern, '') ?? ''
+  const shorten = (from: number, pattern: RegExp, gap: number): void => {
+    for (let index = tabs.length - 1; index >= from && !fits(gap); index -= 1) {
+      if (pattern !== NAME || tabs[index]?.active !== true) labels[index] = labels[index]?.replace(pattern, '') ?? ''
     }
   }
-  shorten(0, /, .*$/)
-  shorten(LEADING_TABS, / [\d?].*$/)
-  shorten(LEADING_TABS + 1, /.*/, true)
-  shorten(0, / [\d?].*$/)
-  shorten(0, /.*/, true)
+  shorten(0, SECOND_NUMBER, 1)
+  shorten(LEADING_TABS, NUMBER, 1)
+  shorten(LEADING_TABS + 1, NAME, 0)
+  shorten(0, NUMBER, 0)
+  shorten(0, NAME, 0)
   const gap = fits(1) ? ' ' : ''
   return tabs.flatMap(({ digit, active }, index): Span[] =>
     active
-      ? ['>', span('selected', `[${digit}]${labels[index]}`), gap]
+      ? ['>', span('active', `[${digit}]${labels[index]}`), gap]
       : [' ', span('key', `[${digit}]`), `${labels[index]}${gap}`],
   )
 }

@@ -66,7 +66,7 @@ export function listPosition<Row>(rows: Rows<Row>, list: ListState, glyphs: Glyp
   if (list.marks.size > 0) parts.push(', ', span('marked', `${wholeNumber(list.marks.size)} marked`))
   if (list.range !== null) parts.push(', marking a range')
   if (cursor.gone !== null)
-    parts.push('. ', span('warning', `${glyphs.gone} ${cursor.gone} left the list, move to go on`))
+    parts.push('. ', span('warning', `${glyphs.gone} ${cursor.gone} left the list: move the cursor`))
   return parts
 }
 

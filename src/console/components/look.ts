@@ -1,4 +1,5 @@
 import { createContext, useContext } from 'react'
+import type { Background } from '../../text/terminal-colours.js'
 import { type Glyphs, glyphsFor } from '../engine/terminal/glyphs.js'
 import type { TerminalProfile } from '../engine/terminal/profile.js'
 import { type Theme, themeFor } from '../engine/terminal/theme.js'
@@ -10,8 +11,8 @@ export interface Look {
   readonly glyphs: Glyphs
 }
 
-export function lookFor(profile: TerminalProfile): Look {
-  return { profile, theme: themeFor(profile), glyphs: glyphsFor(profile) }
+export function lookFor(profile: TerminalProfile, background: Background | null = null): Look {
+  return { profile, theme: themeFor(profile, background), glyphs: glyphsFor(profile) }
 }
 
 const LookContext = createContext<Look>(

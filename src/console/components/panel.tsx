@@ -52,8 +52,10 @@ export function Panel({
   children,
 }: PanelProps): ReactElement {
   const look = useLook()
-  // Ink 6.8 forgets `borderTop={false}` when `borderStyle` changes. So the object is kept, and a new tone is a new Box.
-  const borders = useMemo(() => sideBorders(tone, look), [tone, look])
+  // Ink's `borderColor` asks the process for colour support, so the theme styles the character instead.
+  const side = look.theme.style(tone, look.glyphs.vertical)
+  // Ink 6.8 forgets `borderTop={false}` when `borderStyle` changes. So the object is kept, and a new side is a new Box.
+  const borders = useMemo(() => sideBorders(side), [side])
   const heading = typeof title === 'string' ? [span('title', title)] : title
   const shown = lines.slice(0, panelRows(height))
   if (useIsScreenReaderEnabled() || !look.profile.addressable) {
@@ -70,7 +72,7 @@ export function Panel({
     <Box flexDirection="column" width={width} height={height} flexShrink={0}>
       <Lines lines={[edgeLine(topLeft, heading, topRight, width, tone, look)]} width={width} />
       <Box
-        key={tone}
+        key={side}
         flexDirection="column"
         height={panelRows(height)}
         paddingX={paddingOf(width)}
@@ -112,9 +114,7 @@ export function ScrollingPanel(props: {
   return <Panel title={heading} tone="key" lines={lines.slice(first)} width={width} height={height} />
 }
 
-/** Ink's `borderColor` asks the process for colour support, so the theme styles the characters instead. */
-function sideBorders(tone: Tone, { theme, glyphs }: Look): NonNullable<BoxProps['borderStyle']> {
-  const side = theme.style(tone, glyphs.vertical)
+function sideBorders(side: string): NonNullable<BoxProps['borderStyle']> {
   return { left: side, right: side, top: '', bottom: '', topLeft: '', topRight: '', bottomLeft: '', bottomRight: '' }
 }
 

@@ -44,3 +44,20 @@ export function needText({ step, number }: NumberedStep): string {
   const others: Partial<Record<Step['kind'], string>> = { elect: 'an election', recreate: 'an empty log' }
   return `${step.kind === 'start' ? `broker ${step.broker}` : (others[step.kind] ?? 'your choice')} (step ${number})`
 }
+
+const stepsOfGroup = new WeakMap<readonly TopicPartition[], { readonly advice: Advice; readonly text: string | null }>()
+
+/** "step 4", "steps 4 to 7": those that these partitions need. Null: none does. Every frame asks, so it is remembered. */
+export function neededStepsText(advice: Advice, partitions: readonly TopicPartition[]): string | null {
+  const last = stepsOfGroup.get(partitions)
+  if (last?.advice === advice) return last.text
+  const numbers = new Set<number>()
+  for (const partition of partitions) {
+    const need = neededStep(advice, partition)
+    if (need !== null) numbers.add(need.number)
+  }
+  const [first, ...later] = [...numbers].sort((a, b) => a - b)
+  const text = first === undefined ? null : later.length === 0 ? `step ${first}` : `steps ${first} to ${later.at(-1)}`
+  stepsOfGroup.set(partitions, { advice, text })
+  return text
+}

@@ -73,7 +73,7 @@ describe('the palette', () => {
   it('starts what plans by its whole name, or after it was chosen with the arrow keys', async () => {
     const byName = await opened()
     await byName.press(':plan group a\r')
-    expect(byName.data.plan?.scope.title).toBe('group A, 3')
+    expect(byName.data.plan?.scope.title).toBe('the ready partitions')
     await byName.close()
     const chosen = await opened()
     await chosen.press(':plan gr')
@@ -81,7 +81,7 @@ describe('the palette', () => {
     expect(chosen.data.plan).toBeNull()
     await chosen.press('\x1b[B')
     await chosen.press('\r')
-    expect(chosen.data.plan?.scope.title).toBe('group A, 3')
+    expect(chosen.data.plan?.scope.title).toBe('the ready partitions')
     await chosen.close()
   })
 

@@ -49,8 +49,8 @@ describe('where lines are spoken', () => {
     painter.frame('cluster\nviews\ngroups\n   orders-1\n   orders-2\nkeys')
     painter.urgent()
     painter.newView()
-    painter.frame('cluster\nviews\nin group B\n>  orders-1\n   orders-2\nkeys')
-    expect(line.written.at(-1)).toBe('in group B\r\n>  orders-1\r\n   orders-2\r\nkeys\r\n')
+    painter.frame('cluster\nviews\nin waiting partitions\n>  orders-1\n   orders-2\nkeys')
+    expect(line.written.at(-1)).toBe('in waiting partitions\r\n>  orders-1\r\n   orders-2\r\nkeys\r\n')
   })
 
   it('in one view only what is new is spoken', () => {

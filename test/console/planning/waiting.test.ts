@@ -34,11 +34,11 @@ describe('W', () => {
   it('counts down with the reason, and then says what to do', async () => {
     const { data } = (await afterW(missing, '10m')).control
     expect(waitingText(later(data, 20_000), false)).toBe(
-      'WAITING 9 min 40 s for broker 1: it may hold more of group B (1 partition).',
+      'WAITING 9 min 40 s for broker 1: it may hold more records of 1 partition.',
     )
     expect(waitingText(later(data, 20_000), true)).toMatch(/^WAITING until \d\d:\d\d for broker 1/)
     expect(waitingText(later(data, 600_000), false)).toMatch(
-      /^Waited 10 min for broker 1, still missing\. Plan group B/,
+      /^Waited 10 min for broker 1, still missing\. Press b to plan the 1 partition without it/,
     )
   })
 

@@ -25,7 +25,7 @@ it.each([
   for (const key of 'nN') {
     await console.press(key)
     expect(console.view.view.params.partition).toBe('b-0')
-    expect(console.ui.notice?.text).toMatch(/opened from no list/)
+    expect(console.ui.notice?.text).toMatch(/not opened from a list/)
   }
   await console.close()
 })

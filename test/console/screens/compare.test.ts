@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { kafkaText } from '../../../src/console/screens/compare/compare-lines.js'
-import { epochSigns } from '../../../src/console/screens/compare/epoch-signs.js'
 import { rulerLines } from '../../../src/console/screens/compare/ruler-lines.js'
 import { whatIfLines } from '../../../src/console/screens/compare/what-if-lines.js'
 import { type Comparison, comparePartition } from '../../../src/recovery/comparison/comparison.js'
@@ -77,36 +76,28 @@ describe('the ruler', () => {
 
   it('begins where the logs part, and shows the same offset in the same column', () => {
     const [caption, ...rows] = rulerLines(sketch(), 80, look).map(plainText)
-    expect(caption).toMatch(/^ {3}same up to 1,199,870; from there \(digits: leader epoch\) +1,204,331 $/)
-    expect(rows[0]).toMatch(/^ {3}8 {2}\?{73}$/)
-    expect(rows[1]).toMatch(/^ {3}2 {2}7{72}\|$/)
-    expect(rows[2]).toMatch(/^ {3}3 {2}6{6}\|$/)
-    expect(rows).toHaveLength(3)
+    expect(caption).toMatch(/^ {3}same up to 1,199,870; after that: +to 1,204,331 $/)
+    expect(rows).toEqual([
+      '   broker 8  ? not read',
+      `   broker 2  █ epoch 7 ${'█'.repeat(56)}`,
+      `   broker 3  ${'█'.repeat(5)}`,
+      '   Short parts: epoch 6 on broker 3.',
+    ])
   })
 
-  it('has a letter for each epoch above 9, told below, and none twice', () => {
-    const segments: EpochSegment[] = [9, 10, 11, 12, 1_000].map((epoch, index) => ({
-      epoch,
-      from: index,
-      to: index + 1,
-    }))
-    const signs = epochSigns({ from: 0, to: 5, rows: [{ broker: 1, segments }] })
-    expect(segments.map(({ epoch }) => signs.sign(epoch))).toEqual(['9', 'a', 'b', 'c', 'd'])
-    expect(signs.legend).toBe('a = epoch 10, b = epoch 11, c = epoch 12, d = epoch 1000')
-  })
-
-  it('says so where epochs are not known', () => {
-    const signs = epochSigns({ from: 0, to: 5, rows: [{ broker: 1, segments: [{ epoch: null, from: 0, to: 5 }] }] })
-    expect(signs.sign(null)).toBe('-')
-    expect(signs.legend).toBe('- = epoch unknown')
+  it('names every epoch, unknown ones too, and shades neighbours differently', () => {
+    const segments: EpochSegment[] = [null, 12, 1_000].map((epoch, index) => ({ epoch, from: index, to: index + 1 }))
+    const ruler = { from: 0, to: 3, rows: [{ broker: 1, segments }] }
+    const [, bar] = rulerLines({ ...sketch(), ruler }, 80, look).map(plainText)
+    expect(bar).toMatch(/^ {3}broker 1 {2}█ epoch unknown █+▒ epoch 12 ▒+█ epoch 1000 █+$/)
   })
 })
 
 describe('what each choice loses', () => {
   it('is there for every candidate, and for every start, before anything is chosen', () => {
-    const lines = whatIfLines(sketch(), 2, 80, look.glyphs).map((line) => plainText(line).replace(/ +/g, ' ').trim())
-    expect(lines).toContain('> 2 (rank) 3: 1,199,870-1,200,230 (361); 8: ? 361 + ?')
-    expect(lines).toContain('3 (by hand) 2: 1,199,870-1,204,330 (4,461); 8: ? 4,461 + ?')
+    const lines = whatIfLines(sketch(), 2, 100, look.glyphs).map((line) => plainText(line).replace(/ +/g, ' ').trim())
+    expect(lines).toContain('> 2 (rank) broker 3: 1,199,870-1,200,230 (361); broker 8: ? 361 + ?')
+    expect(lines).toContain('3 (by hand) broker 2: 1,199,870-1,204,330 (4,461); broker 8: ? 4,461 + ?')
     expect(lines).toContain('IF 8 STARTS old disk 8 may lead by itself; 2, 3 follow ?')
     expect(lines).toContain('IF 8 STARTS new disk 2 AND 3 MAY BE WIPED: elect before all')
   })

@@ -83,7 +83,7 @@ describe('a leader chosen by hand', () => {
     await console.press('c')
     const partition = console.data.diagnosis!.partitions.find((one) => one.partition === 1)!
     const said = partitionNotes(partition, console.data, 'list').join(' ')
-    expect(said).toContain('By hand: 2')
+    expect(said).toContain('By hand: broker 2')
     expect(said).toContain('20 offsets are lost (broker 1: 20)')
     await console.close()
   })

@@ -38,33 +38,25 @@ const broker = (id: number, rack: string | null, rest: Partial<MappedBroker> = {
   rack,
   state: 'up',
   failedDirs: false,
-  offline: 0,
   ...rest,
 })
 
-it('the map has each broker once, in its rack, with its state and its offline partitions', () => {
-  const brokers = [broker(10, 'b', { failedDirs: true, offline: 3 }), broker(2, 'a', { state: 'down', offline: 1_200 })]
+it('the map has each broker once, in its rack, with its state', () => {
+  const brokers = [broker(10, 'b', { failedDirs: true }), broker(2, 'a', { state: 'down' })]
   const all = [...brokers, broker(1, 'a'), broker(3, null)]
-  expect(rackMap(all, 80, look()).map((line) => plainText(line).trimEnd())).toEqual([
-    ' Brokers by rack (offline partitions)  d disk failed  x down',
-    ' no rack    3',
-    ' a          1             2x (1,200)',
-    ' b         10d     (3)',
+  expect(rackMap(all, 80).map(plainText)).toEqual([
+    ' No rack: broker 3 up',
+    ' Rack a: broker 1 up, broker 2 down',
+    ' Rack b: broker 10 disk failed',
   ])
-  expect(rackMap(all, 80, look(true)).map(plainText)).toEqual([
-    ' No rack: 3 up',
-    ' Rack a: 1 up, 2 down with 1,200 offline partitions',
-    ' Rack b: 10 disk failed with 3 offline partitions',
-  ])
-  expect(rackMap([broker(1, null)], 80, look())).toEqual([])
+  expect(rackMap([broker(1, null)], 80)).toEqual([])
 })
 
 it('a rack that is wider than the screen goes on in the next line', () => {
   const lines = rackMap(
     Array.from({ length: 30 }, (_, id) => broker(id, 'a')),
     40,
-    look(),
   ).map(plainText)
   expect(lines.length).toBeGreaterThan(3)
-  expect(lines.every((line) => line.length <= 40 || line.startsWith(' Brokers'))).toBe(true)
+  expect(lines.every((line) => line.length <= 40)).toBe(true)
 })

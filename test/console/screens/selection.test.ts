@@ -21,7 +21,7 @@ interface Case {
 
 function select(of: typeof selectionIn | typeof wholeOf, { marks = [], filter = '', rows = names, cursor }: Case) {
   const list = { ...newList(), marks: new Set(marks), filter, cursor: cursor ?? null }
-  const selection = of(make(rows, list), list, 'group B')
+  const selection = of(make(rows, list), list, 'waiting partitions')
   return selection.kind === 'refused'
     ? selection
     : { title: selection.title, names: selection.rows.map(({ name }) => name) }
@@ -31,21 +31,21 @@ const whole = (given: Case) => select(wholeOf, given)
 
 describe('the selection of p', () => {
   it('is the row under the cursor where nothing is marked, filtered or not', () => {
-    const one = { title: '1 of 4 (orders-2 in group B)', names: ['orders-2'] }
+    const one = { title: '1 of 4 (orders-2 in waiting partitions)', names: ['orders-2'] }
     expect(selected({ cursor: 'orders-2' })).toEqual(one)
     expect(selected({ cursor: 'orders-2', filter: 'orders' })).toEqual(one)
   })
 
   it('is the marked ones before the row under the cursor', () => {
     expect(selected({ marks: ['payments-2'], cursor: 'orders-1' })).toEqual({
-      title: '1 of 4 (marked in group B)',
+      title: '1 of 4 (marked in waiting partitions)',
       names: ['payments-2'],
     })
   })
 
   it('leaves out marks that the filter hides, and says how many', () => {
     expect(selected({ marks: ['payments-2', 'orders-2'], filter: 'orders', cursor: 'orders-1' })).toEqual({
-      title: '1 of 4 (marked in group B, filter orders); 1 mark hidden',
+      title: '1 of 4 (marked in waiting partitions, filter orders); 1 mark hidden',
       names: ['orders-2'],
     })
   })
@@ -65,14 +65,14 @@ describe('the selection of p', () => {
 
 describe('the selection of P', () => {
   it('is the whole list, whatever is marked', () => {
-    const all = { title: 'group B, 4', names: names.map(({ name }) => name) }
+    const all = { title: 'waiting partitions, 4', names: names.map(({ name }) => name) }
     expect(whole({})).toEqual(all)
     expect(whole({ marks: ['orders-1'], cursor: 'orders-2' })).toEqual(all)
   })
 
   it('is what the filter shows', () => {
     expect(whole({ filter: 'orders' })).toEqual({
-      title: '2 of 4 (group B, filter orders)',
+      title: '2 of 4 (waiting partitions, filter orders)',
       names: ['orders-1', 'orders-2'],
     })
   })

@@ -51,7 +51,7 @@ it.each([
   const partition = diagnosedPartitions([offline(replicas)], CONTEXT)[0]!
   const collector = groupCollector(new Set())
   collector.add(partition)
-  expect(lossCell(partition, undefined).text).toBe(cell)
+  expect(lossCell(partition, undefined)).toBe(cell)
   expect(
     [lossOver([partition]), collector.groups().find(({ id }) => id === partition.group)!.loss!].map(lossText),
   ).toEqual([sum, sum])

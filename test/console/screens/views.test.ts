@@ -108,7 +108,7 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
   it("shows each group's count and loss, and in its list each partition's", () => {
     const { groups, context, overview } = data.diagnosis!
     const { body } = new DrawnConsole(data, { columns: 120, rows: 40 }).frame()
-    if (overview.offline === 0) return expect(body.join('\n')).not.toContain('WHAT CAN BE DONE')
+    if (overview.offline === 0) return expect(body.join('\n')).not.toContain('GROUPS TO PLAN BY HAND')
     for (const { id, partitions, loss } of groups) {
       const row = body.find((line) => new RegExp(`^[> ]  ${id}  `).test(line))
       const end = loss === null || partitions.length === 0 ? '' : ` +${literal(lossText(loss))}`
@@ -144,7 +144,7 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
         expect(row).toContain(by === 'rank' ? '(rank)' : '(by hand)')
         expect(row?.endsWith(` ${lossText({ ...loss, open: loss.known === null })}`)).toBe(true)
         if (unread.length > 0) expect(row).toMatch(empty ? / ALL$/ : /\+ \?$/)
-        for (const other of unread) expect(row).toContain(`${other}: ?`)
+        for (const other of unread) expect(row).toContain(`broker ${other}: ?`)
       }
       for (const { broker, disk, text } of comparison.ifStarted) {
         expect(body.join('\n')).toContain(`IF ${broker} STARTS  ${disk} disk`)

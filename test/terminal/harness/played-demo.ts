@@ -91,6 +91,7 @@ export async function startDemo(name: string): Promise<RunningDemo> {
   const program = [join(inject('packageRoot'), 'bin/kafka-recovery.js'), 'demo', '--scenario', name]
   const screen = startProgram(process.execPath, [...program, '--refresh-ms', '300'], {
     env: { KAFKA_RECOVERY_HOME: join(home, 'home'), TMPDIR: home },
+    background: 'rgb:14/18/1f',
   })
   onTestFinished(async () => {
     await screen.dispose()

@@ -57,6 +57,8 @@ export interface ProgramOptions {
   readonly alternateScreen?: boolean
   /** False: as serial consoles and some recorders, it answers no question. */
   readonly answers?: boolean
+  /** What it reports as its background, such as `rgb:ff/ff/ff`. Absent: it ignores that question. */
+  readonly background?: string
   /** Of the line to the terminal; what it does not carry yet waits in the buffers before it. */
   readonly bytesPerSecond?: number
 }
@@ -147,6 +149,10 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     if (!readableEnded && !destroyed) process_.write(keys)
   }
   if (answers) screen.onData(send)
+  screen.parser.registerOscHandler(11, () => {
+    if (options.background !== undefined) send(`\x1b]11;${options.background}\x07`)
+    return true
+  })
   const holds = (what: string | RegExp | ((lines: string[]) => boolean)) => {
     const now = lines()
     if (typeof what === 'function') return what(now)

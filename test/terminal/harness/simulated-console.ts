@@ -100,7 +100,7 @@ export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedCo
 }
 
 /** Goes to the Partitions screen, and waits until it is drawn. */
-export async function showPartitions(screen: ScreenProgram): Promise<void> {
+async function showPartitions(screen: ScreenProgram): Promise<void> {
   screen.send('1')
   await screen.waitFor('>[1]Partitions')
 }

@@ -1,5 +1,6 @@
 import { StringDecoder } from 'node:string_decoder'
 import { graphemes } from '../../../text/display-width.js'
+import type { Background } from '../../../text/terminal-colours.js'
 import type { InputEvent, KeyEvent } from './key-event.js'
 import { csiKey, ss3Key } from './sequences.js'
 
@@ -35,16 +36,25 @@ const LINUX_F = /^\x1b\[\[([A-E])/
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what a terminal sends
 const ANSWER = /^\x1b[\]P_][\x20-\x7e]*(?:\x07|\x1b\\)/
 
+/** The answer to `askBackground`. Each colour has one to four hex digits, of which the first is enough. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what a terminal sends
+const BACKGROUND = /\x1b\]11;rgba?:([\da-f])[\da-f]*\/([\da-f])[\da-f]*\/([\da-f])[\da-f/]*(?:\x07|\x1b\\)/i
+/** Its beginning, which a slow line may deliver before the rest. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what a terminal sends
+const BACKGROUND_BEGUN = /^\x1b\](?:1|11|11;[\w:/]*\x1b?)?$/
+
 export interface KeyDecoderOptions {
   /** ms, for a paste whose end was lost. */
   readonly now?: () => number
   /** The terminal reported its status, as it was asked to. */
   readonly onStatus?: () => void
+  readonly onBackground?: (background: Background) => void
 }
 
 export function createKeyDecoder({
   now = () => performance.now(),
   onStatus = () => {},
+  onBackground = () => {},
 }: KeyDecoderOptions = {}): KeyDecoder {
   const utf8 = new StringDecoder('utf8')
   let rest = ''
@@ -103,6 +113,11 @@ export function createKeyDecoder({
       const [first = '', ...others] = (rest + utf8.write(chunk)).split(STATUS_OK)
       rest = first + others.join('')
       if (others.length > 0) onStatus()
+      const background = BACKGROUND.exec(rest)
+      if (background !== null) {
+        rest = rest.replace(BACKGROUND, '')
+        onBackground(backgroundOf(background.slice(1)))
+      }
       const events: InputEvent[] = []
       decode(events)
       return events
@@ -134,7 +149,7 @@ function sequence(text: string): { readonly key: KeyEvent | null; readonly lengt
   if (answer !== null) return found(null, answer[0].length)
   const csi = CSI.exec(text)
   if (csi !== null) return found(csi[2] === '' ? csiKey(csi[1] ?? '', csi[3] ?? '') : null, csi[0].length)
-  if (CSI_BEGUN.test(text)) return null
+  if (CSI_BEGUN.test(text) || BACKGROUND_BEGUN.test(text)) return null
   if (text.startsWith(`${ESC}O`)) {
     if (text.length === 2) return null
     return found(ss3Key(text.charAt(2)), 3)
@@ -150,6 +165,12 @@ function sequence(text: string): { readonly key: KeyEvent | null; readonly lengt
   const character = first === '\r\n' ? '\r' : first
   const [key] = plainKeys(character)
   return { key: key === undefined ? null : named(`alt+${key.key}`), length: 1 + character.length }
+}
+
+/** From the first hex digit of red, green and blue, weighted as the eye weights them. */
+function backgroundOf(digits: readonly string[]): Background {
+  const [red = 0, green = 0, blue = 0] = digits.map((digit) => Number.parseInt(digit, 16))
+  return 0.3 * red + 0.6 * green + 0.1 * blue < 8 ? 'dark' : 'light'
 }
 
 function found(key: string | null, length: number): { readonly key: KeyEvent | null; readonly length: number } {

@@ -74,9 +74,14 @@ export function clauseWithin(text: string, width: number, ellipsis: string): str
   return whole.at(-1) ?? cutEnd(text, width, ellipsis)
 }
 
+/** Columns. */
+const NARROWEST_HEADING = 24
+
 /** A heading with something at the right end of its first line; the heading is wrapped, never cut. */
 export function headingLines(text: string, right: Line, width: number, token: Token = 'title'): Line[] {
   const rightWidth = lineWidth(right)
+  // A heading that had only a few columns left would be broken within its words.
+  if (width - rightWidth < NARROWEST_HEADING) return [...sentenceLines(text, width, token), [' ', ...spansOf(right)]]
   const [first = '', ...more] = wrapSentence(text, width - 2 - (rightWidth === 0 ? 0 : rightWidth + 1))
   return [
     withRight([' ', span(token, first)], rightWidth === 0 ? '' : [...spansOf(right), ' '], width, ''),

@@ -1,10 +1,11 @@
 import { displayWidth } from '../../../text/display-width.js'
-import { SEQUENCES, scrollRows, toRow } from '../terminal/sequences.js'
+import { SEQUENCES, scrollRows, toCell, toRow } from '../terminal/sequences.js'
+import { changedPart } from './changed-part.js'
 import { findScroll, type Scroll, scrolled } from './scroll.js'
 
 /**
- * The bytes that turn the screen `before` into `after` (arrays of as many lines as the screen has rows): only lines that differ, each as cursor
- * address, line, erase to end of line. Where a block of lines only moved, the terminal moves it, if that is shorter. Empty: nothing differs.
+ * The bytes that turn the screen `before` into `after` (arrays of as many lines as the screen has rows): only lines that differ, each whole or,
+ * if that is shorter, its changed part. Where a block of lines only moved, the terminal moves it, if that is shorter. Empty: nothing differs.
  * `before` null: what stands there is not known, all lines are written.
  */
 export function updateBytes(before: readonly string[] | null, after: readonly string[], columns: number): string {
@@ -38,9 +39,12 @@ function changedLines(
     // After the last column the cursor stands on it still: erasing from there would take the last character away (tmux 3.3, xterm).
     const erase = width < columns && (old === null || shownWidth(old) > width || !isSure(old))
     // Where the terminal may take fewer columns than were measured, the row is blank before: nothing of the old line may stay behind it.
-    text += isSure(line)
+    const whole = isSure(line)
       ? toRow(row) + line + (erase ? SEQUENCES.eraseToEnd : '')
       : toRow(row) + SEQUENCES.eraseToEnd + line
+    const part = old !== null && isSure(old) && isSure(line) ? changedPart(old, line) : null
+    const partial = part === null ? whole : toCell(row, part.column) + part.text
+    text += Buffer.byteLength(partial) < Buffer.byteLength(whole) ? partial : whole
   })
   return { text, lines }
 }

@@ -25,11 +25,18 @@ export const SEQUENCES = {
   resetStyle: '\x1b[0m',
   /** Device status report: the terminal answers (`STATUS_OK`) when it has read all that was written before. */
   askStatus: '\x1b[5n',
+  /** OSC 11: the terminal reports its background colour, or ignores the question. */
+  askBackground: '\x1b]11;?\x1b\\',
 } as const
 
 /** The cursor to the first column of a row; rows count from 0. */
 export function toRow(row: number): string {
   return `\x1b[${row + 1}H`
+}
+
+/** The cursor to a cell; rows and columns count from 0. */
+export function toCell(row: number, column: number): string {
+  return `\x1b[${row + 1};${column + 1}H`
 }
 
 /** Moves the rows `top` to `bottom` (from 0, both included) up by `by` rows, down if it is negative; the free rows are blank. */

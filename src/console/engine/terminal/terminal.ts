@@ -1,4 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty'
+import type { Background } from '../../../text/terminal-colours.js'
 import { terminalText } from '../../../text/terminal-text.js'
 import { createKeyDecoder } from '../keys/decode.js'
 import type { InputEvent } from '../keys/key-event.js'
@@ -21,6 +22,8 @@ export interface TerminalHandlers {
   /** Keys and pastes of one read, in order. */
   onInput(events: readonly InputEvent[]): void
   onResize(size: Size): void
+  /** The terminal has reported its background. Many never do. */
+  onBackground?(background: Background): void
   /** The screen's content is not known any more (resumed, another program was there): draw all of it. */
   onRedraw(): void
   /** SIGTERM, SIGHUP, SIGINT, SIGQUIT, or the terminal is gone (reported as SIGHUP). The screen is not left yet. */
@@ -79,7 +82,10 @@ export function openTerminal(
 function terminalOn({ stdin, stdout }: TerminalStreams, profile: TerminalProfile): Terminal {
   const pace = createPace()
   const output = openScreenOutput(stdout.fd, profile.addressable ? pace : null)
-  const decoder = createKeyDecoder({ onStatus: pace.answered })
+  const decoder = createKeyDecoder({
+    onStatus: pace.answered,
+    onBackground: (background) => handlers?.onBackground?.(background),
+  })
   let handlers: TerminalHandlers | null = null
   let stray: StrayOutput | null = null
   let escapeTimer: NodeJS.Timeout | null = null
@@ -199,6 +205,7 @@ function terminalOn({ stdin, stdout }: TerminalStreams, profile: TerminalProfile
         fatal()
       }
       take()
+      if (profile.colours && profile.addressable) output.write(SEQUENCES.askBackground)
     },
     leave() {
       giveBack()

@@ -1,5 +1,5 @@
 import type { ProfileColour } from '../../../config/profile-schema.js'
-import { type Colour, colourSequences, type Sgr } from '../../../text/terminal-colours.js'
+import { type Background, type Colour, colourSequences, PALETTES, type Sgr } from '../../../text/terminal-colours.js'
 import { glyphsFor } from './glyphs.js'
 import type { TerminalProfile } from './profile.js'
 
@@ -9,6 +9,7 @@ export type Token =
   | 'title'
   | 'muted'
   | 'selected'
+  | 'active'
   | 'marked'
   | 'offline'
   | 'danger'
@@ -51,6 +52,7 @@ export const LOOKS: Readonly<Record<Token, TokenLook>> = {
   title: { colour: null, attributes: [BOLD] },
   muted: { colour: null, attributes: [DIM] },
   selected: { colour: null, attributes: [INVERSE] },
+  active: { colour: 'blue', attributes: [BOLD, INVERSE] },
   marked: { colour: 'blue', attributes: [] },
   offline: { colour: 'red', attributes: [] },
   danger: { colour: 'red', attributes: [BOLD] },
@@ -71,13 +73,17 @@ export const LOOKS: Readonly<Record<Token, TokenLook>> = {
   'label.gray': { colour: 'whiteOnGray', attributes: [BOLD] },
 }
 
-export function themeFor(profile: TerminalProfile): Theme {
+export function themeFor(profile: TerminalProfile, background: Background | null = null): Theme {
   const around = new Map<Token, readonly [string, string]>()
   for (const [token, { colour, attributes }] of Object.entries(LOOKS) as [Token, TokenLook][]) {
-    const codes = [
-      ...(profile.attributes ? attributes : []),
-      ...(profile.colours && colour !== null ? colourSequences(colour) : []),
-    ]
+    // Inverse text is the only selection that shows on an unknown background.
+    const isShaded = token === 'selected' && profile.colours && background !== null
+    const codes: readonly Sgr[] = isShaded
+      ? [[`48;5;${PALETTES[background].selection}`, 49]]
+      : [
+          ...(profile.attributes ? attributes : []),
+          ...(profile.colours && colour !== null ? colourSequences(colour, background) : []),
+        ]
     around.set(token, [
       codes.map(([set]) => `\x1b[${set}m`).join(''),
       codes

@@ -65,7 +65,7 @@ const LOOK: ListLook<ConsoleData, ActivityRow> = {
     span(token, within(body.columns - 13, look.glyphs.ellipsis)),
   ],
   empty({ data, list }) {
-    if (list.filter !== '') return 'nothing passes the filter'
+    if (list.filter !== '') return 'no row matches the filter'
     return data.watched.snapshot === null ? 'reading' : 'Nothing has happened since this console opened.'
   },
   // Where it does not fit into its row it is reported whole.

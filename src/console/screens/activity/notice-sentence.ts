@@ -59,16 +59,16 @@ function sentence(notice: Notice, names: (partitions: readonly TopicPartition[])
     case 'logDir':
       return notice.now === 'failed'
         ? `Broker ${notice.broker}: a log directory FAILED: ${notice.path}`
-        : `Broker ${notice.broker}: a log directory is there again: ${notice.path}`
+        : `Broker ${notice.broker}: a log directory is online again: ${notice.path}`
     case 'alarmRaised':
       return `ALARM: ${notice.text}`
     case 'alarmEnded':
       // It may have ended because its broker was stopped: started too early, that wipes the others anyway.
       return notice.broker === null
         ? 'The alarm has cleared.'
-        : `The alarm about broker ${notice.broker} has cleared; if it is stopped, start it only as Recovery (!) says.`
+        : `The alarm about broker ${notice.broker} has cleared. Keep a stopped broker down until a step (!) starts it.`
     case 'alarmCameTrue':
-      return `TOO LATE, the alarm has come true: broker ${notice.broker} leads ${names(notice.partitions)}, ${notice.whole.length === 0 ? 'and the others lose what it lacks.' : `and ${brokerList(notice.whole)} lose their records if they start before it is stopped.`}`
+      return `TOO LATE, the alarm has come true: broker ${notice.broker} leads ${names(notice.partitions)}, ${notice.whole.length === 0 ? 'and the others lose the records that it lacks.' : `and ${brokerList(notice.whole)} lose their records if they start before broker ${notice.broker} is stopped.`}`
     case 'readFailed':
       return `Reading FAILED: ${notice.text}`
     case 'readWorksAgain':
@@ -97,7 +97,7 @@ const THREATS: Readonly<Record<AlarmCode, string>> = {
   unreadLogMayLead: 'may become leader, and was not read.',
   uncleanElection: 'unclean elections are on: Kafka may elect a replica with less.',
   noQuorum: 'no controller quorum.',
-  memoryFails: 'what was seen of emptied disks cannot be read or kept.',
+  memoryFails: 'the incident record cannot be read or written.',
   declarationContradicted: 'contradicts what was declared about its disks.',
 }
 
@@ -132,7 +132,7 @@ const DANGERS: Readonly<Record<AlarmCode, string>> = {
   unreadLogMayLead: 'not read, may wipe.',
   uncleanElection: 'unclean elections are on.',
   noQuorum: 'no controller quorum.',
-  memoryFails: 'memory of disks fails.',
+  memoryFails: 'incident record fails.',
   declarationContradicted: 'disks not as declared.',
 }
 

@@ -1,7 +1,7 @@
 import { type Broker, controllerRole, type LogDir, type ReadProblem } from '../../../cluster/snapshot.js'
 import { countUp } from '../../../lib/groups.js'
 import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
-import { isPlanned } from '../../../recovery/planning/plan-partition.js'
+
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
@@ -27,7 +27,8 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
       title: 'state',
       min: 6,
       want: state,
-      cell: ({ broker }) => span(broker.state === 'up' ? 'plain' : 'offline', stateWord(broker)),
+      cell: ({ broker }) =>
+        span(broker.state === 'up' ? 'ok' : broker.state === 'down' ? 'offline' : 'warning', stateWord(broker)),
     },
     { title: 'since', min: 12, want: 13, drop: 1, cell: ({ since }) => since },
     { title: 'address', min: address, want: 'rest', cut: 'middle', cell: ({ broker }) => addressOf(broker) },
@@ -58,7 +59,7 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
     },
     { title: 'leads', min: 5, want: 7, align: 'right', drop: 4, cell: ({ leading }) => leading },
     { title: 'offline', min: 7, want: 7, align: 'right', cell: ({ on }) => on },
-    { title: 'would lead', min: 10, want: 10, align: 'right', cell: ({ leads }) => leads },
+
     {
       title: 'start',
       min: 7,
@@ -71,30 +72,16 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
   return columns.filter(({ left }) => left !== true)
 }
 
-/** What the offline partitions say of each broker; worked out once for each diagnosis. */
-interface BrokerCounts {
-  /** Offline partitions with a replica on it. */
-  readonly on: ReadonlyMap<number, number>
-  /** Partitions of which it is the designated leader, by rank. */
-  readonly leads: ReadonlyMap<number, number>
-}
-const counted = new WeakMap<Diagnosis['partitions'], BrokerCounts>()
-const NO_COUNTS: BrokerCounts = { on: new Map(), leads: new Map() }
+const counted = new WeakMap<Diagnosis['partitions'], ReadonlyMap<number, number>>()
 
-function brokerCounts(diagnosis: Diagnosis | null): BrokerCounts {
-  if (diagnosis === null) return NO_COUNTS
-  let counts = counted.get(diagnosis.partitions)
-  if (counts === undefined) {
-    const on = new Map<number, number>()
-    const leads = new Map<number, number>()
-    for (const { state, decided } of diagnosis.partitions) {
-      for (const broker of state.replicas) countUp(on, broker)
-      if (decided === null || !isPlanned(decided)) continue
-      countUp(leads, decided.designatedLeader)
-    }
-    counts = { on, leads }
-    counted.set(diagnosis.partitions, counts)
-  }
+/** For each broker, the number of offline partitions with a replica on it. Worked out once for each diagnosis. */
+function offlineOn(diagnosis: Diagnosis | null): ReadonlyMap<number, number> {
+  if (diagnosis === null) return new Map()
+  const known = counted.get(diagnosis.partitions)
+  if (known !== undefined) return known
+  const counts = new Map<number, number>()
+  for (const { state } of diagnosis.partitions) for (const broker of state.replicas) countUp(counts, broker)
+  counted.set(diagnosis.partitions, counts)
   return counts
 }
 
@@ -107,7 +94,7 @@ interface BrokerRow {
   readonly dirs: { readonly failed: boolean; readonly text: string }
   readonly since: string
   readonly on: string
-  readonly leads: string
+
   /** The number of the step that starts it. Null: none does. */
   readonly start: number | null
   /** False: `start` is outdated, and only keeps the rows in their order. */
@@ -117,15 +104,13 @@ interface BrokerRow {
 /** Brokers that are not up first, in the order in which to start them; then the others. */
 function brokerRows(data: ConsoleData): readonly BrokerRow[] {
   const { watched, diagnosis, steps } = data
-  const { on, leads } = brokerCounts(diagnosis)
+  const on = offlineOn(diagnosis)
   const leading = watched.snapshot === null ? new Map<number, number>() : countsOf(watched.snapshot).ledBy
   const starts = steps.guide?.steps.filter(({ kind }) => kind === 'start') ?? []
   const startOf = (id: number): number | null => {
     const step = starts.find(({ broker }) => broker === id)
     return step === undefined ? null : stepNumber(steps, step)
   }
-  const unread = diagnosis === null || diagnosis.progress.notRead > 0
-  const number = (count: number | undefined) => `${wholeNumber(count ?? 0)}${unread ? ' + ?' : ''}`
   return (watched.snapshot?.brokers ?? [])
     .map(
       (broker): BrokerRow => ({
@@ -135,7 +120,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
         leading: wholeNumber(leading.get(broker.id) ?? 0),
         dirs: failedDirsOf(watched.snapshot?.logDirs ?? null, broker),
         on: diagnosis === null ? '?' : wholeNumber(on.get(broker.id) ?? 0),
-        leads: broker.state === 'up' ? number(leads.get(broker.id)) : '-',
+
         start: startOf(broker.id),
         isCurrent: steps.isCurrent,
       }),
@@ -180,7 +165,7 @@ export function brokersScreen(): Screen<ConsoleData> {
     },
     columns: columnsFor,
     head: mapLines,
-    empty: ({ list }) => (list.filter === '' ? 'reading' : 'nothing passes the filter'),
+    empty: ({ list }) => (list.filter === '' ? 'reading' : 'no row matches the filter'),
     details: (row, { data, body }) => (row === null ? [] : sentenceLines(detailText(row, data), body.columns)),
     detailRows: () => 4,
     notes: ({ data, body }) => [
@@ -190,7 +175,7 @@ export function brokersScreen(): Screen<ConsoleData> {
     actions: () => [
       openRow(
         BROKERS_SCREEN,
-        { label: 'offline partitions with a replica on this broker', hint: 'its offline ones' },
+        { label: 'offline partitions with a replica on this broker', hint: 'offline partitions' },
         (row, { control }) => control.open(GROUP_SCREEN, scopeParams({ group: 'all', broker: Number(row) })),
       ),
     ],
@@ -201,16 +186,14 @@ export function brokersScreen(): Screen<ConsoleData> {
 const AROUND = 8
 
 /** The map, where it takes nothing from the list: all fits, or the list is too long to be seen whole anyway. */
-function mapLines({ data, body, look }: AppView<ConsoleData>): readonly Line[] {
-  const { watched, diagnosis } = data
-  const { on } = brokerCounts(diagnosis)
+function mapLines({ data, body }: AppView<ConsoleData>): readonly Line[] {
+  const { watched } = data
   const logDirs = watched.snapshot?.logDirs ?? null
   const brokers = (watched.snapshot?.brokers ?? []).map((broker) => ({
     ...broker,
     failedDirs: failedDirsOf(logDirs, broker).failed,
-    offline: on.get(broker.id) ?? 0,
   }))
-  const map = rackMap(brokers, body.columns, look)
+  const map = rackMap(brokers, body.columns)
   const listRows = brokers.length + AROUND
   const fits = listRows > body.rows ? map.length * 3 <= body.rows : map.length + listRows <= body.rows
   return fits ? map : []
@@ -230,14 +213,12 @@ function failedDirsOf(logDirs: readonly LogDir[] | null, { id, state }: Broker):
   return { failed: false, text: own.length > 0 || logDirs === null || state === 'down' ? '-' : '?' }
 }
 
-function detailText({ broker, leads, leading, dirs }: BrokerRow, { diagnosis, steps }: ConsoleData): string {
+function detailText({ broker, leading, dirs }: BrokerRow, { steps }: ConsoleData): string {
   const said = broker.error === null ? '' : ` ${broker.error}.`
   const advice = brokerStepsText(steps, broker.id, broker.state === 'up')
   if (broker.state === 'up') {
     const failed = dirs.failed ? ` ${dirs.text} log directories FAILED: see [2].` : ''
-    const offline =
-      diagnosis?.overview.offline === 0 ? '' : ` By rank it would lead ${leads} of the offline partitions.`
-    return `Broker ${broker.id} is up and leads ${leading === '1' ? '1 partition' : `${leading} partitions`}.${failed}${advice === '' ? offline : ` ${advice}`}${said}`
+    return `Broker ${broker.id} is up and leads ${leading === '1' ? '1 partition' : `${leading} partitions`}.${failed}${advice === '' ? '' : ` ${advice}`}${said}`
   }
   if (broker.state === 'unreachable') {
     return broker.host === null

@@ -41,7 +41,7 @@ export function dirScreen(): Screen<ConsoleData> {
       },
     ],
     head: ({ view }) => [[' ', span('title', `offline because of ${view.params.dir ?? ''}`)]],
-    empty: () => 'nothing any more',
+    empty: () => 'no replica is offline any more',
     actions: () => [
       openRow(DIR_SCREEN, { label: 'compare the replicas of this partition', hint: 'compare' }, (row, { control }) =>
         openCompare(control, row),

@@ -45,7 +45,7 @@ function columnsFor(rows: readonly DirRow[], width: number): readonly ListColumn
       cell: ({ dir }) => (dir.replicaCount === null ? '?' : wholeNumber(dir.replicaCount)),
     },
     {
-      title: 'offline by it',
+      title: 'offline here',
       min: 13,
       want: 13,
       align: 'right',
@@ -189,7 +189,7 @@ export function logDirsScreen(): Screen<ConsoleData> {
       notingProblem === null
         ? []
         : sentenceLines(
-            `What was in a directory cannot be determined afterwards: ${notingProblem}`,
+            `The contents of a directory that fails will be unknown: ${notingProblem}`,
             body.columns,
             'warning',
           ).slice(0, 3),
@@ -212,8 +212,8 @@ export function logDirsScreen(): Screen<ConsoleData> {
         enabled: ({ data, row }) => {
           const found = dirRows(data).find(({ dir }) => repairKey(dir) === row)
           if (found === undefined) return false
-          if (found.offline === null) return 'which replicas were in it is unknown: enter shows what was recorded'
-          return found.offline.length > 0 || 'nothing is offline because of it'
+          if (found.offline === null) return 'the replicas of this directory are unknown: enter shows what was recorded'
+          return found.offline.length > 0 || 'no replica of this directory is offline'
         },
         run: ({ row, control }) => {
           if (row !== null) control.open(DIR_SCREEN, { dir: row })
@@ -242,27 +242,27 @@ function detailText({ dir, standing, noted, offline, leaderless }: DirRow): stri
   const seen =
     noted?.replicas == null
       ? ''
-      : ` When it was seen last (${clockText(noted.seenAt)}) it held ${wholeNumber(noted.replicas)} replicas.`
+      : ` At ${clockText(noted.seenAt)} the directory held ${wholeNumber(noted.replicas)} replicas.`
   switch (standing) {
     case 'online':
-      return cordoned ? `${path} on broker ${broker} takes no new replicas (cordoned): no failure.` : ''
+      return cordoned ? `${path} on broker ${broker} is cordoned: it works, but takes no new replicas.` : ''
     case 'returning':
-      return `It is online; ${wholeNumber(noted?.lost?.replicas ?? 0)} replicas that it lost are not all in sync again. enter: the steps.`
+      return `${path} is online, but its ${wholeNumber(noted?.lost?.replicas ?? 0)} lost replicas are not all in sync yet. Press enter for the steps.`
     case 'gone':
-      return `Broker ${broker} no longer reports it: it was removed from log.dirs.${seen} enter: the steps.`
+      return `Broker ${broker} no longer has ${path} in log.dirs.${seen} Press enter for the steps.`
     case 'brokerDown':
       return noted?.lost
-        ? `Broker ${broker} is down. Before that the directory had FAILED (${clockText(noted.lost.since)}), with ${wholeNumber(noted.lost.replicas)} replicas in it. enter: the repair, step by step.`
-        : `Broker ${broker} is down: how it stands cannot be known from here.${seen}`
+        ? `Broker ${broker} is down. ${path} FAILED before that (${clockText(noted.lost.since)}), with ${wholeNumber(noted.lost.replicas)} replicas. Press enter to repair it.`
+        : `Broker ${broker} is down, so the state of ${path} is unknown.${seen}`
     case 'failed':
     case 'untold': {
       const said =
         standing === 'failed'
-          ? `Broker ${broker} reports it offline${why}: read that broker's log first.`
-          : `Broker ${broker} did not report its state${why}.`
-      if (offline === null) return `${said}${seen} enter: what is known, and the repair.`
-      const replicas = `${wholeNumber(offline.length)} ${offline.length === 1 ? 'replica is' : 'replicas are'} offline because of it, ${wholeNumber(leaderless)} of their partitions without a leader.`
-      return `${said} ${replicas} enter: the repair, step by step.`
+          ? `Broker ${broker} reports ${path} offline${why}. Read the broker's log first.`
+          : `Broker ${broker} did not report the state of ${path}${why}.`
+      if (offline === null) return `${said}${seen} Press enter for what is known, and the repair.`
+      const replicas = `${wholeNumber(offline.length)} ${offline.length === 1 ? 'replica is' : 'replicas are'} offline. Partitions without a leader: ${wholeNumber(leaderless)}.`
+      return `${said} ${replicas} Press enter to repair the directory.`
     }
   }
 }

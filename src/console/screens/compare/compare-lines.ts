@@ -17,7 +17,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import { choiceText, sinceText } from '../listing/partition-cells.js'
 import { partitionNotes } from '../listing/partition-notes.js'
 import { recordTimeText } from '../listing/record-times.js'
-import { groupName } from '../plan/draft/group-words.js'
+
 import type { Compared } from './compared.js'
 import { ledLines } from './led-lines.js'
 import { rulerLines } from './ruler-lines.js'
@@ -87,7 +87,7 @@ function comparisonLines(
     `ELR ${ids(state.elr)}`,
     `last known ELR ${ids(state.lastKnownElr)}`,
     `min ISR ${config?.minInsyncReplicas ?? '?'}`,
-    config?.cleanupPolicy ?? 'cleanup policy ?',
+    `cleanup ${config?.cleanupPolicy ?? '?'}`,
     `offline since ${sinceText(partition.since)}`,
   ].filter((fact) => fact !== '')
   const choice = data.draft?.entries.get(partitionName(partition))?.choice
@@ -96,7 +96,7 @@ function comparisonLines(
   const explained =
     choice === undefined && partition.decided !== null && !isPlanned(partition.decided) ? partition.decided.code : null
   const old: Line[] = partition.outdated
-    ? sentenceLines('It changed since its logs were read: they are being read again.', width, 'warning')
+    ? sentenceLines('The partition has changed, and its logs are being read again.', width, 'warning')
     : []
   return [
     ...factLines(facts, width),
@@ -105,7 +105,7 @@ function comparisonLines(
     ...replicaTable(comparison, cursor, width, look, emptied),
     ...emptied.flatMap(({ broker, seenAt }) =>
       sentenceLines(
-        `Broker ${broker} was up with an EMPTY log of it at ${clockText(seenAt)}: its disk is not the old one. Elect before it starts.`,
+        `Broker ${broker} was up with an EMPTY log of this partition at ${clockText(seenAt)}. Elect a leader before broker ${broker} starts.`,
         width,
         'danger',
         '   ',
@@ -220,7 +220,7 @@ function stateText({ brokerState, read, rank, empty, ledLast }: ComparedReplica,
 function notReadText(read: ComparedReplica['read']): string {
   switch (standingOf(read)) {
     case 'offlineLogDir':
-      return 'DISK'
+      return 'DISK FAILED'
     case 'late':
       return 'late'
     default:
@@ -260,7 +260,7 @@ function detailLines({ replicas, state }: Comparison, { recordTimes }: ConsoleDa
       time === undefined || (time.kind === 'refused' && reason !== null) ? '' : timeText(time),
       reason === null ? '' : reason,
     ].filter((part) => part !== '')
-    return sentenceLines(`${broker}: ${parts.join('; ')}`, width, 'plain', '   ')
+    return sentenceLines(`Broker ${broker}: ${parts.join('; ')}`, width, 'plain', '   ')
   })
 }
 
@@ -285,15 +285,15 @@ export function kafkaText(takes: PredictedWinner, chosen: number | null, leftToY
     case 'broker': {
       if (takes.broker === chosen) {
         const same = leftToYou ? 'the first by rank, too; nothing is chosen yet' : 'the same as chosen'
-        return `Kafka's own unclean election would take ${takes.broker}: ${same}.`
+        return `On its own, Kafka would elect broker ${takes.broker}: ${same}.`
       }
       const by = {
         isr: 'it is in the ISR',
         elr: 'it is in the ELR',
         lastKnownLeader: 'it led last',
-        order: 'it comes first in the assignment',
+        order: 'first in the assignment',
       }[takes.by]
-      return `Kafka's own unclean election would take ${takes.broker} (${by})${chosen === null ? '.' : `, not ${chosen}.`}`
+      return `On its own, Kafka would elect broker ${takes.broker} (${by})${chosen === null ? '.' : `, not broker ${chosen}.`}`
     }
   }
 }
@@ -302,12 +302,12 @@ export function kafkaText(takes: PredictedWinner, chosen: number | null, leftToY
 function planText(partition: DiagnosedPartition, { chosen }: Comparison, { draft, plan }: ConsoleData): string {
   const name = partitionName(partition)
   const choice = choiceText(draft?.entries.get(name)?.choice)
-  const where = plan !== null && namesIn(plan.scope.partitions).has(name) ? 'in it' : 'not in it'
+  const where = plan !== null && namesIn(plan.scope.partitions).has(name) ? 'is' : 'is not'
   const byRank =
     chosen === null || partition.decided === null || !isPlanned(partition.decided)
-      ? `needs your decision, ${groupName(partition.group)}`
-      : `${chosen} by rank, ${groupName(partition.group)}`
-  return `Plan: ${where}. ${choice === null ? 'As it stands' : 'Decided'}: ${choice ?? byRank}.`
+      ? 'You choose the leader.'
+      : `A plan would elect broker ${chosen}.`
+  return `${choice === null ? byRank : `Decided: ${choice}.`} ${name} ${where} in the open plan.`
 }
 
 const names = new WeakMap<readonly TopicPartition[], ReadonlySet<string>>()

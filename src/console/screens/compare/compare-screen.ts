@@ -11,9 +11,11 @@ import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, indexOf } from '../../state/list-state.js'
 import type { ListRows } from '../../state/rows.js'
 import { listOf } from '../../state/ui-state.js'
+import { scopeOf } from '../listing/partition-lists.js'
 import { planPartitions } from '../listing/planning.js'
 import { readRecordTimes } from '../listing/record-times.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
+import { groupName } from '../plan/draft/group-words.js'
 import { compareLines } from './compare-lines.js'
 import { type Compared, comparedPartition } from './compared.js'
 import { COMPARE_SCREEN } from './open-compare.js'
@@ -66,13 +68,13 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
           const found = comparison(context)
           if (found === null) return
           changeDraft(context.control, (draft) => takeOut(draft, [found.partition]))
-          context.control.notice('Taken out: it will be in no plan. = takes that back.', 'ok')
+          context.control.notice('Taken out: no plan will include this partition. Press = to undo.', 'ok')
         },
       },
       {
         id: 'compare.asByRank',
         keys: ['='],
-        label: 'take back what was decided by hand',
+        label: 'undo the choice made by hand',
         changes: true,
         scope: COMPARE_SCREEN,
         enabled: ({ data, view }) =>
@@ -81,7 +83,7 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
           const found = comparison(context)
           if (found === null) return
           changeDraft(context.control, (draft) => forget(draft, [found.partition]))
-          context.control.notice('As by rank again.', 'ok')
+          context.control.notice('Choice undone: the best log leads again.', 'ok')
         },
       },
       {
@@ -91,7 +93,7 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
         hint: 'next',
         hintOrder: 14,
         scope: COMPARE_SCREEN,
-        enabled: (context) => rowsBelow(context) !== null || 'it was opened from no list',
+        enabled: (context) => rowsBelow(context) !== null || 'this partition was not opened from a list',
         run: (context) => step(context, rowsBelow, 1),
       },
       {
@@ -99,7 +101,7 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
         keys: ['N'],
         label: 'the previous partition of the list',
         scope: COMPARE_SCREEN,
-        enabled: (context) => rowsBelow(context) !== null || 'it was opened from no list',
+        enabled: (context) => rowsBelow(context) !== null || 'this partition was not opened from a list',
         run: (context) => step(context, rowsBelow, -1),
       },
       {
@@ -233,8 +235,8 @@ function placeText(view: View, rowsBelow: RowsBelow): string {
   const below = view.ui.stack.at(-2)
   if (rows === null || below === undefined || rows.length === 0) return ''
   const index = indexOf(rows, view.view.params.partition ?? '', listOf(view.ui, below).index)
-  const { group } = below.params
-  const where = group === undefined ? '' : group.length === 1 ? ` in ${group}` : ''
+  const { group } = scopeOf(below)
+  const where = group.length === 1 ? ` ${groupName(group)}` : ''
   return index === null
     ? `[not in the list any more, of ${wholeNumber(rows.length)}${where}]`
     : `[${wholeNumber(index + 1)} of ${wholeNumber(rows.length)}${where}]`
@@ -264,7 +266,7 @@ function choose(context: Context, found: Extract<Compared, { kind: 'comparison' 
   const evidence = found?.partition.decided?.evidence ?? null
   if (found === null || evidence === null || row === null || data.diagnosis === null || data.draft === null) return
   if (found.partition.outdated) {
-    control.notice('It changed since its logs were read: wait until they are read again.', 'warning')
+    control.notice('Wait until the logs are read again: the partition has changed.', 'warning')
     return
   }
   const chosen = chooseLeader(data.draft, evidence, Number(row), data.diagnosis.context)
@@ -274,7 +276,10 @@ function choose(context: Context, found: Extract<Compared, { kind: 'comparison' 
   }
   changeDraft(control, () => chosen.draft)
   const name = partitionName(found.partition)
-  control.notice(`Chosen by hand: ${row} leads ${name}. Nothing is sent: p plans it, = undoes it.`, 'ok')
+  control.notice(
+    `Chosen by hand: broker ${row} leads ${name}. Nothing is sent yet: p plans the election, = undoes the choice.`,
+    'ok',
+  )
 }
 
 /** Of every replica that is compared; the details are where they show. */

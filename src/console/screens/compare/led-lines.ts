@@ -12,13 +12,11 @@ export function ledLines(state: PartitionState, snapshot: ClusterSnapshot | null
   const refuses = snapshot !== null && isUnderMinIsr(state, snapshot)
   return [
     ...sentenceLines(
-      `${partitionName(state)} ${led}, epoch ${leaderEpoch}, ISR ${isr.join(' ')}. It is not offline, and nothing is to be elected.`,
+      `${partitionName(state)} ${led}, epoch ${leaderEpoch}, ISR ${isr.join(' ')}. No election is needed.`,
       width,
       'ok',
     ),
     ...(missing === '' ? [] : sentenceLines(`Of replicas ${replicas.join(' ')} not in sync: ${missing}.`, width)),
-    ...(refuses
-      ? sentenceLines('It is under min ISR: its leader refuses writes with acks=all.', width, 'warning')
-      : []),
+    ...(refuses ? sentenceLines('The partition is under min ISR: writes with acks=all fail.', width, 'warning') : []),
   ]
 }

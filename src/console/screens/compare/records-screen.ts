@@ -39,7 +39,7 @@ export async function askForRecords(
   }
   const name = partitionName(evidence.state)
   const answer = await control.ask({
-    label: `Type y to read records of ${brokerList([...parting.compared].sort((a, b) => a - b))}, anything else not to:`,
+    label: `Type y to read records of ${brokerList([...parting.compared].sort((a, b) => a - b))}, or anything else to cancel:`,
     body: [
       {
         sentence: `This makes these brokers read segments of ${name} from their disks. An error on a failing disk would take the whole directory offline. A broker with a failed directory is not asked.`,

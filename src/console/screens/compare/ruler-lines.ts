@@ -1,20 +1,15 @@
-import type { Comparison, Ruler } from '../../../recovery/comparison/comparison.js'
+import type { Comparison } from '../../../recovery/comparison/comparison.js'
 import { columnScale, cutsOf, scaleSegments } from '../../../recovery/comparison/ruler.js'
 import type { Look } from '../../components/look.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { pad } from '../../engine/layout/cut.js'
 import { type Line, type Span, span, withRight } from '../../engine/layout/line.js'
 import { sentenceLines } from '../../engine/layout/sentence.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
-import { epochSigns } from './epoch-signs.js'
 
 /** The logs drawn from where they part: one row for each replica, the same offset in the same column everywhere. */
 export function rulerLines({ ruler, parting }: Comparison, width: number, look: Look): Line[] {
   if (parting === null)
-    return sentenceLines(
-      'No log that was read can be compared: none was read, or they are empty or without epochs.',
-      width,
-    )
+    return sentenceLines('The logs cannot be compared: they are unread, empty or without leader epochs.', width)
   const common =
     parting.sameFrom === null
       ? `nothing in common up to ${wholeNumber(parting.at)}`
@@ -24,56 +19,39 @@ export function rulerLines({ ruler, parting }: Comparison, width: number, look: 
     const end = wholeNumber(parting.at)
     const said =
       others.length === 0
-        ? `Only the log of ${only ?? '?'} was read; it ends at ${end}.`
-        : `The logs that were read (${parting.compared.join(', ')}) are the same to their ends, ${end}.`
+        ? `Only the log of broker ${only ?? '?'} was read. It ends at ${end}.`
+        : `The logs of brokers ${parting.compared.join(', ')} are the same to their ends, ${end}.`
     return sentenceLines(said, width)
   }
-  // Rows of digits are nothing to listen to; what each holds beyond is reported with the losses.
+  // Bars are nothing to listen to; what each holds beyond is reported with the losses.
   if (look.profile.screenReader)
     return sentenceLines(`The logs that were read: ${common}; the furthest ends at ${wholeNumber(ruler.to)}.`, width)
-  const signs = epochSigns(ruler)
-  const idWidth = Math.max(...ruler.rows.map(({ broker }) => String(broker).length))
-  const left = 3 + idWidth + 2
-  // The mark of the end takes a column of its own.
-  const columns = Math.max(4, width - left - 2)
-  const segments = ruler.rows.map((row) => row.segments ?? [])
-  const columnOf = columnScale(cutsOf(segments), ruler.from, ruler.to, columns)
-  const legend =
-    signs.legend === null
-      ? []
-      : wrapSentence(signs.legend, width - 4).map((text): Line => [span('muted', `   ${text}`)])
+  const names = ruler.rows.map(({ broker }) => `   broker ${broker}  `)
+  const left = Math.max(...names.map(({ length }) => length))
+  const columns = Math.max(4, width - left - 1)
+  const columnOf = columnScale(cutsOf(ruler.rows.map((row) => row.segments ?? [])), ruler.from, ruler.to, columns)
+  const unlabelled: string[] = []
+  const bars = ruler.rows.map(({ broker, segments }, index): Line => {
+    const name = pad(names[index] ?? '', left, 'left')
+    if (segments === null) return [name, span('unknown', '? not read')]
+    const runs = scaleSegments(segments, ruler.from, ruler.to, columns, columnOf)
+    const last = runs.findLastIndex(({ epoch }) => epoch !== undefined)
+    if (last === -1) return [name, span('muted', 'nothing after that')]
+    const parts = runs.slice(0, last + 1).flatMap(({ epoch, columns: count }, at): Span[] => {
+      if (epoch === undefined) return [' '.repeat(count)]
+      const label = ` epoch ${epoch ?? 'unknown'} `
+      // Neighbours differ in their shade, so that the border between two epochs shows without colours.
+      const cell = at % 2 === 0 ? look.glyphs.barDone : look.glyphs.barSome
+      if (count >= label.length + 2)
+        return [span('key', cell), label, span('key', cell.repeat(count - label.length - 1))]
+      unlabelled.push(`${label.trim()} on broker ${broker}`)
+      return [span('key', cell.repeat(count))]
+    })
+    return [name, ...parts]
+  })
   return [
-    withRight(
-      `   ${common}; from there (digits: leader epoch)`,
-      `${wholeNumber(ruler.to)} `,
-      width,
-      look.glyphs.ellipsis,
-    ),
-    ...ruler.rows.map(
-      (row): Line => [
-        `   ${pad(String(row.broker), idWidth, 'left')}  `,
-        ...rowSpans(row, ruler, columns, columnOf, signs.sign),
-      ],
-    ),
-    ...legend,
-  ]
-}
-
-function rowSpans(
-  { segments }: Ruler['rows'][number],
-  { from, to }: Ruler,
-  columns: number,
-  columnOf: ReturnType<typeof columnScale>,
-  sign: (epoch: number | null) => string,
-): Span[] {
-  if (segments === null) return [span('unknown', '?'.repeat(columns + 1))]
-  const runs = scaleSegments(segments, from, to, columns, columnOf)
-  const last = runs.findLastIndex(({ epoch }) => epoch !== undefined)
-  if (last === -1) return ['|']
-  return [
-    ...runs
-      .slice(0, last + 1)
-      .map(({ epoch, columns: count }) => (epoch === undefined ? ' ' : sign(epoch)).repeat(count)),
-    '|',
+    withRight(`   ${common}; after that:`, `to ${wholeNumber(ruler.to)} `, width, look.glyphs.ellipsis),
+    ...bars,
+    ...(unlabelled.length === 0 ? [] : sentenceLines(`Short parts: ${unlabelled.join(', ')}.`, width, 'muted', '   ')),
   ]
 }

@@ -84,7 +84,7 @@ export function whatIfLines(
         lines.push([span('danger', `       ${text}`)])
     } else if (candidate.decided.committedAtLeast > 0) {
       const committed = wholeNumber(candidate.decided.committedAtLeast)
-      lines.push([span('warning', `       of these ${committed} or more had been committed`)])
+      lines.push([span('warning', `       at least ${committed} of these were committed`)])
     }
   }
   for (const outcome of ifStarted) {
@@ -93,16 +93,16 @@ export function whatIfLines(
   return lines
 }
 
-/** "3: 1,199,870-1,200,230 (361); 8: ?" */
+/** "broker 3: 1,199,870-1,200,230 (361); broker 8: ?" */
 function lossesText({ loss, unread, empty }: Candidate): string {
   const read = loss.perReplica.flatMap(({ broker, offsets, ranges }) => {
     if (offsets === null) {
       const atLeast = ranges.length === 0 ? '' : `${rangesText(ranges)} (${wholeNumber(distinctOffsets(ranges))}) + `
-      return [`${broker}: ${atLeast}? (epochs unknown)`]
+      return [`broker ${broker}: ${atLeast}? (epochs unknown)`]
     }
-    return offsets === 0 ? [] : [`${broker}: ${rangesText(ranges)} (${wholeNumber(offsets)})`]
+    return offsets === 0 ? [] : [`broker ${broker}: ${rangesText(ranges)} (${wholeNumber(offsets)})`]
   })
-  const all = [...read, ...unread.map((broker) => `${broker}: ?`)]
+  const all = [...read, ...unread.map((broker) => `broker ${broker}: ?`)]
   if (all.length > 0) return all.join('; ')
   return empty ? 'nothing that was read; its own log is EMPTY' : 'nothing'
 }

@@ -12,7 +12,7 @@ import { plannedByHand } from '../../../recovery/drafts/loss-with-choices.js'
 import { codeWords } from '../../../recovery/planning/code-words.js'
 import type { PlannedPartition } from '../../../recovery/planning/plan.js'
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
-import { lossText as shownLossText } from '../../../text/wording.js'
+import { brokerList, lossText as shownLossText } from '../../../text/wording.js'
 import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
 
 /** The texts of one row of a list of partitions. */
@@ -20,26 +20,15 @@ export interface PartitionCells {
   readonly name: string
   /** Why it needs a decision, which broker it waits for, or which broker blocks it. */
   readonly why: string
-  /** "7x 2+ 4+" */
+  /** "7 down, 2, 4": those that were read stand alone. */
   readonly replicas: string
   readonly best: string
   /** "88,120 (12)" */
   readonly end: string
   /** "361 + ?"; "-": no replica can be elected. */
   readonly loss: string
-  readonly lossOpen: boolean
-  readonly since: string
-}
 
-const SIGNS: Readonly<Record<ReplicaStanding, string>> = {
-  read: '+',
-  empty: 'e',
-  down: 'x',
-  fenced: 'f',
-  offlineLogDir: 'd',
-  late: '?',
-  unread: '?',
-  notYet: '.',
+  readonly since: string
 }
 
 /** What is known of a replica, in words. */
@@ -53,9 +42,6 @@ export const STANDING_WORDS: Readonly<Record<ReplicaStanding, string>> = {
   unread: 'not read',
   notYet: 'not read yet',
 }
-
-/** What the signs behind the broker ids mean. */
-export const SIGNS_LEGEND = '+ read  e empty  x down  f fenced  d disk failed  ? unread'
 
 const NO_TOPICS: ReadonlySet<string> = new Set()
 const known = new WeakMap<DiagnosedPartition, PartitionCells>()
@@ -129,14 +115,16 @@ function makeCells(partition: DiagnosedPartition): PartitionCells {
   return {
     name: partitionName(partition),
     why: whyText(partition),
-    replicas: replicas.map(({ broker, standing }) => `${broker}${SIGNS[standing]}`).join(' '),
+    replicas: replicas
+      .map(({ broker, standing }) => (standing === 'read' ? broker : `${broker} ${STANDING_WORDS[standing]}`))
+      .join(', '),
     best: partition.decided === null ? '?' : best === null ? 'none' : String(best.broker),
     end:
       best === null
         ? '-'
         : `${wholeNumber(best.end)} (${best.epoch.kind === 'epoch' ? best.epoch.epoch : best.epoch.kind === 'none' ? 'empty' : '?'})`,
     loss: partition.decided === null ? '?' : loss === null ? '-' : lossText(loss),
-    lossOpen: loss?.open ?? true,
+
     since: sinceText(partition.since),
   }
 }
@@ -145,13 +133,13 @@ function whyText(partition: DiagnosedPartition): string {
   const { decided, group } = partition
   if (decided === null) return 'being read'
   const awaited = waitsFor(group)
-  if (awaited !== null) return `with ${awaited}`
+  if (awaited !== null) return `back with broker ${awaited}`
   if (isPlanned(decided)) {
     if (group === 'D') return codeWords('alarmedLeader')
-    return group === 'B' ? `wait for ${betterMissingBrokers(decided).join(' ')}` : ''
+    return group === 'B' ? `wait for ${brokerList(betterMissingBrokers(decided))}` : ''
   }
   return decided.code === 'blocked' && decided.blockedBy !== null
-    ? `blocked by ${decided.blockedBy}`
+    ? `Kafka picks broker ${decided.blockedBy}`
     : codeWords(decided.code)
 }
 
@@ -161,17 +149,9 @@ export function lossText(loss: LossSum): string {
 }
 
 /** What electing it loses: with the leader that was chosen by hand, else as ranked. */
-export function lossCell(
-  partition: DiagnosedPartition,
-  choice: DraftChoice | undefined,
-): { readonly text: string; readonly open: boolean } {
+export function lossCell(partition: DiagnosedPartition, choice: DraftChoice | undefined): string {
   const chosen = plannedByHand(choice)
-  if (chosen === null) {
-    const { loss, lossOpen } = partitionCells(partition)
-    return { text: loss, open: lossOpen }
-  }
-  const open = chosen.loss.known === null
-  return { text: shownLossText(chosen.loss), open }
+  return chosen === null ? partitionCells(partition).loss : shownLossText(chosen.loss)
 }
 
 /** "before 03:07": it was offline already when the console opened. */
@@ -189,9 +169,9 @@ export function choiceText(choice: DraftChoice | undefined): string | null {
     case undefined:
       return null
     case 'leader':
-      return `by hand: ${choice.planned.designatedLeader}${committedText(choice.planned)}`
+      return `by hand: broker ${choice.planned.designatedLeader}${committedText(choice.planned)}`
     case 'accepted':
-      return `accepted: ${choice.planned.designatedLeader}`
+      return `accepted: broker ${choice.planned.designatedLeader}`
     case 'takenOut':
       return 'taken out'
   }

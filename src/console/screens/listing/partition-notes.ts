@@ -7,27 +7,35 @@ import { ACCEPTABLE_CODES, type PlannedPartition } from '../../../recovery/plann
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
 import { capitalized } from '../../../text/wording.js'
 import type { ConsoleData } from '../../model/console-data.js'
+import { neededStep } from '../../model/recovering-steps.js'
 import { codeExplanation, type ToldIn } from '../plan/draft/group-words.js'
 import { choiceText } from './partition-cells.js'
 
 /** Why a partition stands where it stands, what is warned of, and the next step: sentences, the weightiest first. */
-export function partitionNotes(
-  partition: DiagnosedPartition,
-  { draft, diagnosis }: ConsoleData,
-  where: ToldIn,
-): string[] {
+export function partitionNotes(partition: DiagnosedPartition, data: ConsoleData, where: ToldIn): string[] {
+  const need = data.steps.isCurrent ? neededStep(data.steps.guide, partition) : null
+  const step = need === null ? [] : [`Step ${need.number} recovers this partition: ${need.step.title}`]
+  return [...planningNotes(partition, data, where), ...step]
+}
+
+function planningNotes(partition: DiagnosedPartition, { draft, diagnosis }: ConsoleData, where: ToldIn): string[] {
   const { decided, outdated } = partition
   const choice = draft?.entries.get(partitionName(partition))?.choice
   const text = choiceText(choice)
   const chosen = text === null ? [] : [sentence(text)]
   if (decided === null) return ['Its logs are being read.']
-  const old = outdated ? ['Changed since its logs were read: they are being read again.'] : []
+  const old = outdated ? ['The partition has changed, and its logs are being read again.'] : []
   // What is warned of belongs to the leader that it gets.
   const byHand = plannedByHand(choice)
   const warnings = (planned: PlannedPartition) =>
     (diagnosis === null ? planned : plannedInSituation(planned, diagnosis)).warnings.map((one) => sentence(one.text))
   if (isPlanned(decided)) {
-    return [...chosen, ...old, `Best by rank: ${decided.designatedLeader}.`, ...warnings(byHand ?? decided)]
+    return [
+      ...chosen,
+      ...old,
+      `Broker ${decided.designatedLeader} has the best log that was read.`,
+      ...warnings(byHand ?? decided),
+    ]
   }
   if (byHand !== null) return [...chosen, ...old, ...warnings(byHand)]
   const { code, reason } = decided

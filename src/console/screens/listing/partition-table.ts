@@ -21,7 +21,7 @@ export interface PartitionTable {
   readonly draft: Draft | null
   /** By `recordTimeKey`: bytes and last record of the log that was read best take the place of the other replicas; null: they do not show. */
   readonly times: ConsoleData['recordTimes'] | null
-  /** Title of the first column: "in A". */
+  /** Title of the first column. */
   readonly title: string
   readonly width: number
   /** Rows of the screen, the titles included. */
@@ -72,14 +72,15 @@ function columnsFor(
   }
   const whyWidth = widest(0, (one) => plainText([whyOf(one)]))
   const end = widest(11, (one) => partitionCells(one).end)
-  const loss = widest(13, (one) => lossCell(one, choiceOf(one)).text)
+  const loss = widest(13, (one) => lossCell(one, choiceOf(one)))
   const reasonFirst = group !== 'A' || (draft?.entries.size ?? 0) > 0
 
-  const name: Column = { title, min: 18, want: 'rest', cut: 'middle', cell: (one) => partitionCells(one).name }
+  const names = clamp(widest(0, partitionName), 18, Math.max(18, Math.floor(width / 4)))
+  const name: Column = { title, min: names, want: 'rest', cut: 'middle', cell: (one) => partitionCells(one).name }
   const why = (drop: number): Column[] =>
     whyWidth === 0
       ? []
-      : [{ title: 'why', min: clamp(whyWidth, 8, 20), want: clamp(whyWidth, 8, 28), drop, cell: whyOf }]
+      : [{ title: 'why', min: clamp(whyWidth, 8, 24), want: clamp(whyWidth, 8, 28), drop, cell: whyOf }]
   const bestRead: Column = {
     title: 'best read',
     min: 9,
@@ -100,15 +101,12 @@ function columnsFor(
     min: loss,
     want: loss,
     align: 'right',
-    cell: (one) => {
-      const { open, text } = lossCell(one, choiceOf(one))
-      return span(open ? 'unknown' : 'plain', text)
-    },
+    cell: (one) => lossCell(one, choiceOf(one)),
   }
   if (times !== null) return [name, ...why(8), { ...bestRead, drop: 7 }, logEnd, ...recordColumns(times), lost]
 
   const replicas = Math.min(
-    24,
+    32,
     widest(8, (one) => partitionCells(one).replicas),
   )
   const logs = widest(4, ({ state }) => state.replicas)

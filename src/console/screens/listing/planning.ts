@@ -1,5 +1,6 @@
 import { partitionName } from '../../../cluster/snapshot.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
+
 import type { ConsoleControl } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -89,7 +90,7 @@ export async function planGroups(
   const groups = diagnosis?.groups.filter(({ id }) => ids.some((wanted) => wanted === id)) ?? []
   const partitions = groups.flatMap((group) => group.partitions)
   if (partitions.length === 0) return
-  const title = `${ids.length > 1 ? 'groups' : 'group'} ${ids.join(' and ')}, ${wholeNumber(partitions.length)}`
+  const title = ids.length > 1 ? 'the ready and waiting partitions' : 'the ready partitions'
   await planPartitions(control, services, title, partitions)
 }
 

@@ -49,7 +49,7 @@ export async function readRecordTimes(
   const brokers = [...new Set(toRead.flatMap((one) => one.brokers))].sort((a, b) => a - b)
   const logs = toRead.reduce((sum, one) => sum + one.brokers.length, 0)
   const answer = await control.ask({
-    label: 'Type y to read when the last records were written, anything else not to:',
+    label: 'Type y to read when the last records were written, or anything else to cancel:',
     body: [
       {
         sentence: ` This makes ${brokerList(brokers)} read ${counted(logs, 'log')} from disk. An error on a failing disk would take the whole directory offline.`,

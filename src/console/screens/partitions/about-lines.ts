@@ -27,7 +27,7 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
       ? everyLeader(partitions, ledByUnreachable.length)
       : `${wholeNumber(offline)} OFFLINE of ${wholeNumber(partitions)}, in ${wholeNumber(offlineTopics)} ${offlineTopics === 1 ? 'topic' : 'topics'}.`
   const served = offline + ledByUnreachable.length === 0
-  const lines = sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'offline')
+  const lines = sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'title')
   const { snapshot } = data.watched
   if (rules && snapshot !== null && offline > 0 && ledByUnreachable.length === 0) {
     const { ledUnderMinIsr } = countsOf(snapshot)
@@ -89,5 +89,5 @@ export function lessonLines(lesson: string | null, width: number, ellipsis: stri
   if (lesson === null) return []
   const before = 'Demo: '
   const text = ellipsis === null ? `${lesson}.` : clauseWithin(lesson, width - 1 - before.length, ellipsis)
-  return sentenceLines(`${before}${text}`, width, 'simulated')
+  return sentenceLines(`${before}${text}`, width, 'muted')
 }

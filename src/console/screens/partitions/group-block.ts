@@ -12,6 +12,7 @@ import { cutEnd, pad, sized } from '../../engine/layout/cut.js'
 import { type Line, type Span, selectedLine, span } from '../../engine/layout/line.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
+import { neededStepsText } from '../../model/recovering-steps.js'
 import { cursorOf } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
 import { lossText } from '../listing/partition-cells.js'
@@ -48,7 +49,7 @@ export function groupBlock(view: View, rows: Rows<OverviewRow>, lists: Partition
     span(
       'title',
       sized(
-        `${hasGroups ? 'WHAT CAN BE DONE' : 'PARTITIONS'}${filtered}`,
+        `${hasGroups ? 'GROUPS TO PLAN BY HAND' : 'PARTITIONS'}${filtered}`,
         labelWidth + 3,
         'left',
         look.glyphs.ellipsis,
@@ -86,7 +87,7 @@ export function groupBlock(view: View, rows: Rows<OverviewRow>, lists: Partition
       : wrapSentence(cell.label(length), labelWidth)
     const before = `${sign}${mark} ${pad(cell.letter, 3, 'left')}`
     const numbers = `  ${pad(cell.count, countWidth, 'right')}  ${pad(cell.loss, lossWidth, 'right')}`
-    const first: Span[] = [before, pad(label, labelWidth, 'left'), span(cell.open ? 'unknown' : 'plain', numbers)]
+    const first: Span[] = [before, pad(label, labelWidth, 'left'), numbers]
     lines.push(selected ? selectedLine(first, body.columns) : first)
     lines.push(...more.map((text): Line => [span('muted', `      ${text}`)]))
   })
@@ -109,7 +110,6 @@ interface RowCells {
   label(length: 'long' | 'short' | 'shortest'): string
   readonly count: string
   readonly loss: string
-  readonly open: boolean
 }
 
 function rowCells(row: Exclude<OverviewRow, { kind: 'alarm' }>, view: View, lists: PartitionLists): RowCells {
@@ -124,7 +124,6 @@ function ledCells({ group, partitions }: Extract<OverviewRow, { kind: 'led' }>, 
     label: (length: 'long' | 'short' | 'shortest') => LED_LABELS[group][length],
     count: `${found}${wholeNumber(partitions)}`,
     loss: '',
-    open: false,
   }
 }
 
@@ -148,11 +147,13 @@ function groupCells({ group }: Extract<OverviewRow, { kind: 'group' }>, view: Vi
   const total = group.partitions.length
   const withChoices = data.diagnosis === null ? group.loss : lossWithChoices(group, data.diagnosis, data.draft)
   const loss = withChoices === null || total === 0 ? null : rows === null ? withChoices : lossOfRows(rows, data.draft)
+  const { guide, isCurrent } = data.steps
+  const steps = guide === null || !isCurrent ? null : neededStepsText(guide, group.partitions)
   return {
     letter: groupLetter(group.id),
-    label: (length) => groupLabel(group, length),
+    label: (length) =>
+      `${groupLabel(group, length)}${steps === null ? '' : ` (${length === 'long' ? 'see ' : ''}${steps})`}`,
     count: rows === null ? wholeNumber(total) : `${wholeNumber(rows.length)} of ${wholeNumber(total)}`,
     loss: loss === null ? '' : lossText(loss),
-    open: loss?.open ?? false,
   }
 }

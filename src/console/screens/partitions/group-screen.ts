@@ -13,12 +13,12 @@ import { openCompare } from '../compare/open-compare.js'
 import { groupPlanActions, listPlanActions } from '../listing/list-actions.js'
 import { LOGS_LEGEND, showsLogLengths } from '../listing/log-lengths.js'
 import { openRow } from '../listing/open-row.js'
-import { SIGNS_LEGEND } from '../listing/partition-cells.js'
+
 import { type ListScope, type PartitionLists, scopeOf } from '../listing/partition-lists.js'
 import { partitionNotes } from '../listing/partition-notes.js'
 import { partitionTable } from '../listing/partition-table.js'
 import { readRecordTimes, shownLog } from '../listing/record-times.js'
-import { groupExplanation, groupLetter, groupName } from '../plan/draft/group-words.js'
+import { groupExplanation, groupName } from '../plan/draft/group-words.js'
 import { GROUP_SCREEN, scopeParamsOfTopics, TOPICS_SCREEN } from './overview-screen.js'
 
 type Context = ActionContext<ConsoleData>
@@ -84,12 +84,12 @@ async function showTimes(
   if (wanted.length > 0) await readRecordTimes(control, services, wanted)
 }
 
-/** "group B, topic orders" */
+/** "waiting partitions, topic orders" */
 function scopeName({ group, topic, broker }: ListScope): string {
   return [
     groupName(group),
     ...(topic === undefined ? [] : [`topic ${topic}`]),
-    ...(broker === undefined ? [] : [`with a replica on ${broker}`]),
+    ...(broker === undefined ? [] : [`with a replica on broker ${broker}`]),
   ].join(', ')
 }
 
@@ -112,9 +112,9 @@ function groupLines(view: AppView<ConsoleData>, rows: Rows<DiagnosedPartition>):
   const said = under === undefined ? [] : partitionNotes(under, data, 'list')
   const detail = wholeSentences(said, width, height, look.glyphs.ellipsis, more, 'muted')
   while (detail.length < height) detail.push('')
-  const legend = showsLogLengths(width, look) ? `${SIGNS_LEGEND}  ${LOGS_LEGEND}` : SIGNS_LEGEND
+  const legend = `+ ?: plus what unread replicas hold${showsLogLengths(width, look) ? `; ${LOGS_LEGEND}` : ''}`
   const foot: Line[] = [...detail, [span('muted', ` ${legend}`)]]
-  const letter = groupLetter(scope.group)
+
   const table = partitionTable(
     {
       rows,
@@ -122,7 +122,7 @@ function groupLines(view: AppView<ConsoleData>, rows: Rows<DiagnosedPartition>):
       group: scope.group,
       draft: data.draft,
       times: data.listsTimes ? data.recordTimes : null,
-      title: letter === '-' ? 'partition' : `in ${letter}`,
+      title: 'partition',
       width,
       height: Math.max(2, size.rows - head.length - foot.length),
       empty: list.filter === '' ? '   none' : `   none of ${rows.total} matches the filter`,

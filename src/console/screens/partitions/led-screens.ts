@@ -54,7 +54,7 @@ function headLines({ view, body }: AppView<ConsoleData>) {
   const explained =
     group === 'underMinIsr' && body.rows >= ROOMY
       ? sentenceLines(
-          'Their leaders refuse writes with acks=all until more replicas are in sync. Start the brokers that are down as [3] says, or repair their disks. Nothing is to be elected.',
+          'Follow the steps (!) to bring more replicas in sync. Until then, writes with acks=all fail. No election is needed.',
           body.columns,
           'muted',
         )

@@ -12,7 +12,7 @@ import type { Rows } from '../../state/rows.js'
 import { ledColumns } from '../listing/led-columns.js'
 import type { PartitionLists } from '../listing/partition-lists.js'
 import { partitionTable } from '../listing/partition-table.js'
-import { groupLetter } from '../plan/draft/group-words.js'
+import { groupName } from '../plan/draft/group-words.js'
 import { sentSoFar } from '../plan/run/sent-so-far.js'
 import { aboutLines, lessonLines } from './about-lines.js'
 import { type GroupLines, groupBlock } from './group-block.js'
@@ -24,9 +24,8 @@ import { startBlock } from './start-block.js'
 type View = AppView<ConsoleData>
 
 const LEVELS: readonly Level[] = [
-  { rules: true, shortGroups: false, laterSteps: 4, terse: false, lesson: 'all', list: 4 },
-  { rules: false, shortGroups: false, laterSteps: 4, terse: false, lesson: 'all', list: 4 },
-  { rules: false, shortGroups: true, laterSteps: 4, terse: false, lesson: 'all', list: 3 },
+  { rules: true, shortGroups: false, laterSteps: 2, terse: false, lesson: 'all', list: 4 },
+  { rules: false, shortGroups: false, laterSteps: 2, terse: false, lesson: 'all', list: 4 },
   { rules: false, shortGroups: true, laterSteps: 2, terse: false, lesson: 'all', list: 3 },
   { rules: false, shortGroups: true, laterSteps: 0, terse: false, lesson: 'all', list: 2 },
   { rules: false, shortGroups: true, laterSteps: 0, terse: true, lesson: 'all', list: 1 },
@@ -35,9 +34,9 @@ const LEVELS: readonly Level[] = [
   { rules: false, shortGroups: true, laterSteps: 0, terse: true, lesson: 'none', list: 0 },
 ]
 
-const HEALTHY: Level = { rules: true, shortGroups: false, laterSteps: 4, terse: false, lesson: 'none', list: 4 }
+const HEALTHY: Level = { rules: true, shortGroups: false, laterSteps: 2, terse: false, lesson: 'none', list: 4 }
 
-/** The first screen: how bad it is, what to do now, what can be done, and the partitions of the chosen group. */
+/** How bad it is, what to do now, what can be done, and the partitions of the chosen group. */
 export function overviewLines(view: View, rows: Rows<OverviewRow>, lists: PartitionLists): Line[] {
   const { data, body } = view
   if (data.diagnosis === null) return readingLines(view)
@@ -78,7 +77,7 @@ function readingLines({ data, body }: View): Line[] {
   const said =
     snapshot === null
       ? 'Reading brokers and partitions. What is offline is not known yet.'
-      : 'Working out what is offline, and what can be done.'
+      : 'Working out which partitions are offline.'
   return [...sentenceLines(said, body.columns), ...lessonLines(data.place.lesson, body.columns)]
 }
 
@@ -94,7 +93,7 @@ function listBlock(view: View, rows: Rows<OverviewRow>, lists: PartitionLists, r
   }
   const { id } = chosen.group
   const found = passing(lists, data, id, list)
-  const letter = groupLetter(id)
+
   return partitionTable(
     {
       rows: found,
@@ -102,7 +101,7 @@ function listBlock(view: View, rows: Rows<OverviewRow>, lists: PartitionLists, r
       group: id,
       times: null,
       draft: data.draft,
-      title: found.length === found.total ? `in ${letter}` : `in ${letter}: ${found.length} of ${found.total}`,
+      title: found.length === found.total ? groupName(id) : `${found.length} of ${found.total}`,
       width: body.columns,
       height: room,
       empty: '   none',
@@ -136,7 +135,7 @@ function ledTable({ data, body, look }: View, found: Rows<PartitionState>, room:
 }
 
 function footLines({ data, body }: View): Line[] {
-  const explained = data.diagnosis?.overview.offline === 0 ? '' : '? = on replicas that were not read. '
+  const explained = data.diagnosis?.overview.offline === 0 ? '' : '+ ?: plus what unread replicas hold. '
   return sentenceLines(`${explained}${sentSoFar(data)}`, body.columns, 'muted').slice(0, 1)
 }
 

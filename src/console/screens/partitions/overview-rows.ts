@@ -10,7 +10,7 @@ import type { LedGroup } from '../listing/led-lists.js'
 import type { ListScope, PartitionLists } from '../listing/partition-lists.js'
 import { countsOf } from './counts.js'
 
-/** A row of the first screen that the cursor may stand on. */
+/** A row of the Partitions screen that the cursor may stand on. */
 export type OverviewRow =
   | { readonly kind: 'alarm'; readonly alarm: Alarm }
   | { readonly kind: 'group'; readonly group: DecisionGroup }

@@ -21,13 +21,16 @@ export const OVERVIEW_SCREEN = 'partitions'
 export const GROUP_SCREEN = 'group'
 export const TOPICS_SCREEN = 'topics'
 
-/** The first screen. Its rows are the alarms and the groups; what the filter shows is counted group by group. */
+/** The Partitions screen. Its rows are the alarms and the groups; what the filter shows is counted group by group. */
 export function overviewScreen(services: ConsoleServices, lists: PartitionLists): Screen<ConsoleData> {
   const rowsOf = overviewRows()
   const chosen = ({ data, list }: Context): OverviewRow | null => chosenRow(rowsOf(data, list), list)
   const onGroup = (context: Context) => {
     const kind = chosen(context)?.kind
-    return kind === 'group' || (kind === 'led' ? 'these have a leader: nothing is to be elected' : whyNoGroup(context))
+    return (
+      kind === 'group' ||
+      (kind === 'led' ? 'these partitions have a leader, and need no election' : whyNoGroup(context))
+    )
   }
   return {
     id: OVERVIEW_SCREEN,

@@ -46,7 +46,7 @@ export function changedScreen(): Screen<ConsoleData> {
   const rows = lastOf<ChangedRow>()
   return listScreen<ConsoleData, ChangedRow>({
     id: CHANGED_SCREEN,
-    title: 'What it does',
+    title: 'Effects',
     key: ({ key }) => key,
     markable: false,
     sorts: [{ id: 'worst', label: 'the worst first', compare: null }],
@@ -69,7 +69,7 @@ export function changedScreen(): Screen<ConsoleData> {
       ]
     },
     empty: ({ data: { whatIf }, list }) => {
-      if (list.filter !== '') return 'nothing passes the filter'
+      if (list.filter !== '') return 'no row matches the filter'
       if (whatIf?.trying != null) return 'trying it on the copy'
       return shownResult(whatIf) === null ? 'nothing was tried yet' : 'No partition changes.'
     },

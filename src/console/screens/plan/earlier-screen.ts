@@ -63,7 +63,7 @@ export function earlierScreen(services: ConsoleServices): Screen<ConsoleData> {
       ]
     },
     empty({ data: { earlier }, list }) {
-      if (list.filter !== '') return 'nothing passes the filter'
+      if (list.filter !== '') return 'no row matches the filter'
       if (earlier?.kind === 'failed') return earlier.text
       if (earlier?.kind !== 'read') return 'reading'
       return problemsOf(earlier).length === 0

@@ -131,7 +131,7 @@ export function planActions(
       label: 'take out what an alarm is about',
       enabled: (context) => {
         const may = planned(context)
-        return may !== true ? may : alarmedIn(context.data).length > 0 || 'no alarm is about any of it'
+        return may !== true ? may : alarmedIn(context.data).length > 0 || 'no alarm is about a partition of this plan'
       },
       run: ({ control, data }) => changeDraft(control, (draft) => takeOut(draft, alarmedIn(data))),
     }),
@@ -147,7 +147,7 @@ export function planActions(
     action({
       id: 'plan.consumers',
       keys: ['C'],
-      label: 'what it means for consumers',
+      label: 'effects on consumers',
       enabled: (context) => {
         const may = planned(context)
         return may === true ? (nothingToElect(context.data) ?? true) : may
@@ -177,13 +177,13 @@ export function planActions(
     action({
       id: 'plan.copy',
       keys: ['y'],
-      label: 'copy the line that applies it',
+      label: 'copy the command that applies the plan',
       enabled: (context) => {
         const may = planned(context)
         const { plan } = context.data
         if (may !== true || plan === null) return may
-        if (plan.file === null) return 'it is in no file yet: x exports it'
-        return isAsInFile(plan) || `it has changed since it was saved in ${plan.file.path}: x exports it`
+        if (plan.file === null) return 'the plan is not in a file yet: x exports it'
+        return isAsInFile(plan) || `the plan has changed since it was saved in ${plan.file.path}: x exports it`
       },
       run: ({ control, data }) => {
         const { plan } = data

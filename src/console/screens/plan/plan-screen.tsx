@@ -22,7 +22,7 @@ import { rowDetails } from './draft/row-details.js'
 import { savingFact } from './draft/salvage-words.js'
 import { planActions } from './plan-actions.js'
 import { plannedScreen } from './planned.js'
-import { runLines } from './run/run-lines.js'
+import { RunView } from './run/run-view.js'
 import { sentOfPlan } from './run/sent-so-far.js'
 
 /** With changes there is more to say of a row. Not by what is in sight: columns must not jump while the list scrolls. */
@@ -40,9 +40,9 @@ const columnsFor = (changed: boolean): readonly ListColumn<PlanRow>[] => [
   },
   { title: 'method', min: 7, want: 7, drop: 3, cell: (row) => (row.kind === 'elect' ? row.planned.method : '-') },
   {
-    title: 'Kafka',
-    min: 5,
-    want: 5,
+    title: "Kafka's pick",
+    min: 12,
+    want: 12,
     align: 'right',
     drop: 2,
     cell(row) {
@@ -59,10 +59,7 @@ const columnsFor = (changed: boolean): readonly ListColumn<PlanRow>[] => [
     cell(row) {
       if (row.kind === 'left') return span('warning', 'your decision')
       if (row.kind !== 'elect') return '-'
-      return span(
-        row.planned.loss.all ? 'danger' : row.planned.loss.known === null ? 'unknown' : 'plain',
-        lostText(row.planned.loss),
-      )
+      return span(row.planned.loss.all ? 'danger' : 'plain', lostText(row.planned.loss))
     },
   },
   { title: 'notes', min: 11, want: changed ? 50 : 26, drop: 1, cell: (row, room) => notesCell(row, room?.width ?? 0) },
@@ -112,7 +109,7 @@ export function planScreens(services: ConsoleServices): Screen<ConsoleData>[] {
   const look: ListLook<ConsoleData, PlanRow> = {
     line: (row) => (row.kind === 'text' ? row.line : null),
     head: headLines,
-    empty: ({ data }) => (data.plan?.now == null ? 'reading' : 'nothing passes the filter'),
+    empty: ({ data }) => (data.plan?.now == null ? 'reading' : 'no row matches the filter'),
     details: detailLines,
     position: (shown, view) => partitionsPosition(shown, rowsOf(view), view.list, view.look.glyphs),
   }
@@ -123,7 +120,7 @@ export function planScreens(services: ConsoleServices): Screen<ConsoleData>[] {
     rows,
     mayMark: isPartitionKey,
     render: (view) => {
-      if (view.data.run !== null) return <Lines lines={runLines(view, view.data.run)} width={view.body.columns} />
+      if (view.data.run !== null) return <RunView view={view} run={view.data.run} />
       const { now } = view.data.plan ?? { now: null }
       if (now == null) return nothingPlanned(view)
       const columns = now.changed.size > 0 ? CHANGED_COLUMNS : COLUMNS
@@ -141,7 +138,7 @@ function lossIn(row: PlanRow): number {
 
 function nothingPlanned({ body }: AppView<ConsoleData>): ReactElement {
   const text =
-    'Nothing is planned. In Partitions, p plans the marked rows, else the row under the cursor; P plans the whole group.'
+    'Nothing is planned. To plan by hand, go to Partitions (1): p plans the marked rows or the current one, and P plans the whole group.'
   return <Lines lines={['', ...sentenceLines(text, body.columns)]} width={body.columns} />
 }
 
@@ -160,7 +157,7 @@ function headLines({ data, body, look }: AppView<ConsoleData>): Line[] {
       : span('title', `${wholeNumber(partitions.length)} to elect, lost at least ${lostText(lossOf(partitions))}`),
   ]
   const committed = partitions.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
-  if (committed > 0) facts.push(span('danger', `${wholeNumber(committed)} of it COMMITTED`))
+  if (committed > 0) facts.push(span('danger', `${wholeNumber(committed)} of them COMMITTED`))
   const saving = savingFact(partitions, data.saving.first, data.watched.snapshot?.logDirs ?? null)
   if (saving !== null) facts.push(saving)
   if (plan.now.changed.size > 0)
@@ -181,7 +178,7 @@ function notesCell(row: PlanRow, width: number): Span {
       if (changed !== null) return span('danger', whole(`CHANGED: ${changed}`, 'CHANGED', width))
       const codes = planned.warnings.flatMap(({ code }) => (code === 'loss' ? [] : codeWords(code)))
       const says = [...(leadsEmpty(planned) ? ['EMPTY log'] : []), ...(planned.byHand ? ['by hand'] : []), ...codes]
-      return span('warning', says.length === 0 ? 'as planned' : asManyAsFit(says, width))
+      return says.length === 0 ? span('muted', 'as planned') : span('warning', asManyAsFit(says, width))
     }
     case 'left':
       return span('warning', codeWords(row.skipped.code))

@@ -18,6 +18,6 @@ export function plannedScreen(
       const row = rowOf(view)
       return row === undefined || row.kind === 'text' ? [] : rowDetails(row, width)
     },
-    empty: 'it is not in the plan any more',
+    empty: 'this partition is not in the plan any more',
   })
 }

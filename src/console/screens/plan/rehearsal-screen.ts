@@ -85,7 +85,7 @@ export function rehearsalScreen(services: ConsoleServices): Screen<ConsoleData> 
         hint: 'what if',
         hintOrder: 10,
         scope: REHEARSAL_SCREEN,
-        enabled: ({ data }) => data.rehearsal?.result.kind === 'done' || 'first comes a rehearsal that has finished',
+        enabled: ({ data }) => data.rehearsal?.result.kind === 'done' || 'finish a rehearsal first',
         run: ({ control }) => openWhatIf(control, services),
       },
     ],
@@ -93,10 +93,10 @@ export function rehearsalScreen(services: ConsoleServices): Screen<ConsoleData> 
 }
 
 const EMPTY = {
-  none: 'No plan was rehearsed yet: t on the Plan screen does it.',
+  none: 'Press t on the Plan screen to rehearse a plan.',
   running: 'reading the cluster, and electing on the copy',
   failed: 'The rehearsal did not finish.',
-  done: 'nothing passes the filter',
+  done: 'no row matches the filter',
 } as const
 
 function rowsOf({ plan, result }: RehearsalState): RehearsalRow[] {

@@ -109,7 +109,7 @@ export function reportScreen(services: ConsoleServices): Screen<ConsoleData> {
     empty: (view) =>
       shownRun(view) === null
         ? 'No recovery has finished here yet. E lists earlier ones.'
-        : 'nothing passes the filter',
+        : 'no row matches the filter',
     details: detailLines,
     position: (shown, view) =>
       shownRun(view) === null ? '' : partitionsPosition(shown, all(view), view.list, view.look.glyphs),
@@ -142,7 +142,7 @@ export function reportScreen(services: ConsoleServices): Screen<ConsoleData> {
         enabled: ({ data, view }) =>
           isEarlier(view)
             ? 'an earlier election: [1] shows what is offline now'
-            : stillOpen(data.finished).length > 0 || 'all of it has a leader',
+            : stillOpen(data.finished).length > 0 || 'every partition of this run has a leader',
         run({ control, data }) {
           const partitions = stillOpen(data.finished).map(({ topic, partition }) => ({ topic, partition }))
           openPlan(control, services, {
@@ -253,8 +253,8 @@ function summarySpans(summary: RecoveryReport['summary']): Span[] {
 function lostSpans({ elected, predicted, committed, measured, measuredIn }: LossSums): Span[] {
   const part = measuredIn < elected ? ` in ${wholeNumber(measuredIn)} of ${wholeNumber(elected)}` : ''
   return [
-    `lost by the ${wholeNumber(elected)} elected: predicted at least ${lostText(predicted)}`,
-    ...(committed > 0 ? [span('danger', `of it committed at least ${wholeNumber(committed)}`)] : []),
+    `offsets lost: predicted at least ${lostText(predicted)}`,
+    ...(committed > 0 ? [span('danger', `committed: at least ${wholeNumber(committed)}`)] : []),
     `measured ${measured === null ? '-' : `${lostText(measured)}${part}`}`,
   ]
 }

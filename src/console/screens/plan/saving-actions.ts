@@ -20,20 +20,20 @@ export function savingActions(
     {
       id: 'plan.saveFirst',
       keys: ['S'],
-      label: 'save first what will be lost: on or off',
+      label: 'switch saving before an election on or off',
       scope: PLAN_SCREEN,
       enabled: planned,
       run(context) {
         const first = !context.data.saving.first
         change(context, { first })
-        if (first) context.control.notice('What an election cuts is saved before it.', 'ok')
-        else context.control.notice('What an election cuts is NOT saved: it is lost for good.', 'warning')
+        if (first) context.control.notice('Records that an election cuts are saved first.', 'ok')
+        else context.control.notice('Records that an election cuts are NOT saved, and are lost for good.', 'warning')
       },
     },
     {
       id: 'plan.saveOnly',
       keys: ['w'],
-      label: 'save now what will be lost, and elect nothing',
+      label: 'save the records that the plan cuts, and elect nothing',
       hint: ({ data }) => (data.place.readOnly ? 'save' : ''),
       hintOrder: 10,
       scope: PLAN_SCREEN,
@@ -43,7 +43,7 @@ export function savingActions(
     {
       id: 'plan.saveInto',
       keys: [],
-      label: 'save what will be lost below another folder',
+      label: 'choose the folder for saved records',
       argument: 'FOLDER',
       scope: PLAN_SCREEN,
       enabled: planned,
@@ -52,14 +52,14 @@ export function savingActions(
         const given =
           argument ??
           (await control.ask({
-            label: 'Folder below which each run saves what it cuts, in a new one:',
+            label: 'Folder for saved records (each run makes a subfolder):',
             initial: data.saving.folder ?? services.salvagesFolder,
           }))
         if (given === null || given.trim() === '') return
         const folder = absolutePath(given)
         // What was saved elsewhere stays there: a new folder begins with nothing.
         change(context, { first: true, folder, open: null })
-        control.notice(`What is lost will be saved below ${folder}.`, 'ok')
+        control.notice(`Records will be saved below ${folder}.`, 'ok')
       },
     },
   ]

@@ -15,12 +15,12 @@ export function undoAction(scope: string): Action<Context> {
   return {
     id: `${scope}.undo`,
     keys: ['u'],
-    label: 'take back the last change',
-    hint: 'take back',
+    label: 'undo the last change',
+    hint: 'undo',
     hintOrder: 40,
     scope,
     enabled: ({ data: { whatIf } }) =>
-      whatIf !== null && whatIf.trying === null && whatIf.results.length > 0 ? true : 'there is no change to take back',
+      whatIf !== null && whatIf.trying === null && whatIf.results.length > 0 ? true : 'there is no change to undo',
     run: ({ control }) => undoChange(control),
   }
 }

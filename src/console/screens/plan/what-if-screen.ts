@@ -58,7 +58,7 @@ export function whatIfScreen(): Screen<ConsoleData> {
       ),
       ...(whatIf === null ? [] : stateLines(whatIf, ['So far', whatIf.results], columns)),
     ],
-    empty: ({ data: { whatIf }, list }) => (list.filter === '' ? readingText(whatIf) : 'nothing passes the filter'),
+    empty: ({ data: { whatIf }, list }) => (list.filter === '' ? readingText(whatIf) : 'no row matches the filter'),
     actions: () => [
       ...WAYS.map(changeAction),
       undoAction(WHAT_IF_SCREEN),
@@ -84,13 +84,13 @@ interface Way {
 
 /** What can be done to a broker, in the order of the key line. */
 const WAYS: readonly Way[] = [
-  { id: 'old', key: 'o', label: 'start it with its old disk', hint: 'start', disk: 'old' },
-  { id: 'empty', key: 'e', label: 'start it with an empty disk', hint: 'start empty', disk: 'empty' },
-  { id: 'stop', key: 'x', label: 'stop it', hint: 'stop', disk: null },
+  { id: 'old', key: 'o', label: 'start this broker with its old disk', hint: 'start', disk: 'old' },
+  { id: 'empty', key: 'e', label: 'start this broker with an empty disk', hint: 'start empty', disk: 'empty' },
+  { id: 'stop', key: 'x', label: 'stop this broker', hint: 'stop', disk: null },
   {
     id: 'killed',
     key: 'K',
-    label: 'start it as after a kill, with its old disk',
+    label: 'start this broker with its old disk, as after a kill',
     hint: 'start killed',
     disk: 'killed',
   },
@@ -149,7 +149,7 @@ function actionWords(change: Change): string {
 }
 
 function readingText(whatIf: WhatIfState | null): string {
-  if (whatIf === null) return 'No plan was rehearsed yet: t on the Plan screen does it.'
+  if (whatIf === null) return 'Press t on the Plan screen to rehearse a plan.'
   if (whatIf.problem !== null) return 'There is no copy.'
   const { reading } = whatIf
   if (reading === null) return 'reading the whole cluster'

@@ -39,7 +39,7 @@ export function restoreScreen(services: ConsoleServices): Screen<ConsoleData> {
       {
         id: 'restore.again',
         keys: ['r'],
-        label: 'look again what was left',
+        label: 'read the assignments again',
         hint: 'look again',
         hintOrder: 20,
         scope: RESTORE_SCREEN,
@@ -110,7 +110,7 @@ function previewLines({ toRestore, inPlace, left, gone, notes }: RestorePreview,
     ...goneLines(gone, say),
     ...notes.flatMap((note) => say('warning', note)),
     ...(toRestore.length === 0
-      ? say('plain', 'Nothing is to be sent: a closes the journals whose orders all stand.')
+      ? say('plain', 'Press a to close the journals: their assignments are as before, so nothing is sent.')
       : []),
   ]
 }

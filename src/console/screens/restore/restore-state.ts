@@ -31,7 +31,7 @@ export async function openRestore(control: Control, services: ConsoleServices): 
 async function readPreview(control: Control, services: ConsoleServices): Promise<RestoreState> {
   await findLeftOrders(control, services)
   const options = optionsFor(control, services)
-  if (options === null) return { kind: 'failed', text: 'nothing was read of the cluster yet' }
+  if (options === null) return { kind: 'failed', text: 'the cluster has not been read yet' }
   const { unfinished } = control.data
   const preview = await planRestore(services.cluster, unfinished, systemClock, options)
   return { kind: 'preview', preview, journals: unfinished.length }

@@ -52,6 +52,6 @@ export async function askWhetherGone(
 
 function waitingText(waiting: number, brokers: readonly number[]): Sentence {
   const one = brokers.length === 1
-  const sentence = `${wholeNumber(waiting)} of these better ${waiting === 1 ? 'waits' : 'wait'}: ${one ? 'broker' : 'brokers'} ${brokers.join(', ')} led last or ${one ? 'has' : 'have'} a role, and probably ${one ? 'holds' : 'hold'} more than what was read. If ${one ? 'it comes' : 'they come'} back after an election, what ${one ? 'it holds' : 'they hold'} beyond is lost.`
+  const sentence = `${wholeNumber(waiting)} of these partitions should wait: ${one ? 'broker' : 'brokers'} ${brokers.join(', ')} led last or ${one ? 'is' : 'are'} in ISR or ELR, and probably ${one ? 'holds' : 'hold'} more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are lost.`
   return { sentence }
 }

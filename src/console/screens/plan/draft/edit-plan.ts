@@ -161,7 +161,7 @@ async function offerDifference(
   }
   if (changes === 0) return control.notice('Nothing was changed in the editor.', 'muted')
   const answer = await control.ask({
-    label: `Take ${changes === 1 ? 'this change' : `these ${changes} changes`} into the draft? y/n`,
+    label: `Apply ${changes === 1 ? 'this change' : `these ${changes} changes`} to the plan? y/n`,
     body: differenceLines(edit),
   })
   if (answer?.trim().toLowerCase() !== 'y') return control.notice('No changes applied from the editor.', 'muted')

@@ -40,7 +40,7 @@ export async function exportPlan(control: ConsoleControl<ConsoleData>, given: st
   }
   const leaders = leadersIn(written.partitions)
   changePlan(control, planId, (opened) => ({ ...opened, file: { path: absolute, kind: 'written', leaders } }))
-  control.notice(`Written, mode 0600: ${absolute}   y copies the line that applies it`, 'ok')
+  control.notice(`Written, mode 0600: ${absolute}   y copies the command that applies the plan`, 'ok')
 }
 
 function isEmpty({ partitions, skipped }: RecoveryPlan): boolean {

@@ -10,12 +10,17 @@ export function groupLetter(id: GroupId | 'all'): string {
   return waitsFor(id) === null ? id : 'W'
 }
 
-/** How a sentence names the group: "group A", "those that wait for broker 4". */
+/** How a sentence names the group: "ready partitions", "partitions that wait for broker 4". */
 export function groupName(id: GroupId | 'all'): string {
   if (id === 'all') return 'all offline partitions'
-  if (id === 'reading') return 'those being read'
-  const broker = waitsFor(id)
-  return broker === null ? `group ${id}` : `those that wait for broker ${broker}`
+  const names: Readonly<Record<string, string>> = {
+    reading: 'partitions being read',
+    A: 'ready partitions',
+    B: 'waiting partitions',
+    C: 'undecided partitions',
+    D: 'held partitions',
+  }
+  return names[id] ?? `partitions that wait for broker ${waitsFor(id)}`
 }
 
 /** What stands beside the letter; shorter where rows, and then columns, are few. */
@@ -25,26 +30,23 @@ export function groupLabel(
 ): string {
   switch (group.id) {
     case 'A':
-      return length === 'long' ? 'can be elected: no missing replica led last or is in ISR, ELR' : 'can be elected'
+      return length === 'long' ? 'ready to elect: no better copy is expected back' : 'ready to elect'
     case 'B':
-      return length === 'shortest' ? 'wait' : 'wait: a missing replica may hold more'
+      return length === 'shortest' ? 'waiting' : 'waiting: a missing replica may hold more'
     case 'C': {
       const codes = group.codes.map(({ code, count }) => `${codeWords(code)} ${wholeNumber(count)}`).join(', ')
-      return codes === '' ? 'needs your decision' : `${length === 'long' ? 'needs your decision' : 'decide'}: ${codes}`
+      return codes === '' ? 'undecided: you choose the leader' : `undecided: ${codes}`
     }
     case 'D': {
+      if (length === 'shortest') return 'held'
       const alarmed = group.codes.some(({ code }) => code === 'alarmedLeader')
-      if (length === 'shortest') return 'BLOCKED'
-      if (!alarmed) return 'BLOCKED: Kafka would elect a different replica'
-      const alone = group.codes.length === 1
-      return alone ? 'BLOCKED: do what the ALARM says first' : 'BLOCKED: an ALARM, or Kafka elects another'
+      if (!alarmed) return 'held: Kafka would elect another replica now'
+      return group.codes.length === 1 ? 'held until the alarm clears' : 'held: an alarm, or Kafka elects another'
     }
     case 'reading':
       return 'logs are being read'
     default:
-      return length === 'shortest'
-        ? `waits for ${group.waitsFor}`
-        : `waits for broker ${group.waitsFor}: comes back with it`
+      return length === 'shortest' ? `waits for broker ${group.waitsFor}` : `comes back with broker ${group.waitsFor}`
   }
 }
 
@@ -52,15 +54,15 @@ export function groupLabel(
 export function groupExplanation(id: GroupId | 'all'): string {
   switch (id) {
     case 'A':
-      return 'Can be elected: no missing replica led last or is in ISR, ELR or last known ELR. What replicas that were not read hold besides is unknown (?).'
+      return 'Ready to elect: no missing replica led last or is in ISR, ELR or last known ELR, so no better copy is expected back.'
     case 'B':
-      return 'Wait: an unread replica led last, or is in ISR, ELR or last known ELR, and probably holds more. Recovery (!) says which broker to start, and when. Elect only if it is not coming back (b).'
+      return 'Follow the steps (!) to bring the missing brokers back: they led last or are in ISR or ELR, and probably hold more. Elect (b) only if they will not return.'
     case 'C':
-      return 'Each needs your decision: no leader is chosen automatically. Enter compares the logs; c there chooses a leader by hand.'
+      return 'Choose each leader by hand: enter compares the logs, and c there chooses. A plan does not choose for these partitions.'
     case 'D':
-      return 'Blocked: whatever is sent, Kafka would make another broker leader, with less; or an alarm is active for it. Nothing is sent for these. Do first what the alarm says.'
+      return 'Follow the steps (!) first. An election now would make a replica with fewer records leader, or an alarm is active, so plans skip these partitions.'
     case 'reading':
-      return 'Their logs were not read yet: what can be done is not known.'
+      return 'The logs of these partitions are still being read.'
     case 'all':
       return 'Every partition without a leader.'
     default:
@@ -100,7 +102,7 @@ export function codeExplanation(code: AcceptableCode, where: ToldIn): { readonly
       }
     case 'contested':
       return {
-        what: 'The first by rank would cost another log more than it keeps: two histories.',
+        what: 'The logs hold two histories, and the best by rank would cut most of the other.',
         next: `Look at what each choice loses, and ${BY_HAND[where]}.`,
       }
   }

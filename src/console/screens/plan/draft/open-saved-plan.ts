@@ -28,7 +28,7 @@ export async function openSavedPlan(
     const file = await parseElectFile(await readRegularFile(absolute), absolute)
     const { diagnosis } = control.data
     if (diagnosis === null) {
-      control.notice('Nothing was read of the cluster yet: open it again in a moment.', 'warning')
+      control.notice('The cluster has not been read yet: open the plan again in a moment.', 'warning')
       return
     }
     if (file.kind === 'plan' && file.plan.clusterId !== diagnosis.clusterId) {

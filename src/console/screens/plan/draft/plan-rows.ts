@@ -119,7 +119,7 @@ function textRows(plan: OpenedPlan, now: PlanNow, options: PlanRowsOptions): Pla
   const toElect = planToElect(now)
   const { partitions } = toElect
   const internal = partitions.filter(({ topic }) => isInternal(topic, options.internalTopics))
-  add(['', [span('title', 'In all')]])
+  add(['', [span('title', 'Total')]])
   add(
     wrapped(
       partitions.length === 0
@@ -143,7 +143,7 @@ function textRows(plan: OpenedPlan, now: PlanNow, options: PlanRowsOptions): Pla
       (text): Line => [span('title', text)],
     ),
   ])
-  add(wrapped(`Before each the state is read again; anything that changed is skipped. ${options.sent}`, ''))
+  add(wrapped(`The cluster is read again before each request; anything that changed is skipped. ${options.sent}`, ''))
   for (const request of requestsOf(plan, partitions, options)) add(requestText(request, options.width))
   return rows
 }
@@ -153,7 +153,7 @@ function requestsOf(
   partitions: readonly PlannedPartition[],
   { requestTimeoutMs }: PlanRowsOptions,
 ): PreviewedRequest[] | string[] {
-  if (target === null) return ['(being asked: which broker takes them, in which version)']
+  if (target === null) return ['(asking which broker takes the requests, and in which version)']
   if ('problem' in target) return [`(no broker would take them now: ${target.problem})`]
   return previewRequests({ partitions }, target, { timeoutMs: requestTimeoutMs })
 }

@@ -1,5 +1,6 @@
 import { codeWords } from '../../../../recovery/planning/code-words.js'
 import { equalLogsText } from '../../../../recovery/planning/rank-reason.js'
+import { capitalized } from '../../../../text/wording.js'
 import { type Line, span } from '../../../engine/layout/line.js'
 import { wrapSentence } from '../../../engine/layout/wrap.js'
 import { codeExplanation } from './group-words.js'
@@ -23,12 +24,11 @@ export function rowDetails(row: Exclude<PlanRow, { kind: 'text' }>, width: numbe
           ? 'without that, a broker that starts meanwhile could lead'
           : `on its own, Kafka would elect ${kafka}`
       return [
-        ...(changed === null ? [] : sentences([`CHANGED since it was seen, so not elected: ${changed}`], 'danger')),
+        ...(changed === null ? [] : sentences([`CHANGED since it was planned, and skipped: ${changed}`], 'danger')),
         ...sentences([`broker ${planned.designatedLeader} leads, ${order}; ${why}`], 'plain'),
         ...sentences(planned.equalLogs === undefined ? [] : [equalLogsText(planned.equalLogs)], 'plain'),
-        ...sentences(
-          planned.warnings.map(({ code, text }) => `${codeWords(code)}: ${text}`),
-          'warning',
+        ...planned.warnings.flatMap(({ code, text }) =>
+          sentences([`${capitalized(text)}.`], code === 'committedLoss' ? 'warning' : 'plain'),
         ),
       ]
     }

@@ -53,7 +53,7 @@ export function savingFact(
   logDirs: ClusterSnapshot['logDirs'],
 ): Span | null {
   if (!cutsRecords(partitions)) return null
-  if (!saveFirst) return span('warning', 'what is lost is NOT saved first: S')
+  if (!saveFirst) return span('warning', 'cut records are NOT saved first (S)')
   const { offsets, bytes, notSaved } = expected(partitions, logDirs)
   if (notSaved === null) return `saved first (S): ${offsetsText(offsets)}${aboutText(bytes)}`
   const saved = Math.max(0, offsets - notSaved.offsets)

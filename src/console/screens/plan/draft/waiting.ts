@@ -62,8 +62,8 @@ export function waitingText(data: ConsoleData, spoken: boolean): string | null {
   const left = waiting.until.getTime() - now.getTime()
   if (left <= 0) {
     const waited = durationText(waiting.until.getTime() - waiting.startedAt.getTime())
-    return `Waited ${waited} for ${brokerList(brokers)}, still missing. Plan group B (${partitions}) to elect without ${brokers.length === 1 ? 'it' : 'them'}, or W to end this.`
+    return `Waited ${waited} for ${brokerList(brokers)}, still missing. Press b to plan the ${partitions} without ${brokers.length === 1 ? 'it' : 'them'}, or W to end this.`
   }
   const time = spoken ? `until ${clockText(waiting.until)}` : durationText(left)
-  return `WAITING ${time} for ${brokerList(brokers)}: ${brokers.length === 1 ? 'it' : 'they'} may hold more of group B (${partitions}).`
+  return `WAITING ${time} for ${brokerList(brokers)}: ${brokers.length === 1 ? 'it' : 'they'} may hold more records of ${partitions}.`
 }

@@ -81,13 +81,13 @@ function askFor(control: Control, { code, text, partitions, reasons }: Acknowled
 function whyAsked(code: AcknowledgedCode, many: string): string {
   switch (code) {
     case 'internalTopic':
-      return `${many} of internal topics: what is lost there reaches beyond its records.`
+      return `${many} of internal topics: consumer offsets or transactions can go back to an earlier state.`
     case 'committedLoss':
       return `${many}: COMMITTED data is lost.`
     case 'salvageIncomplete':
       return `${many}: some of what is cut could not be saved.`
     case 'betterMissing':
-      return `${many}: a replica that was not read led last or has a role. Whatever only it holds is lost.`
+      return `${many}: an unread replica led last or is in ISR or ELR. The records that only it holds are lost.`
     default:
       return `${many}: skipped as ${codeWords(code)} unless you decide otherwise; a leader was chosen anyway.`
   }
@@ -125,7 +125,7 @@ export function refusalOf(
   plan: RecoveryPlan,
 ): string | null {
   const { diagnosis, watched, place, unfinished } = data
-  if (watched.snapshot === null || diagnosis === null) return 'nothing was read of the cluster yet'
+  if (watched.snapshot === null || diagnosis === null) return 'the cluster has not been read yet'
   if (target !== null && 'problem' in target) return target.problem
   // What is not known yet is asked for after the confirmation, and then it counts.
   const capabilities = target?.capabilities ?? { method: 'reorder', mayElect: null }

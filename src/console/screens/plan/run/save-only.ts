@@ -22,13 +22,13 @@ export async function saveOnly(control: ConsoleControl<ConsoleData>, services: C
   if (!cutsRecords(toElect.partitions)) return control.notice('This plan cuts nothing that can be saved.', 'muted')
   const folder = salvageFolderFor(control.data.saving, toElect, services.salvagesFolder, new Date())
   const answer = await control.ask({
-    label: 'Type y to save it, anything else not to:',
+    label: 'Type y to save these records, or anything else to cancel:',
     expected: 'y',
     body: [
       {
-        sentence: `This plan would cut ${cutOfPlan(toElect.partitions)}. It is saved to ${folder}; nothing is elected.`,
+        sentence: `This plan would cut ${cutOfPlan(toElect.partitions)}. The records are saved to ${folder}, and nothing is elected.`,
       },
-      { sentence: 'Brokers read it from their disks. One with a failed log directory is not asked.' },
+      { sentence: 'Brokers read the records from their disks. A broker with a failed log directory is not asked.' },
     ],
   })
   if (answer === null) return
@@ -55,7 +55,10 @@ export async function saveOnly(control: ConsoleControl<ConsoleData>, services: C
         const [first] = incomplete
         if (first === undefined) return control.notice(`Saved, nothing elected: ${text}`, 'ok')
         const why = `${partitionName(first)}: ${first.incomplete}${incomplete.length === 1 ? '' : `, and ${incomplete.length - 1} more`}`
-        control.notice(`Saved in part, nothing elected. ${why}. It is in ${folder}: w goes on with it.`, 'warning')
+        control.notice(
+          `Saved in part, nothing elected. ${why}. The salvage is in ${folder}: press w to continue it.`,
+          'warning',
+        )
       } catch (error) {
         over()
         control.update((data) => ({ ...data, run: null }), 'now')

@@ -10,7 +10,7 @@ export function sentSoFar({
   requestsSent,
   stepsSent,
 }: Pick<ConsoleData, 'run' | 'restore' | 'requestsSent' | 'stepsSent'>): string {
-  if (run !== null && isSaving(run)) return 'Saving what is lost: nothing was elected yet.'
+  if (run !== null && isSaving(run)) return 'Saving the records that will be cut. Nothing is elected yet.'
   if (run !== null) return `Electing now: ${phaseText(run)}; ${requestsText(requestsSent)} sent so far.`
   if (restore?.kind === 'running') return 'Restoring assignments now.'
   const sent = [
@@ -22,7 +22,7 @@ export function sentSoFar({
 
 /** The same of one plan alone: earlier requests of this console belong to others. */
 export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finished'>, planId: string): string {
-  if (run?.plan.planId === planId && isSaving(run)) return 'What this plan loses is being saved.'
+  if (run?.plan.planId === planId && isSaving(run)) return 'The records that this plan cuts are being saved.'
   if (run?.plan.planId === planId) return `This plan is being applied: ${phaseText(run)}.`
   if (finished?.plan.planId === planId && finished.report.requests) {
     return `This plan was applied: ${requestsText(finished.report.requests)} sent, see its report.`
@@ -37,6 +37,6 @@ function requestsText(number: number): string {
 /** What writes or runs now, so that nothing else may begin: "stop of broker 1 runs". */
 export function underWayText({ command, restore, run }: Pick<ConsoleData, 'command' | 'restore' | 'run'>): string {
   if (command !== null && command.result === null) return `${command.name} of broker ${command.broker} runs`
-  if (run !== null && isSaving(run)) return 'what is lost is being saved'
+  if (run !== null && isSaving(run)) return 'records are being saved'
   return restore?.kind === 'running' ? 'assignments are being restored' : 'a recovery is running'
 }

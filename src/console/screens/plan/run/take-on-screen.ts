@@ -39,7 +39,7 @@ export async function takeOnScreen(
     `read ${failingBrokers.join(' ')}`,
     [
       {
-        sentence: `${capitalized(brokers)} ${failingBrokers.length === 1 ? 'was' : 'were'} not read: a log directory there has failed, or may have. To read the others can take them offline, too.`,
+        sentence: `${capitalized(brokers)} ${failingBrokers.length === 1 ? 'was' : 'were'} not read: a log directory there has failed, or may have. Reading the other directories can take them offline, too.`,
         token: 'warning',
       },
       { sentence: `Type the text to save what ${brokers} would lose anyway.` },

@@ -65,7 +65,7 @@ function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
     }
     if (state === 'down') return { broker, text: `${glyphs.failed} down`, token: 'offline', rank: 2 }
     if (state !== 'up') return { broker, text: `${glyphs.warning} ${state}`, token: 'warning', rank: 3 }
-    if (alarmed.has(broker.id)) return { broker, text: `${glyphs.warning} up, a danger`, token: 'danger', rank: 1 }
+    if (alarmed.has(broker.id)) return { broker, text: `${glyphs.warning} up, ALARM`, token: 'danger', rank: 1 }
     return { broker, text: `${glyphs.ok} up`, token: 'ok', rank: 4 }
   })
 }
@@ -84,9 +84,16 @@ function brokerLines(standings: readonly BrokerStanding[], width: number, { elli
 
 function groupLines(standings: readonly BrokerStanding[], width: number): Line[] {
   const graveFirst = standings.toSorted((a, b) => a.rank - b.rank)
-  return [...groupBy(graveFirst, ({ text }) => text)].map(([text, same]) => {
+  const groups = [...groupBy(graveFirst, ({ text }) => text)].map(([text, same]) => {
     const ids = same.map(({ broker }) => broker.id).join(', ')
     const fits = same.length === 1 || ids.length + 2 + lineWidth(text) <= width
-    return [`${fits ? ids : counted(same.length, 'broker')}  `, span(same[0]?.token ?? 'plain', text)]
+    return { name: fits ? ids : counted(same.length, 'broker'), state: span(same[0]?.token ?? 'plain', text) }
   })
+  const names = Math.max(...groups.map(({ name }) => name.length))
+  // In line with each other, as far as that cuts no state.
+  return groups.map(({ name, state }) => [
+    pad(name, Math.min(names, width - 2 - lineWidth([state])), 'left'),
+    '  ',
+    state,
+  ])
 }

@@ -80,7 +80,9 @@ export function nowOf(view: AppView<ConsoleData>, width: number): Now {
     ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
     ...(data.stepRun === null || running !== null ? [] : resultTexts(data.stepRun, look.glyphs.ok)),
   ]
-  const danger = isNextUrgent ? ` DANGER: ${headline(urgent.title)} now ` : ' DANGER '
+  const when =
+    urgent === undefined || urgent === next ? 'now' : `right after step ${stepNumber(data.steps, urgent) - 1}`
+  const danger = urgent === undefined ? ' DANGER ' : ` DANGER: ${headline(urgent.title)} ${when} `
   return {
     title: dangers.length > 0 ? [span('alarm', danger)] : heading,
     tone: dangers.length > 0 ? 'offline' : tone,

@@ -49,11 +49,7 @@ export function OfflinePanel({ view, width, height }: PanelPlace): ReactElement 
   ]
   return (
     <Panel
-      title={[
-        span('title', 'Partitions: '),
-        span('danger', `${count(offline)} OFFLINE`),
-        span('title', ` of ${count(partitions)}`),
-      ]}
+      title={[span('title', 'Partitions: '), span('danger', `${count(offline)} OFFLINE of ${count(partitions)}`)]}
       lines={[...titles, ...lines]}
       footer={footer.length === 0 ? '' : footer}
       width={width}

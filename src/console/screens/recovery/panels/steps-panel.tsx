@@ -75,6 +75,7 @@ function standing(step: Step, { steps, stepRun }: ConsoleData): readonly [Token,
     if (step.kind === 'wait') return ['warning', 'waiting']
     return [step.isUrgent ? 'danger' : 'title', 'now']
   }
+  if (steps.isCurrent && step.isUrgent) return ['danger', 'urgent']
   const { length } = recoveredBy(step)
   return ['muted', length === 0 ? '' : `recovers ${count(length)}`]
 }
