@@ -75,20 +75,18 @@ export async function untilBetterAnswers(
 ): Promise<Answer> {
   const until = clock.monotonicMs() + timeMs
   let pauseMs = LOOK_EVERY_MS
-  let last: PlannedRecovery | null = null
+  // It looks at least once: saving may have used up the whole time.
   for (;;) {
-    const left = until - clock.monotonicMs()
-    if (left <= 0) return { kind: 'timeOver', planned: last }
-    await clock.sleep(Math.min(left, pauseMs))
+    await clock.sleep(Math.max(0, Math.min(until - clock.monotonicMs(), pauseMs)))
     const lookedAt = clock.monotonicMs()
     const planned = await look().catch(() => null)
     pauseMs = Math.max(LOOK_EVERY_MS, (clock.monotonicMs() - lookedAt) / LOOKING_SHARE)
-    // What was seen before a look that failed may be long past.
-    last = planned
-    if (planned === null) continue
-    if (isDangerousToWait(planned.situation.alarms)) return { kind: 'danger', planned }
-    const answer = answerOf(held, planned)
-    if (answer !== null) return answer
+    if (planned !== null) {
+      if (isDangerousToWait(planned.situation.alarms)) return { kind: 'danger', planned }
+      const answer = answerOf(held, planned)
+      if (answer !== null) return answer
+    }
+    if (clock.monotonicMs() >= until) return { kind: 'timeOver', planned }
   }
 }
 

@@ -45,7 +45,10 @@ const NIGHT = checkScenario(
 type Step = ScenarioEvent | 'nothing' | 'cannot be read'
 
 /** Waits a minute for both while these happen, one before each look; time passes only while it sleeps. */
-async function waiting(
+const waiting = (...steps: readonly (Step | readonly ScenarioEvent[])[]) => waitingFor(60_000, ...steps)
+
+async function waitingFor(
+  timeMs: number,
   ...steps: readonly (Step | readonly ScenarioEvent[])[]
 ): Promise<{ answer: Answer; passedMs: number }> {
   const simulator = await startSimulator(NIGHT)
@@ -80,7 +83,7 @@ async function waiting(
       passedMs += ms
     },
   }
-  return { answer: await untilBetterAnswers(look, held, clock, 60_000), passedMs }
+  return { answer: await untilBetterAnswers(look, held, clock, timeMs), passedMs }
 }
 
 it('goes on while the cluster does not answer, and ends for a partition whose broker is back; the other one waits', async () => {
@@ -113,4 +116,9 @@ it('ends after its time, also where nothing can be read any more', async () => {
   const { answer, passedMs } = await waiting(...Array<Step>(40).fill('cannot be read'))
   expect(answer).toEqual({ kind: 'timeOver', planned: null })
   expect(passedMs).toBe(60_000)
+})
+
+it('looks once even if the time was over before it began', async () => {
+  const { answer } = await waitingFor(0)
+  expect(answer).toMatchObject({ kind: 'timeOver', planned: { plan: { partitions: [{}, {}] } } })
 })
