@@ -38,15 +38,15 @@ export async function declareStep(
   })
 }
 
-/** `demo`: its answers stand in the line. On a real cluster nothing does, so that Enter alone declares no state. */
+const HOW_TO_CHECK =
+  'Not sure? On the host, "ls -l" of an original disk shows partition folders from before the outage.'
+const IN_DEMO = 'The demo has filled in the true answer. It also mounts any disk that can be read.'
+
+/** `demo`: its answer stands in the line. On a real cluster nothing does, so that Enter alone declares no state. */
 function dialogs(control: Control, { title, reason, broker }: Step, demo: Answerer | null): Answerer {
   const heading: Sentence[] = [{ sentence: title, token: 'title' }, { sentence: reason }]
-  const note = (sentence: string, inDemo: string): Sentence => ({
-    sentence: demo === null ? sentence : inDemo,
-    token: 'muted',
-  })
-  const paths = async (label: string, hint: Sentence, initial: readonly string[] = []): Promise<string[] | null> => {
-    const answer = await control.ask({ label, body: [...heading, hint], initial: initial.join(',') })
+  const paths = async (label: string, hint: string): Promise<string[] | null> => {
+    const answer = await control.ask({ label, body: [...heading, { sentence: hint, token: 'muted' }] })
     return answer === null ? null : typedPaths(answer)
   }
   return {
@@ -59,10 +59,7 @@ function dialogs(control: Control, { title, reason, broker }: Step, demo: Answer
         body: [
           ...heading,
           ...answers.map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`),
-          note(
-            'Not sure? On the host, "ls -l" of an original disk shows partition folders from before the outage.',
-            'The demo has looked at the host, and filled in the answer.',
-          ),
+          { sentence: demo === null ? HOW_TO_CHECK : IN_DEMO, token: 'muted' },
         ],
       })
       if (answer === null) return null
@@ -70,16 +67,16 @@ function dialogs(control: Control, { title, reason, broker }: Step, demo: Answer
       if (disks === null) control.notice(`Nothing was recorded. The answers are: ${words}.`, 'warning')
       return disks
     },
-    async mounts(disks) {
-      const mounted = demo === null ? [] : await demo.mounts(disks)
-      const label = `Paths of the log directories of broker ${broker} on this machine, with commas (empty: none):`
-      const hint = note(mountAdvice(broker, disks), 'The demo has mounted what can be read, and filled in the paths.')
-      return mounted && paths(label, hint, mounted)
-    },
+    mounts: (disks) =>
+      demo?.mounts(disks) ??
+      paths(
+        `Paths of the log directories of broker ${broker} on this machine, with commas (empty: none):`,
+        mountAdvice(broker, disks),
+      ),
     emptiedDirs: () =>
-      paths(`Paths of the emptied directories on broker ${broker}, with commas (empty: all):`, {
-        sentence: 'Spell each as in log.dirs.',
-        token: 'muted',
-      }),
+      paths(
+        `Paths of the emptied directories on broker ${broker}, with commas (empty: all):`,
+        'Spell each as in log.dirs.',
+      ),
   }
 }
