@@ -11,7 +11,7 @@ import type { AdvisedSteps } from '../model/steps-state.js'
 const LABEL_WIDTH = 9
 
 /** A text behind a label, with its further lines below its first word. */
-export function labelledLines(label: string, text: string, width: number, token: Token): Line[] {
+function labelledLines(label: string, text: string, width: number, token: Token): Line[] {
   return wrapSentence(text, width - LABEL_WIDTH - 1).map(
     (line, index): Line => [
       span(token === 'plain' ? 'title' : token, ` ${(index === 0 ? label : '').padEnd(LABEL_WIDTH)}`),
