@@ -11,10 +11,11 @@ import {
 } from '../../cluster/snapshot.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import type { RecoveryReport } from '../apply/outcome.js'
+import { findPartition } from '../diagnosis/diagnosis.js'
 import { lossOf } from '../planning/loss.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { isEmptyLog } from '../planning/rank.js'
-import { type SeenPartition, seenPartition, statesOfTopics } from './seen-partition.js'
+import { type SeenPartition, seenPartition } from './seen-partition.js'
 
 /** `leaderEpoch`: right before the election. */
 export interface UnreadPartition extends SeenPartition {
@@ -172,11 +173,9 @@ function withoutOver(
   ) => boolean,
 ): UnreadDisk[] {
   if (disks.length === 0) return []
-  const topics = new Set(disks.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)))
-  const states = statesOfTopics(snapshot, topics)
   const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   return withoutPartitions(disks, (broker, one, report) => {
-    const state = states.get(partitionName(one))
+    const state = findPartition(snapshot.partitions, one)
     return state === undefined || isOver({ broker, report, state: brokers.get(broker) }, one, state)
   })
 }

@@ -9,8 +9,8 @@ import {
   type TopicPartition,
 } from '../../cluster/snapshot.js'
 import { brokerList } from '../../text/wording.js'
+import { findPartition } from '../diagnosis/diagnosis.js'
 import { withSituation } from '../diagnosis/situation-warnings.js'
-import { statesOfTopics } from '../missing-brokers/seen-partition.js'
 import { electionsBy } from '../planning/election-method.js'
 import { equalLogs } from '../planning/equal-logs.js'
 import { makePlan } from '../planning/make-plan.js'
@@ -65,8 +65,10 @@ export function planInSituation(
     const isAsSaved = isPlanned(again) && !again.byHand && again.designatedLeader === entry.designatedLeader
     return isAsSaved && entry.equalLogs !== undefined ? { ...again, equalLogs: entry.equalLogs } : again
   })
-  const states = statesOfTopics(snapshot, new Set(saved.skipped.map(({ topic }) => topic)))
-  const skipped = saved.skipped.map((one) => withPresentCause(skippedNow(one, states.get(partitionName(one))), context))
+
+  const skipped = saved.skipped.map((one) =>
+    withPresentCause(skippedNow(one, findPartition(snapshot.partitions, one)), context),
+  )
   const plan = makePlan({
     clusterId: saved.clusterId,
     evidences: [],

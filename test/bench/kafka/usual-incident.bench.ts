@@ -77,7 +77,6 @@ it('reads beside kafka-topics', { timeout: LIMIT_MS }, async () => {
     }
   }
   report('3,000 offline partitions', times)
-  if (process.env.SP_HOOK) await execa(process.env.SP_HOOK, [kafka.bootstrapServers], { reject: false })
 })
 
 it('elects beside kafka-leader-election', { timeout: LIMIT_MS }, async () => {
