@@ -1,3 +1,4 @@
+import { PartitionMap } from '../../cluster/partition-map.js'
 import { isAway, type PartitionEvidence } from '../../cluster/replica-log.js'
 import {
   type BrokerState,
@@ -11,7 +12,6 @@ import {
 } from '../../cluster/snapshot.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import type { RecoveryReport } from '../apply/outcome.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
 import { lossOf } from '../planning/loss.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { isEmptyLog } from '../planning/rank.js'
@@ -173,10 +173,13 @@ function withoutOver(
   ) => boolean,
 ): UnreadDisk[] {
   if (disks.length === 0) return []
+  const states = new PartitionMap<PartitionState | null>()
+  for (const { partitions } of disks) for (const partition of partitions) states.set(partition, null)
+  for (const state of snapshot.partitions) if (states.get(state) === null) states.set(state, state)
   const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   return withoutPartitions(disks, (broker, one, report) => {
-    const state = findPartition(snapshot.partitions, one)
-    return state === undefined || isOver({ broker, report, state: brokers.get(broker) }, one, state)
+    const state = states.get(one) ?? null
+    return state === null || isOver({ broker, report, state: brokers.get(broker) }, one, state)
   })
 }
 

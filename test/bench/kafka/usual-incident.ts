@@ -9,7 +9,7 @@ import { until } from '../../kafka/harness/until.js'
 export const VERSION = '4.4.0'
 export const TOPICS: readonly string[] = Array.from({ length: 10 }, (_, number) => `topic-${number}`)
 export const PARTITIONS: readonly number[] = Array.from({ length: 300 }, (_, partition) => partition)
-export const PATIENT = { deadlineMs: 300_000 }
+const PATIENT = { deadlineMs: 300_000 }
 
 const MEMORY_FOLDER = '/dev/shm'
 const STALE = [1, 2]
