@@ -44,6 +44,17 @@ describe.runIf(canMount())('the single executable on a host without Node.js', ()
     expect(await run('--version')).toMatchObject({ exitCode: 0, stdout: version, stderr: '' })
   })
 
+  test('names the Kerberos library that the host lacks', async () => {
+    const cluster = await planted({ mechanism: 'GSSAPI', accepts: () => false })
+    const lines = ['security.protocol=SASL_PLAINTEXT', 'sasl.kerberos.service.name=kafka']
+    const [, file = '', ...connection] = await cluster.connection('kerberos', lines)
+    await copyFile(file, join(root(), 'kerberos.properties'))
+    expect(await run('status', '--command-config', '/kerberos.properties', ...connection)).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringMatching(/^.*library libgssapi_krb5\.so\.2 cannot be loaded; install MIT Kerberos.*$/),
+    })
+  })
+
   test('logs in through TLS: status, and the console in a terminal', async () => {
     const cluster = await planted({
       mechanism: 'PLAIN',

@@ -1,4 +1,3 @@
-import { printable } from '../../config/printable.js'
 import { type Koffi, loadKoffi } from './load-koffi.js'
 
 /** Names the file of MIT's GSSAPI library where the system does not find it. */
@@ -55,7 +54,7 @@ function bind(koffi: Koffi): GssLibrary {
     const advice = given
       ? `check ${LIBRARY_VARIABLE}`
       : 'install MIT Kerberos (Debian: libgssapi-krb5-2; Red Hat and Alpine: krb5-libs; Homebrew: krb5)'
-    throw new Error(`the Kerberos library ${printable(files[0] ?? '')} cannot be loaded; ${advice}`)
+    throw new Error(`the Kerberos library ${files[0]} cannot be loaded; ${advice}`)
   }
   const call: GssLibrary['call'] = (name, ...args) => {
     const minor = [0]

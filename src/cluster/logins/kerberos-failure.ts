@@ -1,5 +1,4 @@
 import type { KerberosSettings, TicketSource } from '../../config/kerberos-settings.js'
-import { printable } from '../../config/printable.js'
 import type { GssError } from './gss-context.js'
 
 /** The first code of MIT's error table krb5. The protocol's error numbers (RFC 4120, 7.5.9) count from it. */
@@ -31,6 +30,10 @@ export function isUnknownService(error: GssError): boolean {
   return causeOf(error) === 'unknownService' || causeOf(error) === 'noRealm'
 }
 
+export function isWrongKey(error: GssError): boolean {
+  return causeOf(error) === 'wrongKey'
+}
+
 /** One line: the cause, and what to do. `service`: the broker's principal without its realm. */
 export function kerberosFailure(
   error: GssError,
@@ -38,19 +41,19 @@ export function kerberosFailure(
   service: string,
   { principal }: KerberosSettings,
 ): string {
-  const client = principal === null ? 'the principal' : printable(principal)
+  const client = principal ?? 'the principal'
   const place =
     source.kind === 'keytab'
-      ? `the keytab ${printable(source.path)}`
-      : `the ticket cache${source.name === null ? '' : ` ${printable(source.name)}`}`
-  const words = printable(error.message, 200)
+      ? `the keytab ${source.path}`
+      : `the ticket cache${source.name === null ? '' : ` ${source.name}`}`
+  const words = error.message
   switch (causeOf(error)) {
     case 'expired':
       return `the ticket in ${place} has expired; run kinit`
     case 'clockSkew':
       return 'the clocks of this host and the KDC differ too much (clock skew); synchronize them'
     case 'unknownService':
-      return `the KDC does not know ${printable(service)}; check sasl.kerberos.service.name, and connect by the host name in the broker's principal`
+      return `the KDC does not know ${service}; check sasl.kerberos.service.name, and connect by the host name in the broker's principal`
     case 'unknownClient':
       return `the KDC does not know ${client} of ${place}; check option principal of sasl.jaas.config`
     case 'lockedClient':

@@ -1,11 +1,13 @@
 // The program that kerberos.ts starts: the client's side of SASL GSSAPI (RFC 4752). It exits when its parent does.
 import { lookupService } from 'node:dns/promises'
+import { statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import type { KerberosSettings, TicketSource } from '../../config/kerberos-settings.js'
 import type { SaslStep } from '../../protocol/transport/settings.js'
 import { errorText } from '../../text/error-text.js'
 import { GssContext, GssError } from './gss-context.js'
-import { isUnknownService, kerberosFailure } from './kerberos-failure.js'
+import { gssLibrary } from './gss-library.js'
+import { isUnknownService, isWrongKey, kerberosFailure } from './kerberos-failure.js'
 
 interface Challenge {
   readonly kind: 'respond'
@@ -26,6 +28,9 @@ const logins = new Map<
   number,
   { readonly context: GssContext; readonly service: string; readonly source: TicketSource }
 >()
+
+/** The KDC's refusals of a key, by keyVersion(). Each further attempt would count towards locking the account. */
+const rejectedKeys = new Map<string, GssError>()
 
 process.on('message', async (request: HelperRequest) => {
   const { login } = request
@@ -57,21 +62,27 @@ async function respond(request: Challenge): Promise<SaslStep> {
 
 /** Gets a ticket for the broker from the first source that has one. */
 async function begin({ login, settings, host }: Challenge): Promise<SaslStep> {
+  // A missing library is reported before any lookup can delay that.
+  gssLibrary()
   const name = (await hostName(host)).toLowerCase()
   const service = `${settings.serviceName}/${name}`
   // First the name as it is, as in Java. Then by the rules of krb5.conf, which may map it to another name or realm.
   const targets = [{ principal: service }, { hostBased: `${settings.serviceName}@${name}` }]
   const failures = new Set<string>()
   for (const source of settings.sources) {
+    const version = keyVersion(source)
     for (const target of targets) {
       const context = new GssContext()
       try {
+        const rejected = rejectedKeys.get(version)
+        if (rejected !== undefined) throw rejected
         const response = context.begin(source, settings.principal, target)
         logins.set(login, { context, service, source })
         return { response, isLast: false, service }
       } catch (error) {
         context.release()
         if (!(error instanceof GssError)) throw error
+        if (source.kind === 'keytab' && isWrongKey(error)) rejectedKeys.set(version, error)
         if (isUnknownService(error) && target !== targets.at(-1)) continue
         failures.add(kerberosFailure(error, source, service, settings))
         break
@@ -79,6 +90,15 @@ async function begin({ login, settings, host }: Challenge): Promise<SaslStep> {
     }
   }
   throw new Error([...failures].join('. Also, '))
+}
+
+/** Changes when the keytab is written again. Empty for a cache, and for a keytab that cannot be read. */
+function keyVersion(source: TicketSource): string {
+  try {
+    return source.kind === 'keytab' ? `${source.path} ${statSync(source.path).ctimeMs}` : ''
+  } catch {
+    return ''
+  }
 }
 
 /** Java looks up the name of a broker that is given by its address. */

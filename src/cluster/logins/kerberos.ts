@@ -1,8 +1,12 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import type { KerberosSettings } from '../../config/kerberos-settings.js'
+import { printable } from '../../config/printable.js'
 import { CredentialsError } from '../../protocol/transport/login.js'
 import type { SaslExchange } from '../../protocol/transport/settings.js'
 import type { HelperAnswer, HelperRequest } from './kerberos-helper.js'
+
+/** Characters: enough for the failures of a cache and a keytab, with their paths. */
+const FAILURE_LENGTH = 600
 
 /**
  * Begins Kerberos logins. The system's library runs in a helper process: it blocks for half a minute where a KDC is silent,
@@ -17,7 +21,8 @@ export function kerberosLogins(settings: KerberosSettings): (host: string) => Sa
     return {
       async respond(challenge) {
         const answer = await own.ask({ kind: 'respond', login, settings, host, challenge })
-        if ('failure' in answer) throw new CredentialsError(`no Kerberos login: ${answer.failure}`)
+        if ('failure' in answer)
+          throw new CredentialsError(`no Kerberos login: ${printable(answer.failure, FAILURE_LENGTH)}`)
         return answer.step
       },
       close: () => own.send({ kind: 'close', login }),

@@ -1,6 +1,6 @@
 import { DeadlineError } from '../../lib/deadline.js'
 import { ErrorCode } from '../error-codes.js'
-import { CredentialsError, LoginRefusedError } from './login.js'
+import { CredentialsError, isRefusedLogin } from './login.js'
 import type { SaslLogin, TransportSettings } from './settings.js'
 import { TransportError, type TransportFailure } from './transport-error.js'
 
@@ -102,7 +102,7 @@ function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null 
   const code = 'code' in cause && typeof cause.code === 'number' ? cause.code : null
   const listener = code === null ? undefined : LISTENER_CAUSES.get(code)
   if (listener !== undefined) return `this listener ${listener(sasl.mechanism)}`
-  if (!(cause instanceof LoginRefusedError) && !/SASL|authenticat/i.test(cause.name + cause.message)) return null
+  if (!isRefusedLogin(cause) && !/SASL|authenticat/i.test(cause.name + cause.message)) return null
   const words = firstLine(cause.message)
     // kafkajs's and Kafka's way to begin.
     .replace(/^SASL .{1,40}? authentication failed: /, '')

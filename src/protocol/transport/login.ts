@@ -3,7 +3,7 @@ import { ErrorCode } from '../error-codes.js'
 import type { BearerToken, SaslExchange, SaslLogin } from './settings.js'
 
 /** The broker refused the login, in words of its own. */
-export class LoginRefusedError extends Error {
+class LoginRefusedError extends Error {
   override readonly name = 'LoginRefusedError'
 }
 
@@ -36,7 +36,7 @@ export function kafkaJsLogin(login: SaslLogin, host: string): object {
     case 'OAUTHBEARER':
       return provided(async (send) => bearerLogin(send, await login.token(host)))
     case 'AWS_MSK_IAM':
-      return provided(async (send) => send(await login.payload(host)).catch(refusal((words) => words)))
+      return provided(async (send) => send(await login.payload(host)))
     case 'GSSAPI':
       return provided(async (send) => kerberosLogin(send, await login.begin(host)))
     default:
@@ -44,12 +44,10 @@ export function kafkaJsLogin(login: SaslLogin, host: string): object {
   }
 }
 
-/** Rethrows the broker's refusal as a LoginRefusedError, and any other error as it is. */
-function refusal(describe: (brokersWords: string) => string): (error: unknown) => never {
-  return (error) => {
-    const isRefusal = error instanceof Error && 'code' in error && error.code === ErrorCode.SASL_AUTHENTICATION_FAILED
-    throw isRefusal ? new LoginRefusedError(describe(error.message)) : error
-  }
+/** Whether a broker answered that the login failed, in whatever words. */
+export function isRefusedLogin(error: unknown): boolean {
+  if (error instanceof LoginRefusedError) return true
+  return error instanceof Error && 'code' in error && error.code === ErrorCode.SASL_AUTHENTICATION_FAILED
 }
 
 async function kerberosLogin(send: Send, exchange: SaslExchange): Promise<void> {
@@ -58,7 +56,9 @@ async function kerberosLogin(send: Send, exchange: SaslExchange): Promise<void> 
     for (;;) {
       const { response, isLast, service } = await exchange.respond(challenge)
       // Whatever is wrong with a ticket, a broker says only "invalid credentials".
-      challenge = await send(response).catch(refusal(() => `the broker rejects the ticket for ${service}`))
+      challenge = await send(response).catch((error: unknown) => {
+        throw isRefusedLogin(error) ? new LoginRefusedError(`the broker rejects the ticket for ${service}`) : error
+      })
       if (isLast) return
     }
   } finally {

@@ -209,6 +209,15 @@ describe('exit 3 and one line for', () => {
     })
   })
 
+  it('an old key and two servers, with one attempt: more could lock the account', async () => {
+    const refusals = (): number => readFileSync(path('kdc.log'), 'utf8').match(/PREAUTH_FAILED/g)?.length ?? 0
+    const before = refusals()
+    const host = `localhost:${cluster.port('short')},localhost`
+    const ran = await status({ settings: byKerberos(cluster.keytab('rotated', 'rotated')), host })
+    expect(ran).toMatchObject({ exit: 3, stderr: expect.stringMatching(/^(?:.*rejects the key){2}.*$/) })
+    expect(refusals() - before).toBe(1)
+  })
+
   it('a KDC that does not answer, and no helper is left waiting for it', async () => {
     const waiting: Socket[] = []
     const silent = createServer((socket) => waiting.push(socket.resume().on('error', () => {})))
@@ -240,7 +249,7 @@ describe('the open console logs in again when a login runs out', () => {
       columns: 120,
     })
     onTestFinished(() => opened.dispose())
-    await opened.waitFor('1 broker: 1 up')
+    await opened.waitFor('Brokers: 1 of 1 up')
     const isRenewed = await prepare()
     const seen = new Set<string>()
     await until('a new ticket', async () => {

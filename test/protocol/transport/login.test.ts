@@ -139,6 +139,17 @@ describe('what is refused', () => {
     expect(seen.requests).toBe(0)
   })
 
+  it('an IAM token, in words that do not mention a login', async () => {
+    const { link } = await linkTo({ ...bearer(), handler: 'aws' }, () => ({
+      error: SASL_AUTHENTICATION_FAILED,
+      message: '[4f1c]: Access denied',
+    }))
+    await expect(ask(link)).rejects.toMatchObject({
+      failure: 'authentication',
+      message: expect.stringContaining('was refused: [4f1c]: Access denied; check the AWS identity'),
+    })
+  })
+
   it("a password, in the broker's words", async () => {
     const { link } = await linkTo(PLAIN, () => ({
       error: SASL_AUTHENTICATION_FAILED,
