@@ -19,7 +19,9 @@ test('the archive holds what users need, and nothing else', async () => {
       ...['dist/completions/kafka-recovery.fish', 'dist/licences.txt'],
       `dist/native/koffi-${process.platform}-${process.arch}.node`,
       ...['dist/man/kafka-recovery.1', 'dist/man/kafka-unclean-recovery.1', 'package.json'],
-    ].map((name) => `package/${name}`),
+    ]
+      .map((name) => `package/${name}`)
+      .sort(),
   )
 })
 

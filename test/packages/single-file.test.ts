@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readFile } from 'node:fs/promises'
+import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
@@ -19,7 +19,9 @@ beforeAll(async () => {
     await mkdir(join(root(), dirname(library)), { recursive: true })
     await copyFile(library, join(root(), library))
   }
-  for (const name of ['proc', 'tmp']) await mkdir(join(root(), name))
+  for (const name of ['proc', 'tmp', 'dev']) await mkdir(join(root(), name))
+  // Node opens it for a child process without input and output.
+  await writeFile(join(root(), 'dev/null'), '')
   await copyFile(executable, join(root(), 'kafka-recovery'))
   for (const name of ['ca.pem', 'client.jks']) await copyFile(join(STORES, name), join(root(), name))
 })
