@@ -1,3 +1,4 @@
+import { lastLeader } from '../../cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { rangesOf } from '../incident/observe-partitions.js'
 import { byEpoch, distinctOffsets } from '../planning/loss.js'
@@ -27,10 +28,10 @@ interface Wanted {
 }
 
 /**
- * doubtful: what another log is known to lack, what was written to an emptied log, and what a leader that was not read
- * may lack above the high watermark. newest: also the precaution below it.
+ * urgent: what another log is known to lack, and what was written to an emptied log or to the last leader alone.
+ * doubtful: also what a leader that was not read may lack above any high watermark. newest: also the precaution below it.
  */
-type Extent = 'doubtful' | 'newest'
+type Extent = 'urgent' | 'doubtful' | 'newest'
 
 /**
  * The records that running brokers have to give. `toStop`: only those of a broker that is about to be stopped, and
@@ -40,7 +41,7 @@ export function saveFromBrokers(
   world: World,
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
 ): Draft | null {
-  const extent = toStop?.isUrgent === true ? 'doubtful' : 'newest'
+  const extent = toStop?.isUrgent === true ? 'urgent' : 'newest'
   const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Copy): boolean =>
@@ -122,7 +123,9 @@ function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Ext
     for (const copy of partition.copies) {
       const entry = entries.find((candidate) => candidate.copy === copy)
       const own: readonly LostRange[] = entry?.diverged ?? NONE
-      const ranges = mergeRanges(own.concat(entry?.doubtful ?? NONE, copy === exposed ? newest : NONE))
+      const isTailDue = extent !== 'urgent' || copy.isRefilled || copy.broker === lastLeader(partition.state)
+      const tail = isTailDue ? (entry?.doubtful ?? NONE) : NONE
+      const ranges = mergeRanges(own.concat(tail, copy === exposed ? newest : NONE))
       if (ranges.length > 0) replicas.push({ broker: copy.broker, ranges })
       if (own.length > 0) diverged = diverged.concat(own)
     }
