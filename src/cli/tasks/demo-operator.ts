@@ -29,11 +29,7 @@ export function demoOperator(stage: Stage): Operator {
     async answer(step, guide) {
       const { action } = step
       if (action.kind !== 'declare') return null
-      const truth = hands.answerer(step, action, guide)
-      // The printed demo stays short: it mounts an intact disk only when a step asks for that disk.
-      const mounts: Answerer['mounts'] = async (disks) =>
-        disks === 'intact' && action.question !== 'mount' ? [] : truth.mounts(disks)
-      return askStatement(action, guide, { ...truth, mounts })
+      return askStatement(action, guide, hands.answerer(step, action, guide))
     },
     confirm: async () => 'yes',
     onHost: hands.onHost,

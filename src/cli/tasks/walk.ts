@@ -30,7 +30,7 @@ export interface WalkOptions extends PerformOptions {
   readonly timeLimitMs: number
   /** Between two readings while waiting. ms */
   readonly pollMs: number
-  /** No blank line between steps, for a walk that no one confirms. */
+  /** For a walk that no one confirms: no blank lines, and only the title of a repeated step that writes nothing. */
   readonly isCompact?: boolean
 }
 
@@ -49,6 +49,10 @@ export class Walk {
   #shown: { readonly step: Step; readonly sinceMs: number } | null = null
   /** Steps on a host that were confirmed, and whose effect is awaited. */
   readonly #awaited = new Set<string>()
+
+  readonly #kindsShown = new Set<Step['kind']>()
+  /** The present step is shown by its title alone. */
+  #isBrief = false
 
   constructor(
     private readonly context: CommandContext,
@@ -96,7 +100,7 @@ export class Walk {
   }
 
   #tell(text: string): void {
-    this.say(...labelled('', text, 2, this.#width))
+    if (!this.#isBrief) this.say(...labelled('', text, 2, this.#width))
   }
 
   #show(step: Step, { guide }: Reading): void {
@@ -109,7 +113,10 @@ export class Walk {
     this.#shown = { step, sinceMs: performance.now() }
     const number = guide.done.length + guide.steps.indexOf(step) + 1
     const title = labelled('', `[${number}/${guide.done.length + guide.steps.length}] ${step.title}`, 0, this.#width)
-    if (this.options.isCompact !== true) this.say('')
+    const { isCompact = false } = this.options
+    this.#isBrief = isCompact && this.#kindsShown.has(step.kind) && !writesToCluster(step)
+    this.#kindsShown.add(step.kind)
+    if (!isCompact) this.say('')
     this.say(...(step.isUrgent ? title.map((text): TextLine => ({ text, look: 'alarm' })) : title))
     this.#tell(step.reason)
     if (step.args === null && step.isOptional && step.kind !== 'stop' && this.operator.deliberates) {
@@ -212,6 +219,7 @@ export class Walk {
       ? outcome.notes
       : [...outcome.notes.slice(0, EXAMPLES), `--all shows ${counted(outcome.notes.length - EXAMPLES, 'more line')}`]
     for (const line of [...notes, ...findingsText(outcome.produced?.findings ?? [], all)]) output.note(line)
+    if (!outcome.isDone) this.#isBrief = false
     this.#tell(`${outcome.isDone ? 'Done' : 'Not done'}: ${outcome.text}`)
     interruption.signal.throwIfAborted()
     if (outcome.isDone) return 'next'
@@ -229,7 +237,7 @@ export class Walk {
       const planning = planOfProduce({ guide: reading.guide, step, action }, performer)
       for (const line of plannedText(await this.context.interruption.whileReading(planning), { all })) this.#tell(line)
     }
-    this.say(...previewLines(step, reading.guide, { width: this.#width, all }))
+    if (!this.#isBrief) this.say(...previewLines(step, reading.guide, { width: this.#width, all }))
   }
 }
 

@@ -9,7 +9,7 @@ ownFolder()
 /** What each demo has to show, in this order, to teach its lesson. */
 const LESSONS: Readonly<Record<string, RegExp>> = {
   'night-shift':
-    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*it lacks are cut.*Start broker 6.*30 offsets of internal topics/,
+    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*60 offsets of internal topics/,
   'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
   'save-first': /Save .*Elect .*Produced 601 records again/,
   'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
@@ -45,6 +45,8 @@ test('the default demo takes one command and under 800 words to a healthy cluste
   expect(exit).toBe(0)
   expect(stdout).toMatch(/^SIMULATED-night-shift/)
   expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
+  expect(stdout).toMatch(/Cut: at least ([\d,]+) offsets, \1 of them saved/)
+  expect(stdout).not.toContain('unreplicated records')
   expect(`${stdout} ${stderr}`.trim().split(/\s+/).length).toBeLessThan(800)
   expectShort(`${stdout}${stderr}`)
 })
