@@ -27,10 +27,10 @@ describe('the first screen of the default night', () => {
     [200, 60],
   ])('shows the danger whole, the steps, the offline count and the failed disk at %ix%i', (columns, rows) => {
     const text = shown(data, columns, rows)
-    expect(text).toContain('DANGER: Stop broker 6 right after step 1')
+    expect(text).toContain('DANGER: Stop broker 6 now')
     expect(text).toContain(data.steps.guide!.steps.find(({ isUrgent }) => isUrgent)!.reason)
     expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
-    expect(text).toMatch(/> 1 Save .* now.* 2 Stop broker 6/)
+    expect(text).toMatch(/> 1 Stop broker 6.* now.* 2 Save /)
     expect(text).toContain('16 OFFLINE of 74')
     expect(text).toMatch(/ 3 (b )?✗ \/data\/b failed/)
   })
