@@ -31,11 +31,12 @@ export function animationOf(frames: readonly Frame[]): string {
       return [`<g display="${values[0]}">${spans.length > 1 ? animate : ''}`, ...members, '</g>']
     })
   }
-  const isText = (element: string): boolean => element.startsWith('<text')
+  // The backgrounds of cells lie below everything else, in whichever frame they first appear.
+  const isInk = (element: string): boolean => !element.includes('crispEdges')
   return [
     ...head,
-    ...groupsOf(elements.filter((element) => !isText(element))),
-    ...groupsOf(elements.filter(isText)),
+    ...groupsOf(elements.filter((element) => !isInk(element))),
+    ...groupsOf(elements.filter(isInk)),
     '</svg>\n',
   ].join('\n')
 }
