@@ -68,8 +68,8 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   expect(compared).toMatch(/^ {3}1 .*DOWN, LED LAST +\? +not read +MAY HAVE MORE/m)
   expect(compared).toMatch(/^ > 2 .*up, rank 1 +\d+ +0 +15 +best read/m)
   expect(compared).toMatch(/^ {3}3 .*up, rank 2 +\d+ +0 +10 +-5/m)
-  expect(compared).toMatch(/^ > 2 +\(rank\) +1: \? +0 \+ \?/m)
-  expect(compared).toMatch(/^ {3}3 +\(by hand\) +2: 10-14 \(5\); 1: \? +5 \+ \?/m)
+  expect(compared).toMatch(/^ > 2 +\(rank\) +broker 1: \? +0 \+ \?/m)
+  expect(compared).toMatch(/^ {3}3 +\(by hand\) +broker 2: 10-14 \(5\); broker 1: \? +5 \+ \?/m)
   opened.send('h')
   await opened.waitFor(/> +lags-0 /)
 
