@@ -147,9 +147,10 @@ function standing({ steps, diagnosis }: ConsoleData): Standing {
   return {
     heading: `Step ${stepNumber(steps, next)}: ${headline(next.title)}`,
     tone: next.kind === 'wait' ? 'warning' : 'key',
+    // A small screen cuts the end, so what must not be done comes before the reason.
     texts: [
-      ['plain', next.reason],
       ['warning', cautions.join(' ')],
+      ['plain', next.reason],
     ],
   }
 }
