@@ -56,7 +56,7 @@ interface RulerRow {
 }
 
 /** The logs drawn from where they part. Offsets; `to` is exclusive. */
-export interface Ruler {
+interface Ruler {
   readonly from: number
   readonly to: number
   /** In the order of the replicas. */

@@ -17,7 +17,7 @@ import { chosenRow, isPlannable, type OverviewRow, overviewRows, passing, passin
 
 type Context = ActionContext<ConsoleData>
 
-export const OVERVIEW_SCREEN = 'partitions'
+const OVERVIEW_SCREEN = 'partitions'
 export const GROUP_SCREEN = 'group'
 export const TOPICS_SCREEN = 'topics'
 
