@@ -80,7 +80,7 @@ describe('a bad night', () => {
     ['dir', ways(failedDir, press(['o', 'offline because of 3 /data/b']))],
     ['repair', failedDirRepair],
     ['repair-text', ways(failedDirRepair, press(['gi', 'reports /data/b offline']))],
-    ['repair-gate', ways(failedDirRepair, press(['t', 'elsewhere']))],
+    ['repair-gate', ways(failedDirRepair, press(['t', 'other copies']))],
     ['repair-return', ways(failedDirRepair, press(['v', 'caught up']))],
     ['brokers', press(['3', /^> +\d {2}DOWN/m])],
     ['plan', ways(press(['4', 'Nothing is planned']), press(['1', 'GROUPS TO PLAN BY HAND']), planOfB)],
@@ -138,6 +138,33 @@ describe('a bad night', () => {
     writeFileSync(join(night.home, 'profiles.json'), JSON.stringify({ profiles }), { mode: 0o600 })
     const job = await night.openJob({ args: [], firstScreen: 'saved clusters' })
     await endedBySigterm(job)
+  })
+})
+
+describe('after the first step has saved records', () => {
+  let night: SimulatedConsoles
+  beforeAll(async () => {
+    night = await simulatedConsoles(loadNamedScenario('save-first'))
+    const screen = await night.open({ staysOnRecovery: true })
+    await screen.waitFor('enter do step 1')
+    screen.send('\r')
+    await screen.waitFor('enter do step 2')
+    await screen.dispose()
+  })
+  afterAll(() => night.stop())
+
+  const folders = press(['6', /salvage-\w+ +2 +601 /])
+  const partitions = ways(folders, press(['\r', 'Partitions in salvage-']))
+  it.each<[screen: string, Way]>([
+    ['saved', folders],
+    ['saved-partitions', partitions],
+    ['saved-records', ways(partitions, press(['\r', /> +4,000 +0 /]))],
+    ['account', press(['A', 'Partitions offline: 2 of 3'])],
+  ])('%s', async (screen, way) => {
+    const job = await night.openJob()
+    await way(job)
+    await endedBySigterm(job)
+    seen.add(screen)
   })
 })
 
