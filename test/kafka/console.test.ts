@@ -78,11 +78,12 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   opened.send('gone 1\r')
   await opened.waitFor('3 to elect')
   for (const [name, method] of [
-    ['lags-0', 'reorder'],
-    ['lags-1', 'reorder'],
-    ['lags-too-0', 'unclean'],
+    ['lags-0', 're-ordered from [1, 2, 3]'],
+    ['lags-1', 're-ordered from [3, 1, 2]'],
+    ['lags-too-0', 'no reordering needed [2, 3, 1]'],
   ]) {
-    expect(opened.text()).toMatch(new RegExp(`${name} +2 +${method} `))
+    await moveTo(opened, new RegExp(`^> +${name} +2 `))
+    await opened.waitFor(`broker 2 leads, ${method}`)
   }
   opened.send('a')
   await acknowledge(opened, `elect 3 ${place}`)
