@@ -162,6 +162,8 @@ describe.each(['dark', 'light'] as const)('on a %s terminal', (name) => {
     writeFileSync(join(home, 'profiles.json'), JSON.stringify({ profiles }), { mode: 0o600 })
     start()
     await screen.waitFor('staging')
+    // The first frame comes before the terminal has reported its background.
+    await screen.waitFor(() => screen.cells().every((row) => row.every(({ inverse }) => !inverse)))
     await shoot('clusters', 'the saved clusters')
   })
 })

@@ -159,7 +159,7 @@ describe('after the first step has saved records', () => {
     ['saved', folders],
     ['saved-partitions', partitions],
     ['saved-records', ways(partitions, press(['\r', /> +4,000 +0 /]))],
-    ['account', press(['A', 'Partitions offline: 2 of 3'])],
+    ['account', press(['', 'DO NOW'], ['A', 'Partitions offline: 2 of 3'])],
   ])('%s', async (screen, way) => {
     const job = await night.openJob()
     await way(job)

@@ -96,7 +96,9 @@ export function themeFor(profile: TerminalProfile, background: Background | null
     ellipsis: glyphsFor(profile).ellipsis,
     style(token, text) {
       const [set, reset] = around.get(token) ?? ['', '']
-      return text === '' ? '' : set + text + reset
+      // A label with its own background would end the shade of the selected row.
+      const inner = token === 'selected' && reset === '\x1b[49m' ? text.replaceAll(reset, set) : text
+      return text === '' ? '' : set + inner + reset
     },
   }
 }
