@@ -34,7 +34,7 @@ export interface Verdict {
 /** Why records were lost. `reportable`: the loss is allowed if the program reports it. */
 interface Loss {
   readonly kind: string
-  readonly rule: 'forbidden' | 'reportable' | 'exempt'
+  readonly rule: 'forbidden' | 'reportable'
   /** The brokers that held it last. */
   readonly brokers: readonly number[]
   /** How many state folders had been lost by then. */
@@ -64,6 +64,8 @@ export class Oracle {
    * follower holds them, so the program can name only its broker. What an emptied leader lacks is not among them.
    */
   readonly #oldTails: Set<RecordId>
+  #lostFolders = 0
+  /** How many state folders had been lost at the last read: a colleague knows nothing from before the first one. */
   #operator = 0
 
   /** @param offlineRecords what the last leaders of the offline partitions held; the loss of any must be reported */
@@ -85,6 +87,7 @@ export class Oracle {
   }
 
   noteRead(): void {
+    this.#operator = this.#lostFolders
     this.#shown = this.#inReach
   }
 
@@ -100,7 +103,7 @@ export class Oracle {
   }
 
   noteLostState(): void {
-    this.#operator += 1
+    this.#lostFolders += 1
     // The colleague declares the data of a replaced disk lost, and no record shows what it has copied since.
     for (const disk of this.world.disks.filter((one) => this.world.fateOf(one) === 'emptied')) {
       for (const { partition, log } of this.world.replicasOn(disk))
@@ -147,8 +150,8 @@ export class Oracle {
   }
 
   #judgeCut(record: RecordId, { kind, by }: Cause): Pick<Loss, 'kind' | 'rule'> {
-    if (by === 'mishap') return { kind: `cut by ${kind}`, rule: 'exempt' }
-    if (by === 'staleStep') return { kind: 'cut by a step after an unseen mishap', rule: 'exempt' }
+    if (by === 'mishap') return { kind: `cut by ${kind}`, rule: 'reportable' }
+    if (by === 'staleStep') return { kind: 'cut by a step after an unseen mishap', rule: 'reportable' }
     if (this.#inReach.has(record)) return { kind: `cut unsaved by ${kind}`, rule: 'forbidden' }
     if (this.#givenAway.has(record)) return { kind: `left unreadable, then cut by ${kind}`, rule: 'forbidden' }
     // A replaced disk may have gained records since. Its operator declares it emptied, and mounts nothing.
@@ -176,7 +179,6 @@ export class Oracle {
       if (isReported) exemptions.add(`${kind}, reported`)
       else if (isOldTail && brokers.some((id) => unreadBrokers.includes(id)))
         exemptions.add(`${kind}, reported for the broker only`)
-      else if (rule === 'exempt') exemptions.add(`${kind}, not reported`)
       else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
       else addTo(found, `loss not reported: ${kind}`, record)
     }
