@@ -24,11 +24,11 @@ export function rankReason(
         ? `${before}, whose log is empty.`
         : `${before}, whose records carry no epochs: which records a leader agreed on is unknown.`
     case 'epoch': {
-      const [newer, older] = [epochText(first), epochText(second)]
-      const why = `its last records are of epoch ${newer}, those of ${second.broker} of ${older}`
+      const epochs = `leader epoch ${epochText(first)} against ${epochText(second)}`
+      const newer = `Broker ${first.broker} has newer records than broker ${second.broker} (${epochs}).`
       return lost === null || lost === 0
-        ? `${before}: ${why}.`
-        : `${before}, whatever either loses: ${why}; what ${second.broker} holds past where they part, the leader of ${newer} did not have.`
+        ? newer
+        : `${newer} The newer leader never had the records that only broker ${second.broker} holds.`
     }
     case 'end':
       return strategy === 'rank'

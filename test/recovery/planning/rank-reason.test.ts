@@ -46,7 +46,7 @@ describe('why the first by rank is the first', () => {
       [3, 410],
     ])
     expect(comparison.whyFirst).toBe(
-      'Rank: 2 before 3, whatever either loses: its last records are of epoch 7, those of 3 of 6; what 3 holds past where they part, the leader of 7 did not have.',
+      'Broker 2 has newer records than broker 3 (leader epoch 7 against 6). The newer leader never had the records that only broker 3 holds.',
     )
   })
 
@@ -59,7 +59,7 @@ describe('why the first by rank is the first', () => {
           [7, 10],
         ]),
       ]).whyFirst,
-    ).toBe('Rank: 2 before 1: its last records are of epoch 7, those of 1 of 5.')
+    ).toBe('Broker 2 has newer records than broker 1 (leader epoch 7 against 5).')
   })
 
   it('each of the other criteria has its own words', () => {
@@ -84,7 +84,10 @@ describe('why the first by rank is the first', () => {
         const { candidates, whyFirst } = compared(replicas, 'rank', isr)
         const [first, second] = candidates
         if (second === undefined) expect(whyFirst).toBeNull()
-        else expect(whyFirst).toMatch(new RegExp(`^Rank: ${first?.broker} before ${second.broker}[:,]`))
+        else
+          expect(whyFirst).toMatch(
+            new RegExp(`^(Rank:|Broker) ${first?.broker} (before|has newer records than broker) ${second.broker}[:, ]`),
+          )
       }),
       { numRuns: 100 },
     )

@@ -160,7 +160,7 @@ export function sinceText({ kind, at }: OfflineSince): string {
 }
 
 function committedText({ committedAtLeast }: PlannedPartition): string {
-  return committedAtLeast === 0 ? '' : `, ${wholeNumber(committedAtLeast)} committed`
+  return committedAtLeast === 0 ? '' : `, loses ${wholeNumber(committedAtLeast)} committed`
 }
 
 /** What was decided by hand, as a list shows it. */
