@@ -21,21 +21,21 @@ it.each([
   ['rgb:ff/ff/ff', 160, 254],
 ])('keeps its panels in place when the terminal reports the background %s', async (background, red, shade) => {
   const screen = await night.open({ ...OPEN, background })
-  await screen.waitFor(/Steps: 0 of \d+ done.*\n│ > +1 +Save .* now ││ 1 .* down/)
+  await screen.waitFor(/Steps: 0 of \d+ done.*\n│ > +1 +Stop broker 6 .* now ││ 1 .* down/)
   expect(
     screen
       .lines()
       .slice(2, -1)
       .filter((line) => !/^[╭│╰].{98}[╮│╯]$/.test(line)),
   ).toEqual([])
-  screen.send('j')
-  await screen.waitFor(/> +2 +Stop broker 6/)
   const row = screen.cells()[screen.lines().findIndex((line) => line.startsWith('│ >'))] ?? []
   expect(row.find(({ text }) => text === 'S')).toMatchObject({
     foreground: { index: red },
     background: { index: shade },
     inverse: false,
   })
+  screen.send('j')
+  await screen.waitFor(/> +2 +Save /)
   await screen.dispose()
 })
 
@@ -52,7 +52,7 @@ it('is spoken as headings and lines, without borders or bars', async () => {
   await screen.waitFor(() => screen.raw.includes(READY))
   for (const line of [
     /DANGER: Stop broker 6/,
-    /> +1 +Save .* now\r/,
+    /> +1 +Stop broker 6 .*now\r/,
     /\/data\/b failed\r/,
     /broker 4 ends at +48,210/,
   ]) {
