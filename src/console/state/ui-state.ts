@@ -52,6 +52,8 @@ export type Overlay =
 interface Notice {
   readonly token: Token
   readonly text: string
+  /** It says why this key did nothing, and goes as soon as that reason does. */
+  readonly refusal?: { readonly key: string; readonly reason: string }
 }
 
 /** What the console itself remembers; what was read from the cluster is not in it. */

@@ -54,9 +54,10 @@ export async function pressOn(
     const question = questionOn(screen.lines())
     const before = (await doneKinds()).length
     const phrase = question?.startsWith('Type: ') === true ? question.slice('Type: '.length) : null
-
+    // A refusal leaves the screen when its reason does, so it is looked for in all that was drawn since the key.
+    const sentAt = screen.raw.length
     screen.send(`${phrase ?? (question?.startsWith('Type one of') === true ? declared : '')}\r`)
-    const isRefused = (): boolean => question === null && /not current|No key is needed/.test(textOf(screen.lines()))
+    const isRefused = (): boolean => question === null && /not current|No key is needed/.test(screen.raw.slice(sentAt))
     await wait(async () => {
       const now = questionOn(screen.lines())
       return isRefused() || (now === null ? (await doneKinds()).length > before : now !== question)
@@ -66,7 +67,7 @@ export async function pressOn(
     else {
       // The steps changed as the key came. That is this robot's haste, so the key does not count; ctrl-l clears the notice.
       screen.send('\x0c')
-      await wait(async () => !isRefused())
+      await wait(async () => !/not current|No key is needed/.test(textOf(screen.lines())))
     }
   }
 }
