@@ -53,8 +53,9 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
 
       alarms: isRecoveryShown ? [] : alarmLines(diagnosis?.alarms ?? []),
       running: runningText(data) ?? (isRecoveryShown ? null : stepText(data)),
-      tabs: TABS.map(({ screen, digit, label }) => ({
+      tabs: TABS.map(({ screen, digit, short, label }) => ({
         digit,
+        short,
         label: label(data),
         active: tabOf(view.screen) === screen,
       })),

@@ -1,3 +1,4 @@
+import { groupBy } from '../../lib/groups.js'
 import { displayWidth } from '../../text/display-width.js'
 import { keyLabel, type Registry } from '../engine/keys/registry.js'
 import { pad } from '../engine/layout/cut.js'
@@ -22,8 +23,10 @@ export function helpLines<Data>(screen: Screen<Data>, registry: Registry<ActionC
     if (lines.length > 0) lines.push('')
     lines.push([' ', span('title', titles[scope] ?? scope)])
     const offered = scope === 'list' && screen.filters === false ? actions.filter(({ id }) => MOVES.has(id)) : actions
-    for (const action of offered) {
-      const keys = action.keys.map(keyLabel).join(' ')
+    // Of the actions that share their keys, the first that is possible runs: they stand together, under one key.
+    const sharing = groupBy(offered, ({ id, keys }) => keys.join(' ') || id)
+    for (const [place, action] of [...sharing.values()].flatMap((actions) => [...actions.entries()])) {
+      const keys = place === 0 ? action.keys.map(keyLabel).join(' ') : '  otherwise'
       const name = `${action.label}${action.argument === undefined ? '' : ` ${action.argument}`}`
       const [first = '', ...more] = wrapSentence(name, width - KEYS - 3)
       // It has no key: its name is what is typed.

@@ -26,7 +26,13 @@ export interface HeaderFacts {
   readonly alarms: readonly string[]
   /** What is in progress: "electing, batch 2 of 3". */
   readonly running: string | null
-  readonly tabs: readonly { readonly digit: number; readonly label: string; readonly active: boolean }[]
+  readonly tabs: readonly {
+    readonly digit: number
+    readonly label: string
+    /** The label for a narrow line. */
+    readonly short?: string | undefined
+    readonly active: boolean
+  }[]
 }
 
 /** Room for "partly read 12 s ago" and a blank: what stands beside it must not jump with the age, nor as the last log comes in. */
@@ -70,7 +76,7 @@ const SECOND_NUMBER = /, .*$/
 const NUMBER = / [\d?].*$/
 const NAME = /.*/
 
-/** Where the line is too narrow, labels lose their second number, then their first, then their name: the last tabs first. */
+/** Where the line is too narrow, labels lose their second number, then their first, then length, then their name: the last tabs first. */
 function tabsLine(tabs: HeaderFacts['tabs'], width: number): Line {
   const labels = tabs.map(({ label }) => label)
   const fits = (gap: number): boolean => labels.reduce((sum, label) => sum + label.length + 4 + gap, 0) <= width
@@ -81,6 +87,9 @@ function tabsLine(tabs: HeaderFacts['tabs'], width: number): Line {
   }
   shorten(0, SECOND_NUMBER, 1)
   shorten(LEADING_TABS, NUMBER, 1)
+  for (const [index, { short, active }] of [...tabs.entries()].reverse()) {
+    if (short !== undefined && !active && !fits(0)) labels[index] = short
+  }
   shorten(LEADING_TABS + 1, NAME, 0)
   shorten(0, NUMBER, 0)
   shorten(0, NAME, 0)

@@ -7,7 +7,12 @@ import { left } from '../model/run-progress.js'
 import { dirRows, failedDirRows } from './cluster/log-dirs-screen.js'
 
 /** The top-level views, by digit. */
-export const TABS: readonly { readonly screen: string; readonly digit: number; label(data: ConsoleData): string }[] = [
+export const TABS: readonly {
+  readonly screen: string
+  readonly digit: number
+  readonly short?: string
+  label(data: ConsoleData): string
+}[] = [
   { screen: 'recovery', digit: 0, label: () => 'Recovery' },
   {
     screen: 'partitions',
@@ -30,8 +35,8 @@ export const TABS: readonly { readonly screen: string; readonly digit: number; l
     digit: 4,
     label: (data) => `Plan ${wholeNumber(stillToElect(data))}`,
   },
-  { screen: 'activity', digit: 5, label: () => 'Activity' },
-  { screen: 'saved', digit: 6, label: () => 'Saved records' },
+  { screen: 'activity', digit: 5, short: 'Act.', label: () => 'Activity' },
+  { screen: 'saved', digit: 6, short: 'Saved', label: () => 'Saved records' },
 ]
 
 /** Of the plan on the screen, what is still to be elected: as a run goes on, and after it before the cluster was read again. */

@@ -297,6 +297,7 @@ describe('what leads to a repair', () => {
       expect.stringMatching(/\/data\/b on broker 1 FAILED/),
     ])
     expect(dirNotices({ notices: [failed, back], now })).toMatchObject([expect.stringMatching(/is back/)])
+    expect(dirNotices({ notices: [failed, back], now })[0]?.length).toBeLessThan(79)
     expect(dirNotices({ notices: [failed, { ...back, at: at(70) }], now })).toEqual([])
     expect(dirNotices({ notices: [{ ...failed, at: at(700) }], now })).toEqual([])
   })

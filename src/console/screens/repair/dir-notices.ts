@@ -19,9 +19,7 @@ export function dirNotices({ notices, now }: Pick<ConsoleData, 'notices' | 'now'
     if (notice.now === 'failed') {
       lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} FAILED: press 2 for its repair`)
     } else if (now.getTime() - at.getTime() <= RETURNED_SHOWN_MS) {
-      lines.push(
-        `${clockText(at, true)} Log directory ${path} on broker ${broker} is back: press 2 to watch its replicas`,
-      )
+      lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} is back: press 2`)
     }
   }
   return lines
