@@ -1,5 +1,6 @@
 import { idleBrokers } from '../../guide/left-brokers.js'
 import type { Step } from '../../recovery/advice/step.js'
+import { disksIn } from '../../recovery/incident/disks.js'
 import { brokerList, counted } from '../../text/wording.js'
 import { cutEnd } from '../engine/layout/cut.js'
 import { type Line, span } from '../engine/layout/line.js'
@@ -73,11 +74,13 @@ export function nextStepLines({ steps: advised, watched }: ConsoleData, room: St
   ]
 }
 
-/** The brokers that are down, that the recovery depends on, and that no ready step starts. */
+/** The brokers that are down and will return, that the recovery depends on, and that no ready step starts. */
 export function keptStopped({ guide }: AdvisedSteps): number[] {
-  const started = guide?.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready') ?? []
-  const down = guide?.view.snapshot.brokers.filter(({ state }) => state === 'down') ?? []
-  const idle = guide === null ? [] : idleBrokers(guide)
+  if (guide === null) return []
+  const started = guide.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready')
+  const disks = disksIn(guide.incident)
+  const down = guide.view.snapshot.brokers.filter(({ id, state }) => state === 'down' && disks(id).returns)
+  const idle = idleBrokers(guide)
   return down.map(({ id }) => id).filter((id) => !idle.includes(id) && !started.some(({ broker }) => broker === id))
 }
 

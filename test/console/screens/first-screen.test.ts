@@ -5,6 +5,8 @@ import { neededStep } from '../../../src/console/model/recovering-steps.js'
 import { FIRST_SCREEN } from '../../../src/console/screens/all.js'
 import { offlineRows } from '../../../src/console/screens/recovery/panels/offline-rows.js'
 import { topView } from '../../../src/console/state/ui-state.js'
+import { accountOf } from '../../../src/history/account.js'
+import { newlyWatched } from '../../../src/recovery/incident/observe-partitions.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { WatchedNight } from '../../recovery/live/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
@@ -56,6 +58,35 @@ describe('the first screen of the default night', () => {
     const text = shown({ ...data, steps: { ...data.steps, isCurrent: false } }, 80, 24)
     expect(text).toContain(data.diagnosis!.alarms[0]!.text)
     expect(text).not.toMatch(/do step|do this step|DANGER: Stop/)
+  })
+
+  it('names every tab in 80 columns', () => {
+    expect(shown(data, 80, 24)).toMatch(/\[0\]Recovery( \[\d\]\w[^[]*){5} \[6\]Saved/)
+  })
+
+  it('gives the verdict on records at 80x24, and the same on every screen', () => {
+    const guide = data.steps.guide!
+    const lost = (topic: string) => ({ ...newlyWatched({ topic, partition: 0 }), unknownOn: [6] })
+    const progress = { ...guide.incident.progress, partitions: [lost('ledger')] }
+    // An election's report knows of one more than the record.
+    const account = accountOf({ ...progress, partitions: [lost('audit'), lost('ledger')] })
+    const diagnosis = data.diagnosis!
+    const over: ConsoleData = {
+      ...data,
+      diagnosis: { ...diagnosis, alarms: [], overview: { ...diagnosis.overview, offline: 0 } },
+      steps: {
+        ...data.steps,
+        guide: { ...guide, done: guide.steps, steps: [], incident: { ...guide.incident, progress } },
+      },
+      saved: { ...data.saved, account: { account, problems: [] } },
+    }
+    expect(shown(over, 80, 24)).toMatch(/Recovered .* Cut: unknown\. Produced again: 0 records\./)
+    expect(shown(over, 120, 40)).toContain('loss unknown in 2 partitions')
+    const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
+    for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
+      expect(text).toMatch(/what 2 partitions lost.*Check audit-0 ledger-0 for lost records/s)
+    }
+    expect(drawn.show('account').text).toMatch(/what 2 partitions lost.*OFFSETS CUT.*ledger-0.*Timeline/s)
   })
 
   it('shows a running step with its progress', () => {

@@ -1,7 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/cluster/snapshot.js'
+import { helpLines } from '../../../src/console/app/help.js'
 import { headerOf } from '../../../src/console/console-header.js'
+import { createRegistry } from '../../../src/console/engine/keys/registry.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { cameTrueLines } from '../../../src/console/screens/activity/came-true.js'
 import { openedAlarm } from '../../../src/console/screens/recovery/alarm-actions.js'
@@ -48,7 +50,7 @@ function shown({ data, ui }: NightConsole, size = { columns: 160, rows: 50 }): s
 }
 
 /** As from another shell. */
-async function declared(console: NightConsole, broker: number, disks: 'intact' | 'emptied'): Promise<void> {
+async function declared(console: NightConsole, broker: number, disks: 'intact' | 'emptied' | 'gone'): Promise<void> {
   await declare(console.data.steps.guide!, { broker, disks, logDirs: [], isOldDiskBack: false }, console.ports)
   await read(console)
 }
@@ -158,6 +160,71 @@ describe('the steps of an alarm', () => {
       expect(shown(console, { columns: 60, rows })).toContain(`> ${index + 1} `)
       await console.press('j')
     }
+    await console.close()
+  })
+})
+
+describe('the keys of a step', () => {
+  async function atElection() {
+    const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, { 1: 100, 2: 100 }).add('a', 1, { 1: 100, 2: 100 })
+    const { console } = await withAlarm(night)
+    const { action } = console.data.steps.guide!.steps[0]!
+    const advised = action.kind === 'elect' ? action.leaders[0]!.leader : expect.unreachable(action.kind)
+    return { console, other: advised === 1 ? 2 : 1 }
+  }
+
+  it('Enter plans a leader that was chosen by hand, and elects no other', async () => {
+    const { console, other } = await atElection()
+    for (const key of 'cjc!') await console.press(key)
+    expect(shown(console)).toContain(`You chose broker ${other} for a-0. Enter opens the plan`)
+    await console.press('\r')
+    expect([console.screen, console.wanted]).toEqual(['plan', null])
+    await console.press('a')
+    while (console.wanted !== null) await console.press(`${console.wanted}\r`)
+    await settled(() => console.orders.length > 0)
+    expect(console.orders[0]?.plan.partitions).toMatchObject([{ partition: 0, designatedLeader: other }])
+    await console.close()
+  })
+
+  it('Enter elects no partition that was taken out, until = undoes that', async () => {
+    const { console } = await atElection()
+    for (const key of 'c-!') await console.press(key)
+    expect(shown(console)).toContain('You took a-0 out of the election')
+    await console.press('\r')
+    expect(console.data.plan?.now?.selection.plan.partitions.map(partitionName)).toEqual(['a-1'])
+    for (const key of '!=') await console.press(key)
+    expect(console.hints).toContain('do this step (asks first)')
+    await console.press('\r')
+    await expect.poll(() => console.wanted).toMatch(/^(accept|elect 2) /)
+    await console.close()
+  })
+
+  it('a refusal leaves the screen when it stops being true', async () => {
+    const console = new NightConsole(emptied())
+    await console.press('A')
+    expect(console.ui.notice?.text).toBe('The incident record has not been read yet')
+    await console.press('0\r')
+    expect(console.ui.notice?.text).toMatch(/^The steps are not current/)
+    await read(console)
+    expect(console.ui.notice).toBeNull()
+    await console.close()
+  })
+
+  it('the help lists a key with two meanings once', async () => {
+    const { console } = await atElection()
+    const screen = new DrawnConsole(console.data, { columns: 80, rows: 24 }).screens.get('recovery')!
+    const help = helpLines(screen, createRegistry(screen.actions ?? []), 100).map(plainText)
+    expect(help.join('\n')).toMatch(/^ +a +acknowledge .*\n +otherwise +plan the ready partitions$/m)
+    await console.close()
+  })
+
+  it('no one is told to keep a broker stopped that is gone', async () => {
+    const { console } = await withAlarm(
+      new WatchedNight({ 1: 'down', 2: 'down', 3: 'up' }).add('a', 0, { 1: 9, 2: 9, 3: 5 }),
+    )
+    expect(shown(console)).toContain('Do NOT start brokers 1 and 2 yet.')
+    await declared(console, 1, 'gone')
+    expect(shown(console)).toContain('Do NOT start broker 2 yet.')
     await console.close()
   })
 })

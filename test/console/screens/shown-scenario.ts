@@ -126,8 +126,11 @@ export class DrawnConsole {
     first = 'partitions',
   ) {
     this.ui = newUi(first)
-    // Rendering asks the services for nothing, and no effect is carried out.
-    const services = { inBackground: () => {} } as unknown as ConsoleServices
+    // Rendering asks the services only who does a step on a host, and no effect is carried out.
+    const services = {
+      inBackground: () => {},
+      stepTools: { demo: null, hostCommand: () => null },
+    } as unknown as ConsoleServices
     this.screens = new Map(createScreens(services).map((screen) => [screen.id, screen]))
     this.#parts = {
       screens: this.screens,

@@ -12,6 +12,7 @@ import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { createRows, type Rows } from '../../state/rows.js'
+import { readAccount } from './follow-account.js'
 
 type View = AppView<ConsoleData>
 
@@ -23,7 +24,7 @@ interface AccountRow {
 }
 
 /** Reads the account as `incident show` does, and opens it. */
-export function accountAction({ stepTools, guidePorts }: ConsoleServices): Action<ActionContext<ConsoleData>> {
+export function accountAction(services: ConsoleServices): Action<ActionContext<ConsoleData>> {
   return {
     id: 'account',
     keys: ['A'],
@@ -33,20 +34,19 @@ export function accountAction({ stepTools, guidePorts }: ConsoleServices): Actio
       screen.id === 'saved' || (steps.guide?.steps.length === 0 && steps.guide.done.length > 0) ? 'account' : '',
     hintOrder: 25,
     scope: 'global',
-    enabled: ({ data, screen }) =>
-      screen.id !== ACCOUNT_SCREEN && (data.steps.guide?.incident.progress.id != null || 'no incident is recorded'),
-    async run({ control, data: { steps } }) {
-      if (steps.guide === null) return
-      const { clusterId } = steps.guide.view.snapshot
-      // The steps' own copy of the record lags behind a step that has just ended.
-      const account = await stepTools.account(clusterId, await guidePorts.progress.load(clusterId))
-      control.update((data) => ({ ...data, saved: { ...data.saved, account } }), 'now')
+    enabled({ data: { steps }, screen }) {
+      if (screen.id === ACCOUNT_SCREEN) return false
+      if (steps.guide === null) return 'the incident record has not been read yet'
+      return steps.guide.incident.progress.id !== null || 'no incident is recorded'
+    },
+    async run({ control }) {
+      await readAccount(control, services)
       control.open(ACCOUNT_SCREEN)
     },
   }
 }
 
-/** What the incident has cost, above its timeline, its partitions and its salvages. */
+/** What the incident has cost, above its partitions, its salvages and its timeline. */
 export function accountScreen(): Screen<ConsoleData> {
   const parts = lastOf<RunPart>()
   const all = lastOf<AccountRow>()
@@ -61,8 +61,10 @@ export function accountScreen(): Screen<ConsoleData> {
       if (saved.account === null) return []
       const { account, problems } = saved.account
       const unread = { title: 'Reports that cannot be read', heads: [''], rows: problems.map((text) => [text]) }
+      // The timeline is long, and would push the other tables off the screen.
+      const rank = ({ heads }: RunPart): number => (heads[0] === 'time' ? 1 : 0)
       return [
-        ...accountParts(steps.guide?.view.snapshot.clusterId ?? '', account),
+        ...accountParts(steps.guide?.view.snapshot.clusterId ?? '', account).sort((a, b) => rank(a) - rank(b)),
         ...(problems.length > 0 ? [unread] : []),
       ]
     })

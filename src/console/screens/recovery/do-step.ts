@@ -21,6 +21,7 @@ import type { Question } from '../../state/ui-state.js'
 import { shownCommand } from '../../steps/shown-command.js'
 import { followProgress } from '../../steps/step-progress.js'
 import { declareStep } from './declare-step.js'
+import { choicesAgainst, planChoices } from './hand-choices.js'
 import { preparing, type RunningStep, runStep, type StepResult } from './run-step.js'
 
 type Control = ConsoleControl<ConsoleData>
@@ -46,6 +47,7 @@ export async function doStep(
   const { step, guide } = shown
   const { action } = step
   if (services.runs.isBusy(control)) return
+  if (choicesAgainst(step, control.data).length > 0) return planChoices(control, services, step)
   if (action.kind === 'declare') return declareStep(control, services, { step, action, guide })
   if (step.args === null) return onHost(control, services, shown, width)
   if (writesToCluster(step) && services.readOnly) return control.notice(readOnlyText('nothing is changed'), 'danger')
@@ -59,6 +61,17 @@ export async function doStep(
   await runStep(control, services, step, (running) =>
     ifStillAdvised(services, shown, running, (fresh) => perform(control, services, fresh, running)),
   )
+}
+
+/** What `doStep` will do first, for the key's hint. Empty: the step needs no key. */
+export function stepHint(data: ConsoleData, services: ConsoleServices, shown: Advised): string {
+  const { step } = shown
+  if (step.kind === 'wait') return ''
+  if (choicesAgainst(step, data).length > 0) return 'plan your choice'
+  const isOnHost = step.kind !== 'declare' && step.args === null
+  if (isOnHost && typeof hostWork(services, shown) === 'string') return 'how to do this step'
+  const asks = isOnHost || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
+  return asks ? 'do this step (asks first)' : 'do this step at once'
 }
 
 /** Leaves an optional step out for the rest of the incident. */

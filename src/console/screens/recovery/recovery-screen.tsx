@@ -1,4 +1,5 @@
 import { partitionName } from '../../../cluster/snapshot.js'
+import { type DraftEntry, forget } from '../../../recovery/drafts/draft.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
 import type { Action } from '../../engine/keys/registry.js'
@@ -10,8 +11,10 @@ import { groupPlanActions } from '../listing/list-actions.js'
 import { RECOVERY_SCREEN } from '../listing/open-recovery.js'
 import { scopeParams } from '../listing/partition-lists.js'
 import { GROUP_SCREEN } from '../partitions/overview-screen.js'
+import { changeDraft } from '../plan/draft/change-draft.js'
 import { alarmActions } from './alarm-actions.js'
-import { type Advised, askToSkip, doStep } from './do-step.js'
+import { type Advised, askToSkip, doStep, stepHint } from './do-step.js'
+import { choicesAgainst } from './hand-choices.js'
 import { Dashboard } from './panels/dashboard.js'
 import { OFFLINE_LIST, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
 import { NEXT, stepRows } from './panels/step-rows.js'
@@ -25,7 +28,7 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
     title: 'Recovery',
     rows: ({ data }) => stepRows(data),
     filters: false,
-    render: (view) => <Dashboard view={view} />,
+    render: (view) => <Dashboard view={view} services={services} />,
     actions: [
       ...stepActions(services),
       ...partitionActions(),
@@ -46,13 +49,20 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
     if (step?.state === 'ready') return { step, guide: steps.guide }
     return steps.guide.steps.length === 0 ? 'no step is left' : 'move to a step that is ready'
   }
+  const against = (context: Context): DraftEntry[] => {
+    const found = ready(context)
+    return typeof found === 'string' ? [] : choicesAgainst(found.step, context.data)
+  }
   return [
     {
       id: 'recovery.do',
       keys: ['enter', 'right'],
       label: 'do this step',
       changes: true,
-      hint: 'do this step',
+      hint(context) {
+        const found = ready(context)
+        return typeof found === 'string' ? '' : stepHint(context.data, services, found)
+      },
       hintOrder: 10,
       scope: RECOVERY_SCREEN,
       enabled(context) {
@@ -65,6 +75,20 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
         // The list has another next step afterwards, and the cursor follows it.
         context.control.changeList((list) => ({ ...list, cursor: NEXT }))
         return doStep(context.control, services, found, panelColumns(context.body.columns))
+      },
+    },
+    {
+      id: 'recovery.undoChoices',
+      keys: ['='],
+      label: 'undo the choices made by hand that differ from this step',
+      changes: true,
+      hint: 'undo',
+      hintOrder: 12,
+      scope: RECOVERY_SCREEN,
+      enabled: (context) => against(context).length > 0 || 'no choice made by hand differs from this step',
+      run(context) {
+        changeDraft(context.control, (draft) => forget(draft, against(context)))
+        context.control.notice('Choice undone: the step elects the best log.', 'ok')
       },
     },
     {

@@ -1,8 +1,6 @@
 import { basename } from 'node:path'
 import { type ReactElement, useEffect } from 'react'
 import { partitionName } from '../../../cluster/snapshot.js'
-import { accountOf } from '../../../history/account.js'
-import { accountSummary } from '../../../history/account-parts.js'
 import { bytesText } from '../../../text/bytes.js'
 import { count, counted, utcText } from '../../../text/wording.js'
 import { ListPanel } from '../../app/list-panel.js'
@@ -15,6 +13,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { SavedFolder } from '../../model/saved-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { createRows, type Rows } from '../../state/rows.js'
+import { shownAccount, useAccount, verdictTexts } from '../account/follow-account.js'
 import { produceAction } from './produce-action.js'
 import { manifestOf, readFolders, SAVED_FILES_SCREEN, SAVED_SCREEN } from './read-saved.js'
 
@@ -41,14 +40,14 @@ export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
       all([saved.folders], () => (saved.folders ?? []).map(folderRow)),
       list,
     )
-  const read = (): void => services.inBackground((control) => readFolders(control, services))
+
   return {
     id: SAVED_SCREEN,
     title: 'Saved records',
     rows,
     render(view) {
-      const totals = summary([view.data.steps.guide], () => totalsTexts(view.data))
-      return <SavedFolders view={view} rows={rows(view)} totals={totals} read={read} />
+      const totals = summary([view.data.steps.guide, view.data.saved.account], () => totalsTexts(view.data))
+      return <SavedFolders view={view} rows={rows(view)} totals={totals} services={services} />
     },
     actions: [
       {
@@ -70,18 +69,19 @@ interface SavedFoldersProps {
   readonly view: View
   readonly rows: Rows<FolderRow>
   readonly totals: readonly string[]
-  readonly read: () => void
+  readonly services: ConsoleServices
 }
 
 /** Rows that the list of folders keeps, with its titles, details and borders. */
 const LEAST_LIST = 9
 
-function SavedFolders({ view, rows, totals, read }: SavedFoldersProps): ReactElement {
+function SavedFolders({ view, rows, totals, services }: SavedFoldersProps): ReactElement {
+  useAccount(view.data, services)
   const { columns: width, rows: height } = view.body
   // Each salvage adds to the timeline, whichever program takes it.
   const events = view.data.steps.guide?.incident.progress.timeline.length
   // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
-  useEffect(read, [events])
+  useEffect(() => services.inBackground((control) => readFolders(control, services)), [events])
   const lines = totals.flatMap((text) => sentenceLines(text, panelColumns(width), 'plain', ''))
   const above = Math.min(lines.length + PANEL_EDGES, height - LEAST_LIST)
   const hasTotals = above > PANEL_EDGES
@@ -100,10 +100,10 @@ function SavedFolders({ view, rows, totals, read }: SavedFoldersProps): ReactEle
   )
 }
 
-function totalsTexts({ steps: { guide } }: ConsoleData): string[] {
-  if (guide === null) return ['The incident record has not been read yet.']
-  const { progress } = guide.incident
-  return progress.id === null ? ['No incident is recorded.'] : accountSummary({ ...accountOf(progress), folders: [] })
+function totalsTexts(data: ConsoleData): string[] {
+  const account = shownAccount(data)
+  if (account === null) return ['The incident record has not been read yet.']
+  return account.startedAt === null ? ['No incident is recorded.'] : verdictTexts(account)
 }
 
 function folderRow(saved: SavedFolder): FolderRow {

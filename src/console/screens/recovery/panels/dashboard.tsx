@@ -3,6 +3,8 @@ import type { ReactElement } from 'react'
 import type { AppView } from '../../../app/screen.js'
 import { PANEL_EDGES, PanelRow } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
+import type { ConsoleServices } from '../../../model/services.js'
+import { useAccount } from '../../account/follow-account.js'
 import { BrokersPanel } from './brokers-panel.js'
 import { NowPanel, nowOf } from './now-panel.js'
 import { OfflinePanel } from './offline-panel.js'
@@ -19,7 +21,14 @@ const ROOMY = 7
 const USUAL_NOW = 5
 
 /** The panels of the Recovery screen. On a small screen the progress goes first, then the replicas. */
-export function Dashboard({ view }: { readonly view: AppView<ConsoleData> }): ReactElement {
+export function Dashboard({
+  view,
+  services,
+}: {
+  readonly view: AppView<ConsoleData>
+  readonly services: ConsoleServices
+}): ReactElement {
+  useAccount(view.data, services)
   const { columns, rows } = view.body
   const now = nowOf(view, columns)
   const heights = shareRows(rows, now.lines.length + (now.share === null ? 0 : 1) + PANEL_EDGES)

@@ -14,7 +14,9 @@ import { alarmTexts } from '../../../model/alarm-texts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
+import { shownAccount, verdictTexts } from '../../account/follow-account.js'
 import { everyLeader } from '../../partitions/health-lines.js'
+import { choicesAgainst, choicesText } from '../hand-choices.js'
 import { headline, NEXT } from './step-rows.js'
 
 type Text = readonly [Token, string]
@@ -107,7 +109,8 @@ function underWay({ title, text, lines }: StepRun): Standing {
   return { heading: `RUNNING: ${headline(title)}`, tone: 'warning', texts: [['plain', text], ...outputTexts(lines)] }
 }
 
-function standing({ steps, diagnosis }: ConsoleData): Standing {
+function standing(data: ConsoleData): Standing {
+  const { steps, diagnosis } = data
   const { guide, problem } = steps
   const notCurrent = notCurrentText(steps)
   if (diagnosis === null) {
@@ -121,6 +124,7 @@ function standing({ steps, diagnosis }: ConsoleData): Standing {
   if (next === undefined) {
     const { offline, partitions, reachability } = diagnosis.overview
     const unanswered = reachability.ledByUnreachable.length
+    const account = guide.done.length > 0 ? shownAccount(data) : null
     const isWell = offline + unanswered === 0
     const state =
       offline === 0
@@ -131,6 +135,7 @@ function standing({ steps, diagnosis }: ConsoleData): Standing {
       tone: isWell ? 'ok' : 'warning',
       texts: [
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(diagnosis.overview)}`],
+        ...(account === null ? [] : verdictTexts(account)).map((text): Text => ['plain', text]),
         ['plain', leftBrokersText(guide) ?? ''],
       ],
     }
@@ -149,6 +154,7 @@ function standing({ steps, diagnosis }: ConsoleData): Standing {
     tone: next.kind === 'wait' ? 'warning' : 'key',
     // A small screen cuts the end, so what must not be done comes before the reason.
     texts: [
+      ['warning', choicesText(choicesAgainst(next, data))],
       ['warning', cautions.join(' ')],
       ['plain', next.reason],
     ],
@@ -166,10 +172,12 @@ function outputTexts(lines: readonly string[]): Text[] {
 }
 
 /** The key that acts on this panel's step. */
-function footerOf({ data: { steps, stepRun }, list, ui }: AppView<ConsoleData>): Line {
+function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
+  const { steps, stepRun } = data
   if (stepRun?.state === 'running') return [span('key', 'ctrl-c'), ' stop this step']
   const [next] = steps.guide?.steps ?? []
   if (!steps.isCurrent || next === undefined || list.cursor !== NEXT || ui.overlay !== null) return ''
   if (next.kind === 'wait') return [span('muted', 'This step ends by itself')]
+  if (choicesAgainst(next, data).length > 0) return [span('key', 'enter'), ' plan your choice']
   return [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]
 }

@@ -1,19 +1,16 @@
 import type { ReactElement } from 'react'
-import type { Progress } from '../../../../recovery/incident/record.js'
-import { type IncidentTotals, totalsOf } from '../../../../recovery/incident/totals.js'
+import type { IncidentTotals } from '../../../../recovery/incident/totals.js'
 import { count, counted } from '../../../../text/wording.js'
 import { Lines } from '../../../components/lines.js'
 import { Meter } from '../../../components/meter.js'
 import { PANEL_EDGES, Panel, panelColumns } from '../../../components/panel.js'
 import { type Line, span } from '../../../engine/layout/line.js'
 import { clauseWithin } from '../../../engine/layout/sentence.js'
+import { shownAccount } from '../../account/follow-account.js'
 import { sentSoFar } from '../../plan/run/sent-so-far.js'
 import type { PanelPlace } from './panel-place.js'
 
 export const PROGRESS_HEIGHT = 2 + PANEL_EDGES
-
-/** Every frame asks, and the record can name 10,000 partitions. */
-const known = new WeakMap<Progress, IncidentTotals>()
 
 /** How much is online, and what the incident has cost so far. */
 export function ProgressPanel({ view: { data, look }, width, height }: PanelPlace): ReactElement {
@@ -30,15 +27,13 @@ export function ProgressPanel({ view: { data, look }, width, height }: PanelPlac
         text={data.diagnosis === null ? '?' : `${count(online)} of ${counted(partitions, 'partition')}`}
         width={columns}
       />
-      <Lines lines={[totalsLine(data.steps.guide?.incident.progress)]} width={columns} />
+      <Lines lines={[totalsLine(shownAccount(data)?.totals)]} width={columns} />
     </Panel>
   )
 }
 
-function totalsLine(progress: Progress | undefined): Line {
-  if (progress === undefined) return 'Records  ?'
-  const totals = known.get(progress) ?? totalsOf(progress)
-  known.set(progress, totals)
+function totalsLine(totals: IncidentTotals | undefined): Line {
+  if (totals === undefined) return 'Records  ?'
   const { cut, saved, produced, unknown } = totals
   return [
     'Records  ',
