@@ -16,12 +16,13 @@ import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js
 import { counted, readOnlyText } from '../../../text/wording.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
+import { choicesAgainst } from '../../model/hand-choices.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Question } from '../../state/ui-state.js'
 import { shownCommand } from '../../steps/shown-command.js'
 import { followProgress } from '../../steps/step-progress.js'
 import { declareStep } from './declare-step.js'
-import { choicesAgainst, planChoices } from './hand-choices.js'
+import { planChoices } from './plan-choices.js'
 import { preparing, type RunningStep, runStep, type StepResult } from './run-step.js'
 
 type Control = ConsoleControl<ConsoleData>

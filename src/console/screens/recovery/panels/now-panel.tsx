@@ -12,11 +12,11 @@ import { sentenceLines } from '../../../engine/layout/sentence.js'
 import type { Token } from '../../../engine/terminal/theme.js'
 import { alarmTexts } from '../../../model/alarm-texts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
+import { choicesAgainst, choicesText } from '../../../model/hand-choices.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
 import { everyLeader } from '../../partitions/health-lines.js'
-import { choicesAgainst, choicesText } from '../hand-choices.js'
 import { headline, NEXT } from './step-rows.js'
 
 type Text = readonly [Token, string]

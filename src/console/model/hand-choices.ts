@@ -1,12 +1,8 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import type { Step } from '../../../recovery/advice/step.js'
-import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
-import type { DraftEntry } from '../../../recovery/drafts/draft.js'
-import { counted } from '../../../text/wording.js'
-import type { ConsoleControl } from '../../app/screen.js'
-import type { ConsoleData } from '../../model/console-data.js'
-import type { ConsoleServices } from '../../model/services.js'
-import { planPartitions } from '../listing/planning.js'
+import { partitionName } from '../../cluster/snapshot.js'
+import type { Step } from '../../recovery/advice/step.js'
+import type { DraftEntry } from '../../recovery/drafts/draft.js'
+import { counted } from '../../text/wording.js'
+import type { ConsoleData } from './console-data.js'
 
 /** The choices made by hand that an elect step would go against: another leader, or no election. */
 export function choicesAgainst(step: Step | undefined, { draft }: ConsoleData): DraftEntry[] {
@@ -33,16 +29,4 @@ export function choicesText([first, ...others]: readonly DraftEntry[]): string {
   const more = others.length === 0 ? '' : `, and made ${counted(others.length, 'more choice')}`
   const them = others.length === 0 ? 'your choice' : 'your choices'
   return `${chosen}${more}. Enter opens the plan with ${them} instead of this step. Press = to undo ${them}.`
-}
-
-/** Plans the leaders that were chosen. Where partitions were only taken out, plans the step without them. */
-export function planChoices(
-  control: ConsoleControl<ConsoleData>,
-  services: ConsoleServices,
-  step: Step,
-): Promise<void> {
-  const chosen = choicesAgainst(step, control.data).filter(({ choice }) => choice.kind === 'leader')
-  const offline = control.data.diagnosis?.partitions ?? []
-  const partitions = (chosen.length > 0 ? chosen : step.partitions).flatMap((one) => findPartition(offline, one) ?? [])
-  return planPartitions(control, services, 'your choices', partitions)
 }
