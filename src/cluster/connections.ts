@@ -1,7 +1,7 @@
 import { AlterPartitionReassignments } from '../protocol/rpc/alter-partition-reassignments.js'
 import { type BrokerAddress, formatAddress } from '../protocol/transport/address.js'
 import type { TransportSettings } from '../protocol/transport/settings.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { NotAdmittedError, TransportError } from '../protocol/transport/transport-error.js'
 import { errorText } from '../text/error-text.js'
 import { BrokerLink, CONNECT_TIMEOUT_MS } from './broker-link.js'
 import { type MetadataRead, readMetadata } from './read-metadata.js'
@@ -128,8 +128,7 @@ export class BrokerConnections {
         const address = formatAddress(link.address)
         const reason = errorText(error)
         const answered = error instanceof TransportError && ANSWERED.has(error.failure)
-        const isDown =
-          error instanceof TransportError && (error.failure === 'connection' || error.failure === 'timeout')
+        const isDown = showsNoBroker(error)
         attempts.push({
           address,
           reason: reason.includes(address) ? reason : `${address}: ${reason}`,
@@ -235,6 +234,11 @@ export class BrokerConnections {
     if (this.#bootstrapLink !== null) links.add(this.#bootstrapLink)
     await Promise.all([...links].map((link) => link.close()))
   }
+}
+
+function showsNoBroker(error: unknown): boolean {
+  if (!(error instanceof TransportError) || error instanceof NotAdmittedError) return false
+  return error.failure === 'connection' || error.failure === 'timeout'
 }
 
 /** Kafka 2.4 brought what elects a chosen leader (KIP-455). Seen by what the broker offers. @throws TransportError */

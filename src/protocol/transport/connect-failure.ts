@@ -89,16 +89,21 @@ function tlsCause(text: string, { tls }: TransportSettings): string {
   return `TLS failed (${text.split(' ', 1)[0]}): check security.protocol and ssl.*`
 }
 
+const NO_LOGIN = 'wants no login: check security.protocol and the port'
+
 /** kafkajs's own names of the two answers that are about the listener, not about who logs in. */
 const LISTENER_CAUSES = new Map<number, (mechanism: string) => string>([
   [ErrorCode.UNSUPPORTED_SASL_MECHANISM, (mechanism: string) => `does not offer ${mechanism}: check sasl.mechanism`],
-  [ErrorCode.ILLEGAL_SASL_STATE, () => 'wants no login: check security.protocol and the port'],
+  [ErrorCode.ILLEGAL_SASL_STATE, () => NO_LOGIN],
 ])
 
 /** Null: it was not the login that failed. */
 function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null {
-  if (sasl === null) return null
+  // A TransportError here is a connection that broke before the login, whatever settings its hint names.
+  if (sasl === null || cause instanceof TransportError) return null
   if (cause instanceof CredentialsError) return firstLine(cause.message)
+  // The listener's versions include no SaslHandshake.
+  if (cause.name === 'KafkaJSServerDoesNotSupportApiKey') return `this listener ${NO_LOGIN}`
   const code = 'code' in cause && typeof cause.code === 'number' ? cause.code : null
   const listener = code === null ? undefined : LISTENER_CAUSES.get(code)
   if (listener !== undefined) return `this listener ${listener(sasl.mechanism)}`

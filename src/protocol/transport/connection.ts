@@ -17,7 +17,7 @@ import { type GuardedConnection, guardedConnection } from './guarded-connection.
 import { requestPayload, withoutHeader } from './headers.js'
 import type { TransportSettings } from './settings.js'
 import { Throttle, throttleTimeOf } from './throttle.js'
-import { TransportError } from './transport-error.js'
+import { NotAdmittedError, TransportError } from './transport-error.js'
 import { askVersions, type BrokerVersions, commonVersion } from './versions.js'
 
 export interface RequestOptions {
@@ -43,6 +43,8 @@ export class BrokerConnection {
   readonly #settings: TransportSettings
   readonly address: BrokerAddress
   #versions: BrokerVersions = { apis: new Map(), features: new Map() }
+  /** The listener has completed TLS or shown its versions. A tunnel to a dead broker only accepts the connection. */
+  #hasAnswered = false
   #servedOnce = false
   readonly #throttle: Throttle
   /** Requests whose answer is still waited for. */
@@ -81,9 +83,11 @@ export class BrokerConnection {
         () => `${where} did not complete ${step} within ${Math.ceil(timeoutMs)} ms`,
         async () => {
           await connection.connect()
+          broker.#hasAnswered = settings.tls !== null
           broker.#versions = await askVersions((version, body) =>
             broker.#exchange(ApiVersions, version, body, timeoutMs),
           )
+          broker.#hasAnswered = true
           connection.setVersions(
             Object.fromEntries(
               [...broker.#versions.apis].map(([key, { min, max }]) => [key, { minVersion: min, maxVersion: max }]),
@@ -95,7 +99,7 @@ export class BrokerConnection {
         },
       )
     } catch (error) {
-      const failure = describeConnectFailure(error, connection.closedReason, where, settings)
+      const failure = broker.#connectFailure(error, false)
       connection.abort(failure)
       throw failure
     } finally {
@@ -255,6 +259,12 @@ export class BrokerConnection {
     }
   }
 
+  #connectFailure(error: unknown, sent: boolean): TransportError {
+    const where = formatAddress(this.address)
+    const { failure, message } = describeConnectFailure(error, this.#connection.closedReason, where, this.#settings)
+    return new (this.#hasAnswered ? NotAdmittedError : TransportError)(failure, message, sent)
+  }
+
   #failure(error: unknown, api: string, where: string, sent: boolean, throttled: boolean): TransportError {
     if (error instanceof DeadlineError) return new TransportError('timeout', error.message, sent, throttled)
     if (error instanceof MalformedMessageError) {
@@ -271,8 +281,7 @@ export class BrokerConnection {
     }
     if (!this.#servedOnce && sent && !(reason instanceof ClosedHereError || reason instanceof FrameError)) {
       // A listener that wants a login shows its versions to anyone, and closes the connection at the first request.
-      const { failure, message } = describeConnectFailure(error, this.#connection.closedReason, where, this.#settings)
-      return new TransportError(failure, message, sent)
+      return this.#connectFailure(error, sent)
     }
     const text = errorText(reason)
     return new TransportError('connection', `connection to ${where} broke during ${api}: ${text}`, sent)

@@ -24,3 +24,6 @@ export class TransportError extends Error {
     super(message)
   }
 }
+
+/** The listener answered, and then did not let this client in: whatever the kind of failure, a broker runs there. */
+export class NotAdmittedError extends TransportError {}
