@@ -3,7 +3,7 @@ import type { ClientProperties } from './client-properties.js'
 import { fileFailure } from './config-error.js'
 import type { ProviderEnvironment } from './config-providers.js'
 import { javaPath, kafkaOptsFile } from './kafka-opts.js'
-import { isOptionTrue, JAAS, type JaasOptions, optionText } from './login-module.js'
+import { isOptionTrue, JAAS, type JaasOptions, noteOptionProblem, optionText } from './login-module.js'
 import { printable } from './printable.js'
 
 /** Where tickets come from. A cache without a name is the system's default, which kinit writes. */
@@ -57,18 +57,19 @@ function readServiceName(properties: ClientProperties, options: JaasOptions): st
 function readSources(
   properties: ClientProperties,
   options: JaasOptions,
-  { env, workingDirectory }: ProviderEnvironment,
+  environment: ProviderEnvironment,
 ): TicketSource[] {
+  const { env, workingDirectory } = environment
   const sources: TicketSource[] = []
   if (isOptionTrue(options, 'useTicketCache')) sources.push({ kind: 'cache', name: optionText(options, 'ticketCache') })
   if (isOptionTrue(options, 'useKeyTab')) {
     const path = javaPath(optionText(options, 'keyTab') ?? (env.KRB5_KTNAME || '/etc/krb5.keytab'), workingDirectory)
     // With a cache in front of it, the keytab may never be needed.
     const unreadable = sources.length === 0 ? whyUnreadable(path) : null
-    if (unreadable !== null) properties.problem(JAAS, `option keyTab: ${unreadable}`)
+    if (unreadable !== null) noteOptionProblem(properties, `option keyTab: ${unreadable}`, environment)
     sources.push({ kind: 'keytab', path })
   }
-  if (sources.length === 0) properties.problem(JAAS, 'needs useKeyTab=true or useTicketCache=true')
+  if (sources.length === 0) noteOptionProblem(properties, 'needs useKeyTab=true or useTicketCache=true', environment)
   return sources
 }
 

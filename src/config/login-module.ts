@@ -8,6 +8,7 @@ import { kafkaOptsFile } from './kafka-opts.js'
 import { printable } from './printable.js'
 
 export const JAAS = 'sasl.jaas.config'
+const JAAS_FILE = 'java.security.auth.login.config'
 export type JaasOptions = JaasEntry['options']
 
 /**
@@ -44,10 +45,20 @@ export function readLoginModule(
   return null
 }
 
+/** Notes what is wrong with the module's options, and names the JAAS file of KAFKA_OPTS if they come from there. */
+export function noteOptionProblem(properties: ClientProperties, text: string, environment: ProviderEnvironment): void {
+  const path = properties.text(JAAS) === null ? kafkaOptsFile(JAAS_FILE, environment) : null
+  properties.problem(JAAS, path === null ? text : `${fileOrigin(path)} cannot be used: ${text}`)
+}
+
+function fileOrigin(path: string): string {
+  return `is not set, and ${printable(path)} (the JAAS file in KAFKA_OPTS)`
+}
+
 function readJaasFile(environment: ProviderEnvironment): JaasResult | null {
-  const path = kafkaOptsFile('java.security.auth.login.config', environment)
+  const path = kafkaOptsFile(JAAS_FILE, environment)
   if (path === null) return null
-  const origin = `is not set, and ${printable(path)} (the JAAS file in KAFKA_OPTS)`
+  const origin = fileOrigin(path)
   let text: string
   try {
     text = readLimitedSync(path, LIMITS.propertiesBytes).toString('utf8')

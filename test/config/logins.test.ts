@@ -71,6 +71,16 @@ describe('the JAAS file of KAFKA_OPTS', () => {
     expect(problems).toEqual([expect.stringMatching(says)])
     expect(problems[0]).not.toContain('geheim')
   })
+
+  test.each([
+    ['useKeyTab=true keyTab="none"', /option keyTab: \S+none does not exist$/],
+    ['keyTab="x"', /needs useKeyTab=true or useTicketCache=true$/],
+  ])('is named when its Kerberos options %s are wrong', async (options, says) => {
+    const text = `KafkaClient { com.sun.security.auth.module.Krb5LoginModule required ${options}; };`
+    const problems = await problemsOf(connect(text, 'sasl.mechanism=GSSAPI', SERVICE))
+    expect(problems).toEqual([expect.stringMatching(says)])
+    expect(problems[0]).toContain('jaas.conf (the JAAS file in KAFKA_OPTS) cannot be used')
+  })
 })
 
 describe('OAUTHBEARER', () => {
