@@ -169,28 +169,29 @@ function startWords({ broker, changed, isFenced, recovers, electable, mayCutSave
     reason:
       gains.length === 0
         ? 'It returns as a follower and copies what it lacks.'
-        : `${sentence(gains.join(', and '))}${mayCutSaved ? ' Saved records that it lacks are cut.' : ''}`,
+        : `${sentence(gains.join(', and '))}${mayCutSaved ? ' Replicas may be cut; the saved copies stay.' : ''}`,
   }
 }
 
+/** The source comes first: two saves may differ in nothing else, and a narrow screen cuts the end of a title. */
 function saveWords({ disk, offsets, failingBrokers }: ActionOf<'save'>, names: string): Words {
   const source =
     disk !== null
-      ? ` from the disk of broker ${disk.broker}`
+      ? ` from the disk of broker ${disk.broker}:`
       : failingBrokers.length > 0
-        ? ` from ${brokerList(failingBrokers)}`
+        ? ` from ${brokerList(failingBrokers)}:`
         : ''
   if (offsets === 0) {
     return {
-      title: `Save the newest records of ${names}${source}.`,
+      title: `Save${source} the newest records of ${names}.`,
       reason: 'A replica that returns may lack them, and would cut them as leader.',
     }
   }
   return {
     title:
       disk === null
-        ? `Save the records of ${names} that may be cut (${count(offsets)} or more)${source}.`
-        : `Save ${offsetsText(offsets)} of ${names}${source}.`,
+        ? `Save${source} ${count(offsets)} or more offsets of ${names} that may be cut.`
+        : `Save${source} ${offsetsText(offsets)} of ${names}.`,
     reason: disk === null ? 'The logs differ, and the next leader cuts what it lacks.' : 'Only this disk holds them.',
   }
 }
@@ -227,7 +228,7 @@ export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
   salvageIncomplete: 'The last attempt failed. What still cannot be read is given up.',
   readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
   unsavedDisk: 'Records that only this disk holds are lost for good.',
-  repairDisk: 'You repair or replace the disk while the broker is stopped.',
+  repairDisk: 'You do the work on the disk yourself, after the stop and before the start.',
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
   fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
   wiped: 'The wiped records are reported no more.',

@@ -71,7 +71,7 @@ describe('a salvage outside the steps', () => {
     await run('plan', '--all-offline-partitions', '--output', plan, ...ACCEPT_ALL)
     return { run, steps, plan, folder }
   }
-  const savesCut = ({ kind, title }: Step): boolean => kind === 'save' && / that may be cut /.test(title)
+  const savesCut = ({ kind, title }: Step): boolean => kind === 'save' && / that may be cut\./.test(title)
 
   test('by salvage take is not asked for again', async () => {
     const { run, steps, plan, folder } = await diverged('take')
