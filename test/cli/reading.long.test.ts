@@ -43,7 +43,7 @@ describe('commands that only read', () => {
       code: 'emptyLogMayLead',
       topic: 'ledger',
       broker: 1,
-      text: expect.stringMatching(/NOW stop 1/),
+      text: expect.stringMatching(/^Broker 1 .* may become leader at any moment/),
     })
     expect((await recovery('status', ...server)).stdout.match(/^DANGER /gm)).toHaveLength(1)
     expect((await recovery('status', '--all', ...server)).stdout.match(/^ALARM: /gm)).toHaveLength(1)

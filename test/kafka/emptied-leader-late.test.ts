@@ -100,7 +100,9 @@ test('a killed ELR member wakes the emptied last leader: that one is stopped fir
     views.every(({ leader, elr, lastKnownElr }) => leader < 0 && elr?.join() === '2' && lastKnownElr?.join() === '1'),
   )
   const standing = await recovery('status', '--all', ...server)
-  expect(standing.stdout).toMatch(/^ALARM: Broker 1 .*EMPTY log of 2 partitions.* When broker 2 starts, it may become/m)
+  expect(standing.stdout).toMatch(
+    /^ALARM: Broker 1 .*EMPTY log of 2 partitions.* When broker 2 starts, broker 1 may become/m,
+  )
   expect(stopsAndStarts(await openSteps(server))[0]).toBe('stop 1')
   // Its metadata directory is a new one, too: the old one's entry among the observers does not make its view an old one.
   expect(standing.stdout + standing.stderr).not.toMatch(/may be (old|stale)/)

@@ -1,7 +1,13 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
-import { byTopicPartition, isCountedOn, lastLeader, type TopicPartition } from '../../cluster/snapshot.js'
+import {
+  byTopicPartition,
+  isCountedOn,
+  lastLeader,
+  partitionName,
+  type TopicPartition,
+} from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
-import { brokerList, brokerWithHost, count } from '../../text/wording.js'
+import { brokerList, brokerWithHost, count, counted } from '../../text/wording.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import { isEmptyLog } from '../planning/rank.js'
 import { effectOfReturn, effectOfTouch, isHarmful, type LeaderEffect, unwrittenLog } from './return-effect.js'
@@ -150,18 +156,21 @@ export interface BrokerAlarmDetails {
   readonly cost: StoppingCost | null
 }
 
-/** The line for the operator: what is up, what it may do at any moment, what to do now. */
-export function brokerAlarmLine(alarm: BrokerAlarm, details: BrokerAlarmDetails): string {
+/** The danger, and what a stop would cost. It gives no order: the steps decide whether a stop is the way out. */
+export function brokerAlarmLine(alarm: BrokerAlarm, { host, cost }: BrokerAlarmDetails): string {
   const { broker, partitions, empty, ledLast, wipes, wokenBy } = alarm
-  const { host, cost } = details
-  const name = brokerWithHost(broker, host)
-  const log = empty ? 'an EMPTY log' : 'LESS than others hold'
-  const many = `${count(partitions.length)} ${partitions.length === 1 ? 'partition' : 'partitions'}`
-  const role = ledLast ? ' that it led last' : ''
-  const losers = wipes.length === 0 ? 'replicas that were not read' : wipes.join(', ')
+  const log = empty ? 'an EMPTY log' : 'a SHORTER log'
+  const names = partitions.length === 1 ? partitions.map(partitionName).join() : counted(partitions.length, 'partition')
+  const role = ledLast ? ', which it led last' : ''
+  const when =
+    wokenBy.length === 0
+      ? 'It may become leader at any moment'
+      : `When ${brokerList(wokenBy)} ${wokenBy.length === 1 ? 'starts' : 'start'}, broker ${broker} may become leader`
+  const losers = wipes.length === 0 ? 'the unread replicas' : brokerList(wipes)
+  const [deletes, copies] = wipes.length === 1 ? ['deletes', 'its records'] : ['delete', 'their records']
+  const loss = `${losers} ${deletes} ${empty ? copies : 'what that log lacks'}`
   const price = cost === null ? '' : ` ${costText(cost)}`
-  const when = wokenBy.length === 0 ? 'Any moment it may' : `When ${brokerList(wokenBy)} starts, it may`
-  return `${name} is up with ${log} of ${many}${role}. ${when} become leader and wipe ${losers}. NOW stop ${broker} and whatever restarts it (systemd, Kubernetes). Start no broker.${price}`
+  return `${brokerWithHost(broker, host)} is up with ${log} of ${names}${role}. ${when}, and then ${loss}.${price}`
 }
 
 /** What stopping these brokers costs, as the last part of an alarm. */

@@ -54,7 +54,7 @@ describe('alarms of a broker', () => {
     const [alarm] = brokerAlarmsAmong(touchFindings(woken.evidences, woken.context))
     expect(alarm).toMatchObject({ broker: 1, empty: false, wokenBy: [2], wipes: [2, 3] })
     expect(brokerAlarmLine(alarm!, { host: null, cost: null })).toBe(
-      'Broker 1 is up with LESS than others hold of 1 partition that it led last. When broker 2 starts, it may become leader and wipe 2, 3. NOW stop 1 and whatever restarts it (systemd, Kubernetes). Start no broker.',
+      `Broker 1 is up with a SHORTER log of ${alarm?.partitions.map(({ topic, partition }) => `${topic}-${partition}`)}, which it led last. When broker 2 starts, broker 1 may become leader, and then brokers 2 and 3 delete what that log lacks.`,
     )
     // A stop that was announced leaves it in the ELR: then its start is all right. No one can tell which it was.
     const [evidence] = woken.evidences
@@ -69,14 +69,14 @@ describe('alarms of a broker', () => {
     }
   })
 
-  it('read as one line: what is up, what may happen, what to do now, what it costs', () => {
+  it('read as one line: what is up, what may happen, what a stop costs', () => {
     const [alarm] = brokerAlarmsAmong(touchFindings(evidences, context))
     const cost = { offline: 9, underMinIsr: 31, minIsrUnknown: false }
     expect(brokerAlarmLine(alarm!, { host: 'kafka-1.eu', cost })).toBe(
-      'Broker 1 (kafka-1.eu) is up with an EMPTY log of 2 partitions that it led last. Any moment it may become leader and wipe 2, 3. NOW stop 1 and whatever restarts it (systemd, Kubernetes). Start no broker. Stopping it takes 9 more partitions offline and 31 below min ISR until it returns.',
+      'Broker 1 (kafka-1.eu) is up with an EMPTY log of 2 partitions, which it led last. It may become leader at any moment, and then brokers 2 and 3 delete their records. Stopping it takes 9 more partitions offline and 31 below min ISR until it returns.',
     )
     expect(brokerAlarmLine(alarm!, { host: null, cost: null })).toBe(
-      'Broker 1 is up with an EMPTY log of 2 partitions that it led last. Any moment it may become leader and wipe 2, 3. NOW stop 1 and whatever restarts it (systemd, Kubernetes). Start no broker.',
+      'Broker 1 is up with an EMPTY log of 2 partitions, which it led last. It may become leader at any moment, and then brokers 2 and 3 delete their records.',
     )
   })
 
