@@ -216,10 +216,10 @@ async function sortPaths(
     else if (typeof found === 'string') {
       const isPair = disks === 'readable' && logDirs.length > 1
       const hint = isPair ? ' (if it names a replaced directory on the broker, declare that emptied first)' : ''
-      throw new InputFileError(`--log-dir ${found}${hint}; nothing was recorded`)
+      throw new InputFileError(`${found}${hint}; nothing was recorded`)
     } else {
       const owner = `broker ${found.broker} of cluster ${found.clusterId ?? clusterId}`
-      throw new InputFileError(`--log-dir ${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
+      throw new InputFileError(`${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
     }
   }
   return { mounts, named: logDirs.filter((path) => brokerPaths.includes(path)) }

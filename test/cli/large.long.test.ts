@@ -35,7 +35,7 @@ describe('1,200 of 1,800 partitions offline', () => {
     // Below the totals: what needs a decision, in groups that cover all that is to elect, and what comes next.
     const lines = linesOf(stdout)
     const decision = lines.indexOf(
-      '1,150 partitions are skipped unless you accept these risks. You will be asked; in a script, use --accept committedLoss,betterMissing',
+      '1,150 partitions are skipped unless you accept these risks. The election will ask; in a script, use --accept committedLoss,betterMissing',
     )
     const wanted = lines.slice(
       decision + 1,

@@ -6,7 +6,7 @@ import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { scenarioNamed } from '../tasks/scenario-file.js'
 
 export interface SimulateOptions extends JsonOption {
-  readonly scenario: string
+  readonly scenario?: string
   readonly requestLog?: string
   readonly port?: number
   readonly controlPort?: number
@@ -18,6 +18,9 @@ const cannotStart = (error: unknown): never => {
 
 /** Prints where the simulated cluster listens, and its control port; runs until a signal stops it. */
 export const simulate: CommandHandler<SimulateOptions> = async ({ output, interruption }, options) => {
+  if (options.scenario === undefined) {
+    throw new CliError(EXIT.usage, 'give --scenario a file or a name from demo --list, for example night-shift')
+  }
   const scenario = await scenarioNamed(options.scenario)
   const simulator = await startSimulator(scenario, {
     ...(options.requestLog === undefined ? {} : { requestLogFile: options.requestLog }),

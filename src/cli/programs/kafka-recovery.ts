@@ -199,7 +199,9 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   run(
     withJson(program.command('simulate'))
       .description('run a simulated cluster until interrupted')
-      .requiredOption('--scenario <name|file>', 'simulate this scenario: a file, or a name from demo --list')
+      .addOption(
+        option('--scenario <name|file>', 'simulate this scenario (required): a file, or a name from demo --list'),
+      )
       .addOption(option('--request-log <file>', 'append one JSON line for each request to this file'))
       .addOption(option('--port <n>', 'port of the first broker; the others follow').argParser(integer(1, 65_535)))
       .addOption(

@@ -35,7 +35,8 @@ export async function givenSelection(
   if (ways !== 1) {
     const choice = `--all-offline-partitions, --path-to-json-file${takesNames ? ', --topic or TOPIC-PARTITION ...' : ' or --topic'}`
     const fault = ways > 0 ? 'partitions are chosen by more than one option' : 'no partitions are chosen'
-    throw new CliError(EXIT.usage, `${fault}: give exactly one of ${choice}`)
+    const hint = ways === 0 && takesNames ? ` (${STANDARD_STREAM} reads them from standard input)` : ''
+    throw new CliError(EXIT.usage, `${fault}: give exactly one of ${choice}${hint}`)
   }
   const [path] = files
   if (path !== undefined) return namedInFile(context, options, path, unquotedNames)

@@ -37,15 +37,15 @@ export function refusedLines({ refused }: ElectionTerms): string[] {
 
 /** All that electing a plan wants, as `plan` shows it. */
 export function termsText(terms: ShownTerms, all = false): string[] {
-  return [...refusedLines(terms), ...wantedLines(terms, all)]
+  return [...refusedLines(terms), ...wantedLines(terms, all, 'The election will ask')]
 }
 
 /** The acknowledgements that are still missing, with their reasons, and how the command line takes them. */
-export function wantedLines(terms: ShownTerms, all: boolean): string[] {
+export function wantedLines(terms: ShownTerms, all: boolean, whoAsks = 'You will be asked'): string[] {
   const missing = missingAcknowledgements(terms, terms.isAccepted)
   if (missing.length === 0) return []
   return [
-    `${skippedText(missing)} unless you accept these risks. You will be asked; in a script, use ${acceptWords(missing)}`,
+    `${skippedText(missing)} unless you accept these risks. ${whoAsks}; in a script, use ${acceptWords(missing)}`,
     ...missing.flatMap((wanted) => wantedReasons(wanted, all)),
   ]
 }

@@ -24,7 +24,7 @@ describe('without a terminal', () => {
     const night = await played(DIVERGED)
     const { exit, stdout } = await night.run('recover', '--dry-run')
     expect(exit).toBe(0)
-    expect(stdout).toMatch(/^1 +Save .*500 or more[\s\S]*^2 +Declare [\s\S]*Start broker 3/m)
+    expect(stdout).toMatch(/^1 +Save .*500 or more offsets[\s\S]*^2 +Declare [\s\S]*Start broker 3/m)
     expect(night.writes).toEqual([])
     expect((await stepsOf(night)).filter(({ state }) => state === 'done')).toEqual([])
   })
@@ -181,7 +181,7 @@ test.each([
   [['--broker', '99', '--disks', 'gone'], /no broker 99; its brokers: 1, 2, 3/],
   [['--broker', '2', '--disks', 'gone'], /broker 2 is up/],
   [['--broker', '3', '--disks', 'fine'], /intact, emptied, readable, gone/],
-  [['--broker', '3', '--disks', 'readable', '--log-dir', '/no/such/disk'], /no such directory/],
+  [['--broker', '3', '--disks', 'readable', '--log-dir', '/no/such/disk'], /^\/no\/such\/disk: no such directory/],
   [['--broker', '3', '--disks', 'gone', '--old-disk-back'], /goes with --disks intact/],
 ])('declare %j is refused in one line, and the question stays', async (args, message) => {
   const night = await played(DIVERGED)
