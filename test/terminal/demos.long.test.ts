@@ -55,7 +55,7 @@ it('saved records are browsed, produced after their step was skipped, and accoun
   await press('produce 2 demo\r', /Produced 601 records again[\s\S]*> +No step is left/)
   await press('A', /Cut +601 offsets[\s\S]*Produced again +601 records[\s\S]*PARTITION +OFFSETS CUT/)
   await press('/offline\r', 'Partitions offline: 2 of 3')
-  await press('6', 'Produced again: 601 records')
+  await press('6', /Produced again: 601 records[\s\S]*p produce again/)
   await press('p', 'The leaders lack no saved record')
 })
 
@@ -78,7 +78,7 @@ it("the Repair screen's recommended method, a restart with the same disk, succee
 it('Enter, pressed again while the demo mounts a disk, does not start the step a second time', async () => {
   const { screen, progress } = await startDemo(DEFAULT_SCENARIO_NAME)
   await pressOn(screen, progress, { until: 'declare' })
-  await screen.waitFor(/Declare the state of the disks of broker 2[\s\S]*do this step \(asks first\)/)
+  await screen.waitFor(/Declare the state of the disks of broker 2[\s\S]*do this step, asks first/)
   screen.send('\r')
   await screen.waitFor('Type one of')
   screen.send('\r')

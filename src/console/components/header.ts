@@ -87,8 +87,8 @@ function tabsLine(tabs: HeaderFacts['tabs'], width: number): Line {
   }
   shorten(0, SECOND_NUMBER, 1)
   shorten(LEADING_TABS, NUMBER, 1)
-  for (const [index, { short, active }] of [...tabs.entries()].reverse()) {
-    if (short !== undefined && !active && !fits(0)) labels[index] = short
+  for (const [index, { short }] of [...tabs.entries()].reverse()) {
+    if (short !== undefined && !fits(0)) labels[index] = short
   }
   shorten(LEADING_TABS + 1, NAME, 0)
   shorten(0, NUMBER, 0)

@@ -193,7 +193,7 @@ describe('the keys of a step', () => {
     await console.press('\r')
     expect(console.data.plan?.now?.selection.plan.partitions.map(partitionName)).toEqual(['a-1'])
     for (const key of '!=') await console.press(key)
-    expect(console.hints).toContain('do this step (asks first)')
+    expect(console.hints).toContain('do this step, asks first')
     await console.press('\r')
     await expect.poll(() => console.wanted).toMatch(/^(accept|elect 2) /)
     await console.close()

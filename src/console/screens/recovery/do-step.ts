@@ -72,7 +72,7 @@ export function stepHint(data: ConsoleData, services: ConsoleServices, shown: Ad
   const isOnHost = step.kind !== 'declare' && step.args === null
   if (isOnHost && typeof hostWork(services, shown) === 'string') return 'how to do this step'
   const asks = isOnHost || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
-  return asks ? 'do this step (asks first)' : 'do this step at once'
+  return asks ? 'do this step, asks first' : 'do this step at once'
 }
 
 /** Leaves an optional step out for the rest of the incident. */
