@@ -112,6 +112,6 @@ export function hintLine<Context>(actions: readonly HintedAction<Context>[], wid
   const size = ({ key, hint }: (typeof texts)[number]) => displayWidth(key) + displayWidth(hint) + 3
   const total = () => texts.reduce((sum, text) => sum + size(text), 1)
   // What helps to find the others goes last.
-  while (total() > width && texts.length > 3) texts.splice(texts.length - 4, 1)
+  while (total() > width && texts.length > 1) texts.splice(Math.max(0, texts.length - 4), 1)
   return [' ', ...texts.flatMap(({ key, hint }): Span[] => [span('key', key), ` ${hint}  `])]
 }
