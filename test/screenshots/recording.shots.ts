@@ -34,6 +34,10 @@ it('the default demo from its first screen to its last', async () => {
   let pressed = Promise.resolve()
   const filmed: ScreenProgram = {
     ...screen,
+    // A spread would copy what the getter returns now.
+    get raw() {
+      return screen.raw
+    },
     send(keys) {
       pressed = pressed.then(() => press(keys))
     },
