@@ -6,12 +6,12 @@ import { commandLines } from '../../src/text/command-text.js'
 
 describe('a command that can be copied', () => {
   test('begins as this program was started', () => {
-    const here = { cwd: '/work/main', path: '/usr/bin:/usr/local/bin' }
+    const here = { cwd: '/opt/recovery', path: '/usr/bin:/usr/local/bin' }
     expect(startedAs('kafka-recovery', '/usr/local/bin/kafka-recovery', here)).toEqual(['kafka-recovery'])
     expect(startedAs('kafka-recovery', '/opt/k/bin/kafka-unclean-recovery', here)).toEqual([
       '/opt/k/bin/kafka-recovery',
     ])
-    expect(startedAs('kafka-recovery', '/work/main/bin/kafka-unclean-recovery.js', here)).toEqual([
+    expect(startedAs('kafka-recovery', '/opt/recovery/bin/kafka-unclean-recovery.js', here)).toEqual([
       'node',
       'bin/kafka-recovery.js',
     ])
