@@ -6,6 +6,6 @@ import { brokerList } from '../../text/wording.js'
 export function alarmTexts(alarms: readonly Alarm[]): string[] {
   return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
     const brokers = others.flatMap(({ broker }) => broker ?? [])
-    return `${first?.text ?? ''}${brokers.length === 0 ? '' : ` Do the same for ${brokerList(brokers)}.`}`
+    return `${first?.text ?? ''}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
   })
 }

@@ -75,7 +75,7 @@ describe('alarms in the header', () => {
       alarm('emptyLogMayLead', 2),
       alarm('emptyLogMayLead', 3),
     ])
-    expect(lines).toEqual(['Stop 1. Do the same for brokers 2 and 3. Press ! for the steps.', 'Stop 4.'])
+    expect(lines).toEqual(['Stop 1. The same holds for brokers 2 and 3. Press ! for the steps.', 'Stop 4.'])
   })
 })
 
