@@ -39,7 +39,7 @@ export interface KeptElsewhere {
 
 export function accountOf(progress: Progress, { reports = [], repairs = [] }: KeptElsewhere = {}): Account {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
-  const partitions = withElections(progress.partitions, elections)
+  const partitions = withElections(progress, elections)
   const timeline = [
     ...recordedEntries(progress.timeline),
     ...elections.map(electionEntry),
@@ -80,8 +80,15 @@ function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport)
 }
 
 /** Adds what the elections cut and saved. Ranges are united, so offsets that the record has too count once. */
-function withElections(recorded: readonly WatchedPartition[], elections: readonly KeptReport[]): WatchedPartition[] {
+function withElections(
+  { partitions: recorded, timeline, unreadBrokers }: Progress,
+  elections: readonly KeptReport[],
+): WatchedPartition[] {
   const byName = new Map(recorded.map((watched) => [partitionName(watched), watched]))
+  // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
+  const wasRead = (broker: number): boolean =>
+    !unreadBrokers.includes(broker) &&
+    timeline.some(({ step }) => step?.kind === 'inspect' && step.result === 'done' && step.broker === broker)
   for (const { plan, report, salvage } of elections.map(({ run }) => run)) {
     const salvaged = new Map((salvage?.partitions ?? []).map((entry) => [partitionName(entry), entry]))
     const asPlanned = new Set(
@@ -98,7 +105,9 @@ function withElections(recorded: readonly WatchedPartition[], elections: readonl
       const cut = asPlanned.has(name) ? mergeRanges(loss.perReplica.flatMap(({ ranges }) => ranges)) : []
       const counted = loss.perReplica.flatMap(({ broker, offsets }) => (offsets === null ? [] : [broker]))
       const isKnown = (broker: number): boolean =>
-        broker === designatedLeader || (asPlanned.has(name) && (loss.known !== null || counted.includes(broker)))
+        broker === designatedLeader ||
+        wasRead(broker) ||
+        (asPlanned.has(name) && (loss.known !== null || counted.includes(broker)))
       // A record that has seen the new leader also knows which disks were read since.
       const isRecorded = (watched.state?.leaderEpoch ?? -1) > state.leaderEpoch
       const unknownOn = isRecorded ? [] : replicas.map(({ broker }) => broker).filter((broker) => !isKnown(broker))

@@ -63,6 +63,14 @@ test('an election that the record has not seen counts, and one that it has seen 
   expect(totals).toMatchObject({ cut: 20, saved: 20, unknown: 0 })
 })
 
+test("a disk that a step has read whole answers what an election's report left unknown", async () => {
+  const reports = [await reportAt(7)]
+  const step = { ...START_STEP, kind: 'inspect', broker: 1, result: 'done' as const }
+  const read = { ...OPEN, timeline: [{ at: minutesIn(5), text: '', step }] }
+  expect(accountOf(read, { reports }).totals.unknown).toBe(0)
+  expect(accountOf({ ...read, unreadBrokers: [1] }, { reports }).totals.unknown).toBe(1)
+})
+
 test('the beginning of a step shows only where the step has no result', () => {
   const results: StepResult[] = ['begun', 'begun', 'failed', 'begun', 'done', 'begun']
   const timeline = results.map((result, index) => ({ at: minutesIn(index), text: '', step: { ...START_STEP, result } }))
