@@ -8,7 +8,9 @@ import { spendNightsOverTcp } from './over-tcp.js'
 const seed = Number(process.env.FC_SEED ?? 20_261_130)
 
 test('120 nights over real TCP keep every promise, and leave no socket behind', async () => {
-  await spendNightsOverTcp(fc.sample(anyNight(8), { numRuns: 120, seed }), 6)
   const sockets = () => process.getActiveResourcesInfo().filter((kind) => kind.startsWith('TCP')).length
-  await expect.poll(sockets).toBe(0)
+  // Test files share a process.
+  const before = sockets()
+  await spendNightsOverTcp(fc.sample(anyNight(8), { numRuns: 120, seed }), 6)
+  await expect.poll(sockets).toBeLessThanOrEqual(before)
 })
