@@ -8,8 +8,7 @@ ownFolder()
 
 /** What each demo has to show, in this order, to teach its lesson. */
 const LESSONS: Readonly<Record<string, RegExp>> = {
-  'night-shift':
-    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*60 offsets of internal topics/,
+  'night-shift': /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*60 offsets of internal topics/,
   'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
   'save-first': /Save .*Elect .*Produced 601 records again/,
   'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
