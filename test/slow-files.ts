@@ -7,15 +7,19 @@ export const SLOW_FILES: readonly string[] = [
   'test/cli/commands/recover.test.ts',
   'test/cli/commands/status.test.ts',
   'test/cli/options/given-options.test.ts',
+  'test/cluster/fetch-records.test.ts',
+  'test/cluster/replica-log-info.test.ts',
+  'test/cluster/throttled.test.ts',
   'test/config/tls-settings.test.ts',
   'test/console/app/palette.test.ts',
   'test/console/keys/hints.test.ts',
   'test/console/screens/recovery.test.ts',
   'test/console/screens/views.test.ts',
   'test/crash/cluster-store.test.ts',
+  'test/faults/over-tcp.test.ts',
   'test/guide/oracle.test.ts',
   'test/guide/requests.test.ts',
-  'test/guide/robot.property.test.ts',
+  'test/hostile/broker.test.ts',
   'test/hostile/files.test.ts',
   'test/hostile/messages.test.ts',
   'test/hostile/shown-names.test.ts',
@@ -35,9 +39,10 @@ export const SLOW_FILES: readonly string[] = [
   'test/salvage/produce/history.property.test.ts',
   'test/salvage/produce/history.test.ts',
   'test/salvage/take/folder.test.ts',
+  'test/salvage/take/simulated-brokers.test.ts',
   'test/secrets/logins.test.ts',
   'test/terminal/demo.test.ts',
 ]
 
-/** `npm test` runs a third of the cases of these, and `npm run test:slow` all. */
-export const SAMPLED_FILES: readonly string[] = ['test/contract/releases.test.ts']
+/** `npm test` runs fewer cases of these than `npm run test:slow`. */
+export const SAMPLED_FILES: readonly string[] = ['test/contract/releases.test.ts', 'test/guide/robot.property.test.ts']
