@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { sampleOf } from '../runs.js'
 import { incidentOf } from './incident.js'
 import { modelProgram } from './model-program.js'
 import type { OpenProgram, Program } from './program.js'
@@ -25,7 +26,7 @@ const RARE = {
   'a follower of an emptied leader has taken its place': 6973,
 }
 
-test.each(Object.entries(RARE))('the steps recover an incident in which %s', async (_, seed) => {
+test.each(sampleOf(Object.entries(RARE)))('the steps recover an incident in which %s', async (_, seed) => {
   const { failures, story } = await runRobot(await incidentOf(seed), modelProgram)
   expect(failures, story).toEqual([])
 })
