@@ -1,5 +1,6 @@
 import { byTopicPartition, partitionName } from '../cluster/snapshot.js'
 import { countsInWords } from '../recovery/apply/report.js'
+import { newlyWatched } from '../recovery/incident/observe-partitions.js'
 import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../recovery/incident/record.js'
 import { type IncidentTotals, totalsOf } from '../recovery/incident/totals.js'
 import { electedOf } from '../recovery/missing-brokers/unread-disks.js'
@@ -86,9 +87,10 @@ function withElections(
 ): WatchedPartition[] {
   const byName = new Map(recorded.map((watched) => [partitionName(watched), watched]))
   // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
-  const wasRead = (broker: number): boolean =>
-    !unreadBrokers.includes(broker) &&
-    timeline.some(({ step }) => step?.kind === 'inspect' && step.result === 'done' && step.broker === broker)
+  const readBrokers = new Set(
+    timeline.flatMap(({ step }) => (step?.kind === 'inspect' && step.result === 'done' ? (step.broker ?? []) : [])),
+  )
+  for (const broker of unreadBrokers) readBrokers.delete(broker)
   for (const { plan, report, salvage } of elections.map(({ run }) => run)) {
     const salvaged = new Map((salvage?.partitions ?? []).map((entry) => [partitionName(entry), entry]))
     const asPlanned = new Set(
@@ -99,14 +101,13 @@ function withElections(
     for (const { topic, partition, evidence, loss, designatedLeader } of electedOf(plan.partitions, report)) {
       const { state, replicas } = evidence
       const name = partitionName(state)
-      const none = { logs: [], held: [], cut: [], saved: [], givenUp: [], produced: [], unknownOn: [] }
-      const watched = byName.get(name) ?? { topic, partition, state, ...none, producedRecords: 0 }
+      const watched = byName.get(name) ?? { ...newlyWatched({ topic, partition }), state }
       // The plan's loss holds only for the planned leader. With another result, any replica may have lost records.
       const cut = asPlanned.has(name) ? mergeRanges(loss.perReplica.flatMap(({ ranges }) => ranges)) : []
       const counted = loss.perReplica.flatMap(({ broker, offsets }) => (offsets === null ? [] : [broker]))
       const isKnown = (broker: number): boolean =>
         broker === designatedLeader ||
-        wasRead(broker) ||
+        readBrokers.has(broker) ||
         (asPlanned.has(name) && (loss.known !== null || counted.includes(broker)))
       // A record that has seen the new leader also knows which disks were read since.
       const isRecorded = (watched.state?.leaderEpoch ?? -1) > state.leaderEpoch
