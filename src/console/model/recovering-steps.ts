@@ -1,3 +1,4 @@
+import { PartitionMap } from '../../cluster/partition-map.js'
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import type { Advice, Step } from '../../recovery/advice/step.js'
 
@@ -14,29 +15,25 @@ export function recoveredBy({ action, partitions }: Step): readonly TopicPartiti
   return action.kind === 'elect' || action.kind === 'recreate' ? partitions : []
 }
 
-type ByPartition = ReadonlyMap<string, ReadonlyMap<number, NumberedStep>>
-
-const known = new WeakMap<Advice, ByPartition>()
+const known = new WeakMap<Advice, PartitionMap<NumberedStep>>()
 
 /** The step that an offline partition needs: the first that gives it a leader, or removes what blocks one. Null: none does. */
-export function neededStep(advice: Advice | null, { topic, partition }: TopicPartition): NumberedStep | null {
+export function neededStep(advice: Advice | null, partition: TopicPartition): NumberedStep | null {
   if (advice === null) return null
   const steps = known.get(advice) ?? byPartition(advice)
   known.set(advice, steps)
-  return steps.get(topic)?.get(partition) ?? null
+  return steps.get(partition) ?? null
 }
 
-function byPartition({ done, steps }: Advice): ByPartition {
-  const topics = new Map<string, Map<number, NumberedStep>>()
+function byPartition({ done, steps }: Advice): PartitionMap<NumberedStep> {
+  const first = new PartitionMap<NumberedStep>()
   for (const [index, step] of steps.entries()) {
     const numbered = { step, number: done.length + index + 1 }
-    for (const { topic, partition } of step.kind === 'chooseLeader' ? step.partitions : recoveredBy(step)) {
-      const partitions = topics.get(topic) ?? new Map<number, NumberedStep>()
-      topics.set(topic, partitions)
-      if (!partitions.has(partition)) partitions.set(partition, numbered)
+    for (const partition of step.kind === 'chooseLeader' ? step.partitions : recoveredBy(step)) {
+      if (first.get(partition) === undefined) first.set(partition, numbered)
     }
   }
-  return topics
+  return first
 }
 
 /** "broker 1 (step 4)" */
