@@ -15,7 +15,7 @@ interface Answer {
   readonly body?: object | string
 }
 
-/** A token endpoint that answers as told, by the number of the request. */
+/** A token endpoint whose answer depends on the number of the request. */
 async function endpoint(
   answer: (count: number) => Answer,
   url: (port: number) => string = (port) => `http://127.0.0.1:${port}/token`,
@@ -25,8 +25,8 @@ async function endpoint(
     let body = ''
     for await (const piece of request) body += String(piece)
     requests.push({ authorization: request.headers.authorization, body })
-    const { status = 200, body: told = {} } = answer(requests.length)
-    response.writeHead(status).end(typeof told === 'string' ? told : JSON.stringify(told))
+    const { status = 200, body: reply = {} } = answer(requests.length)
+    response.writeHead(status).end(typeof reply === 'string' ? reply : JSON.stringify(reply))
   }
   const stored = (name: string): Buffer => readFileSync(join(STORES, name))
   const server = url(0).startsWith('https')
@@ -93,7 +93,7 @@ it.each([
   expect(requests).toHaveLength(times)
 })
 
-it('many brokers that are connected to at once share one token; after a failure it is asked for anew', async () => {
+it('many brokers that are connected to at once share one token; after a failure it is requested again', async () => {
   const { token, requests } = await endpoint((count) =>
     count === 1 ? { status: 401 } : { body: { access_token: 't', expires_in: 60 } },
   )

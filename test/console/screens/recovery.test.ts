@@ -218,7 +218,7 @@ describe('the keys of a step', () => {
     await console.close()
   })
 
-  it('no one is told to keep a broker stopped that is gone', async () => {
+  it('a broker that is gone is not named among those to keep stopped', async () => {
     const { console } = await withAlarm(
       new WatchedNight({ 1: 'down', 2: 'down', 3: 'up' }).add('a', 0, { 1: 9, 2: 9, 3: 5 }),
     )
