@@ -73,8 +73,11 @@ describe('the night shift', () => {
 
     await simulator.apply({ brokerUp: 1 })
     const noticed = (wanted: Notice['kind']) => live.notices().some(({ kind }) => kind === wanted)
-    await diagnosis(live, () => noticed('leadersCameBack') && noticed('broker'))
-    expect(live.notices()).toContainEqual({ at: expect.any(Date), kind: 'broker', broker: 1, from: 'down', to: 'up' })
+    const changes = () =>
+      live.notices().flatMap((one) => (one.kind === 'broker' ? [`${one.broker} ${one.from} ${one.to}`] : []))
+    await diagnosis(live, () => noticed('leadersCameBack') && changes().some((change) => change.endsWith('up')))
+    // A starting broker answers before the metadata lists it, and a read in between finds it fenced.
+    expect(['1 down up', '1 down fenced,1 fenced up']).toContain(changes().sort().join())
     // Its return woke broker 6, just as the alarm said.
     expect(live.notices()).toContainEqual(
       expect.objectContaining({ kind: 'alarmCameTrue', broker: 6, partitions: [{ topic: 'ledger', partition: 0 }] }),
