@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config'
+import { importingBuild } from './test/build.js'
 import { FileOrder } from './test/file-order.js'
 import { scratchInMemory } from './test/scratch.js'
 import { SAMPLED_FILES, SLOW_FILES } from './test/slow-files.js'
@@ -39,6 +40,7 @@ const unit = {
   // Ending a pty's program can take as long as a test on a busy machine.
   hookTimeout: 90_000,
 }
+const SLOW_BY_NAME = 'test/**/*.slow.test.ts'
 const NOT_UNIT = ['test/kafka/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts']
 
 export default defineConfig({
@@ -48,11 +50,15 @@ export default defineConfig({
       // `quick` and `slow` together, for running any of their files by name.
       { test: { ...unit, name: 'unit', globalSetup: ['test/build.ts'], exclude: NOT_UNIT } },
       {
+        plugins: [importingBuild()],
         test: {
           ...unit,
           name: 'quick',
+          // A cached test would import the build of older sources.
+          experimental: {},
+          server: { deps: { external: [/\/test-builds\//] } },
           globalSetup: ['test/build.ts'],
-          exclude: [...NOT_UNIT, ...SLOW_FILES],
+          exclude: [...NOT_UNIT, SLOW_BY_NAME, ...SLOW_FILES],
           env: { ...unit.env, TEST_SAMPLE: '1' },
         },
       },
@@ -61,12 +67,12 @@ export default defineConfig({
           ...unit,
           name: 'slow',
           globalSetup: ['test/build.ts'],
-          include: [...SLOW_FILES, ...SAMPLED_FILES],
+          include: [SLOW_BY_NAME, ...SLOW_FILES, ...SAMPLED_FILES],
           env: { ...unit.env, FC_RUNS: process.env.FC_RUNS ?? '0.25' },
         },
       },
       // A part of `unit`: what needs no program, and so no build.
-      { test: { ...unit, name: 'fast', exclude: [...NOT_UNIT, ...STARTS_PROGRAMS] } },
+      { test: { ...unit, name: 'fast', exclude: [...NOT_UNIT, SLOW_BY_NAME, ...STARTS_PROGRAMS] } },
       {
         test: {
           name: 'long',

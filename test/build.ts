@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, rename, rm, symlink, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
+import type { Plugin } from 'vitest/config'
 import type { TestProject } from 'vitest/node'
 
 declare module 'vitest' {
@@ -33,6 +34,25 @@ export default async function setup({ provide }: TestProject): Promise<() => Pro
   return () => rm(packageRoot, { recursive: true, force: true })
 }
 
+/**
+ * Has tests import the build instead of the sources, which Node.js then loads by itself: transforming and wrapping a
+ * thousand files took a third of the run. `vi.mock` does not reach into the build.
+ */
+export function importingBuild(): Plugin {
+  const sources = join(root, 'src/')
+  let dist: string | undefined
+  return {
+    name: 'importing-build',
+    enforce: 'pre',
+    resolveId(specifier, importer) {
+      const path = importer !== undefined && specifier.startsWith('.') ? join(dirname(importer), specifier) : ''
+      if (!path.startsWith(sources) || !path.endsWith('.js')) return null
+      dist ??= join(BUILDS, hashOfInputs(), 'dist')
+      return join(dist, path.slice(sources.length))
+    },
+  }
+}
+
 /** The folder of the build of these inputs. It is made if no earlier run has, and appears whole or not at all. */
 async function currentBuild(): Promise<string> {
   const folder = join(BUILDS, hashOfInputs())
@@ -43,6 +63,7 @@ async function currentBuild(): Promise<string> {
     const tsc = join(root, 'node_modules/typescript/bin/tsc')
     await execa(process.execPath, [tsc, '-p', 'tsconfig.build.json', '--outDir', dist], { cwd: root, reject: false })
     await execa(process.execPath, [join(root, 'build/bundle.mjs'), dist], { cwd: root })
+    await cp(join(root, 'package.json'), join(unfinished, 'package.json'))
     await rename(unfinished, folder).catch((error: unknown) => {
       // Another run was faster, and its build is as good.
       if (!existsSync(folder)) throw error

@@ -16,6 +16,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/console/screens/recovery.test.ts',
   'test/console/screens/views.test.ts',
   'test/crash/cluster-store.test.ts',
+  'test/faults/campaign.test.ts',
   'test/faults/over-tcp.test.ts',
   'test/guide/oracle.test.ts',
   'test/guide/requests.test.ts',

@@ -26,7 +26,7 @@ const isListed = (path: string) =>
 describe('npm run test:fast', () => {
   it('leaves out every test that starts a program', () => {
     const tests = [...parsed.keys()].filter(
-      (path) => /\.test\.tsx?$/.test(path) && !/\.long\.|^test\/(kafka|packages|ssh)\//.test(path),
+      (path) => /\.test\.tsx?$/.test(path) && !/\.(long|slow)\.|^test\/(kafka|packages|ssh)\//.test(path),
     )
     const fast = tests.filter((path) => !isListed(path))
     expect(fast.length).toBeGreaterThan(100)
