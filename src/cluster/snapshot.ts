@@ -1,4 +1,5 @@
 import { groupBy } from '../lib/groups.js'
+import type { ControllerFacts } from './controllers/facts.js'
 
 /**
  * What a cluster looks like at one moment, as this program read it. Immutable. Offsets and sizes are numbers here: a reader
@@ -166,6 +167,8 @@ export interface ClusterSnapshot {
   readonly quorum: Quorum | null
   /** When a controller was last heard in this session; null: never. Absent: not asked. */
   readonly controllerHeardAt?: Date | null
+  /** Absent: no controller was named, or none answered. */
+  readonly controllers?: ControllerFacts
   readonly problems: readonly ReadProblem[]
 }
 

@@ -7,9 +7,7 @@ import type { WantedRecords } from '../recovery/advice/step.js'
 import { partitionsText } from '../recovery/advice/text.js'
 import { findPartition } from '../recovery/diagnosis/diagnosis.js'
 import type { ElectedPartition } from '../recovery/files/report-file.js'
-import type { DiskLog, IncidentEvent, PartitionRanges } from '../recovery/incident/event.js'
-import { missingFrom, rangesOf } from '../recovery/incident/observe-partitions.js'
-import { readLog } from '../recovery/missing-brokers/held-logs.js'
+import type { IncidentEvent, PartitionRanges } from '../recovery/incident/event.js'
 import { distinctOffsets } from '../recovery/planning/loss.js'
 import type { Loss } from '../recovery/planning/plan.js'
 import { offsetsIn, withoutRanges } from '../recovery/planning/ranges.js'
@@ -115,7 +113,7 @@ async function sourceOf({ guide, action }: Omit<Job<'save'>, 'step'>, { cluster 
 }
 
 /** Opens the logs of these partitions on mounted directories. They are compared with an empty log, so none is left out. */
-async function openDisk(
+export async function openDisk(
   mounts: readonly string[],
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
@@ -132,47 +130,4 @@ async function openDisk(
     }
   })
   return lostOnDisk(await openLogDirs(mounts), { clusterId: snapshot.clusterId, elected })
-}
-
-/** Reads the logs of a broker's unavailable replicas from its mounted directories, and compares them with their leaders'. */
-export async function inspect({ guide, action }: Job<'inspect'>, performer: Performer): Promise<StepOutcome> {
-  const { broker, mounts } = action
-  const { snapshot, planning } = guide.view
-  const isUp = planning.brokers.get(broker) === 'up'
-  const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
-  const { replicas, warnings } = await openDisk(mounts, snapshot, states)
-  const found = new Map(replicas.map((replica) => [partitionName(replica.elected), replica]))
-  const onDisk = states.filter((state) => found.has(partitionName(state)))
-  const led = onDisk.filter(({ leader }) => leader !== null)
-  const options = { durationMs: performer.requestTimeoutMs, history: true, placements: false }
-  const evidences = led.length === 0 ? [] : await performer.cluster.readReplicaLogs(led, options)
-  const leaders = new Map(
-    evidences.map((read) => [partitionName(read.state), readLog(Number(read.state.leader), read)]),
-  )
-  const notes = [...warnings]
-  const logs = onDisk.flatMap((state): DiskLog[] => {
-    const name = partitionName(state)
-    const { logs: stored = [], unreadable = [], hasCurrent = false } = found.get(name) ?? {}
-    const [current] = stored
-    const problems = [
-      ...unreadable,
-      ...stored.flatMap(({ doubt }) => doubt ?? []),
-      ...(hasCurrent && stored.length <= 1
-        ? []
-        : ['it has a -stray, -future or -delete folder: save that with salvage take --log-dir']),
-    ]
-    notes.push(...problems.map((problem) => `${name}: ${problem}`))
-    const leader = leaders.get(name) ?? null
-    const matters = current !== undefined && (leader === null || missingFrom(leader, rangesOf(current.log)).length > 0)
-    return [
-      ...(current === undefined ? [] : [{ state, log: current.log, matters }]),
-      ...(problems.length === 0 ? [] : [{ state, log: null, matters: true }]),
-    ]
-  })
-  return {
-    isDone: true,
-    text: `Read ${counted(onDisk.length, 'log')} on the disk of broker ${broker}.`,
-    notes,
-    events: [{ type: 'diskRead', broker, mounts, logs, at: performer.clock.now() }],
-  }
 }

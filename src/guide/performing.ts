@@ -11,7 +11,7 @@ import type { ProducePlan } from '../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../salvage/produce/target.js'
 import type { ClusterToSave } from '../salvage/take/take.js'
 import type { IncidentStores } from './incident-stores.js'
-import type { LiveGuide } from './read-guide.js'
+import type { Guide, LiveGuide } from './read-guide.js'
 
 /** What a step reports while it runs; front ends only render it. */
 export type StepEvent =
@@ -38,6 +38,9 @@ export interface Performer extends IncidentStores {
   readonly onEvent: (event: StepEvent) => void
 }
 
+/** For the steps that work on disks and on the record. `cluster` null: no broker answers. */
+export type LocalPerformer = Omit<Performer, 'cluster'> & { readonly cluster: Performer['cluster'] | null }
+
 export interface StepOutcome {
   readonly isDone: boolean
   /** One sentence for the operator and the timeline. */
@@ -56,3 +59,6 @@ export interface Job<Kind extends Action['kind']> {
   readonly step: Step
   readonly action: Action & { readonly kind: Kind }
 }
+
+/** A job that can also be done while no broker answers. */
+export type LocalJob<Kind extends Action['kind']> = Omit<Job<Kind>, 'guide'> & { readonly guide: Guide }

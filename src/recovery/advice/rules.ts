@@ -19,6 +19,7 @@ import {
 } from './broker-rules.js'
 import { alarmOf, doubtedBrokers } from './check-start.js'
 import { chooseLeader, electDecided } from './elect-rules.js'
+import { inspect } from './inspect-rules.js'
 import { reassign, recreate } from './move-rules.js'
 import { saveFromBrokers, saveFromDisk } from './save-rules.js'
 import { type Draft, type Question, stepKey } from './step.js'
@@ -163,13 +164,6 @@ function declare(world: World): Draft[] {
     ...down.map(({ id }) => ask(id, 'down', null, offlineOn(id))),
     ...directories,
   ]
-}
-
-/** A mounted disk is read first: its logs take the guesswork out of every later step. */
-function inspect({ hosts, view }: World): Draft | null {
-  const host = [...hosts.values()].find(({ disks }) => disks.unreadMounts.length > 0)
-  if (host === undefined || !view.isLive) return null
-  return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
 }
 
 function awaitMinIsr({ view, hosts, isForecast }: World): Draft | null {
