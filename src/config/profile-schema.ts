@@ -73,6 +73,8 @@ function unknownField(key: string, known: string): string {
 
 const repairCommands = fields({
   checkDisk: command.exactOptional(),
+  /** Prints the file of `kafka-recovery inspect` for a stopped broker. */
+  inspect: command.exactOptional(),
   stop: command.exactOptional(),
   start: command.exactOptional(),
   restart: command.exactOptional(),

@@ -47,15 +47,17 @@ describe('commands for repair', () => {
   const server = ['--bootstrap-server', '127.0.0.1:1']
   const stop = ['ssh', '{host}', 'sudo', 'systemctl', 'stop', 'kafka@{broker}']
   const checkDisk = ['ssh', '{host}', 'sudo dmesg | tail; df "{logDir}"']
+  const inspect = ['ssh', '{host}', 'kafka-recovery', 'inspect', '--log-dir', '/data/a', '--output', '-']
 
   test('are saved as words, plain or as a list, shown word for word, and documented', async () => {
     const added = await recovery(
       ...['profiles', 'add', 'with-commands', ...server],
       ...['--repair-stop', stop.join('  '), '--repair-check-disk', JSON.stringify(checkDisk)],
+      ...['--repair-inspect', inspect.join(' ')],
     )
     expect(added.exit, added.stderr).toBe(0)
     const shown = documentOf(await recovery('profiles', 'show', 'with-commands', '--json'))
-    expect(shown.profile.repair).toEqual({ commands: { checkDisk, stop } })
+    expect(shown.profile.repair).toEqual({ commands: { checkDisk, inspect, stop } })
     const { stdout } = await recovery('profiles', 'show', 'with-commands')
     expect(stdout).toContain(`repair.commands.stop: ${JSON.stringify(stop)}`)
     expect(stdout).toContain(`repair.commands.checkDisk: ${JSON.stringify(checkDisk)}`)
@@ -65,6 +67,7 @@ describe('commands for repair', () => {
       '--repair-start',
       '--repair-restart',
       '--repair-check-disk',
+      '--repair-inspect',
       '{logDir}',
       'JSON',
     ]) {

@@ -20,6 +20,7 @@ export interface AddProfileOptions extends JsonOption {
   readonly readOnly?: boolean
   readonly brokerEndpoint?: readonly string[]
   readonly repairCheckDisk?: string
+  readonly repairInspect?: string
   readonly repairStop?: string
   readonly repairStart?: string
   readonly repairRestart?: string
@@ -126,6 +127,7 @@ function profileOf(name: string, options: AddProfileOptions): Profile {
 function repairOf(options: AddProfileOptions): Pick<Profile, 'repair'> {
   const given: Record<keyof RepairCommands, readonly [option: string, text: string | undefined]> = {
     checkDisk: ['--repair-check-disk', options.repairCheckDisk],
+    inspect: ['--repair-inspect', options.repairInspect],
     stop: ['--repair-stop', options.repairStop],
     start: ['--repair-start', options.repairStart],
     restart: ['--repair-restart', options.repairRestart],

@@ -267,7 +267,9 @@ shell, after you confirm them. {host}, {broker} and {logDir} are filled in.
 A command is split at spaces; give a JSON list if a word has a space or a quote.
 Never put a secret in a command: let the command read the secret itself.
   --repair-stop 'ssh {host} sudo systemctl stop kafka'
-  --repair-check-disk '["ssh","{host}","sudo dmesg | tail; df {logDir}"]'`
+  --repair-check-disk '["ssh","{host}","sudo dmesg | tail; df {logDir}"]'
+The command of --repair-inspect prints an inspection of all the broker's disks:
+  'ssh {host} kafka-recovery inspect --log-dir /data/a --output -'`
 
 type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
 
@@ -298,6 +300,7 @@ function profiles(group: Command, run: Run): void {
         ),
       )
       .addOption(option('--repair-check-disk <command>', "check a broker's disk with this command"))
+      .addOption(option('--repair-inspect <command>', "read a stopped broker's disks with this command"))
       .addOption(option('--repair-stop <command>', 'stop a broker with this command'))
       .addOption(option('--repair-start <command>', 'start a broker with this command'))
       .addOption(option('--repair-restart <command>', 'restart a broker with this command'))
