@@ -2,7 +2,7 @@ import type { ReplicaLog } from '../../cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../cluster/snapshot.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
 import type { LostRange } from '../planning/plan.js'
-import type { Progress, StepResult, StepSummary } from './record.js'
+import type { HandledDisk, Progress, StepResult, StepSummary } from './record.js'
 import type { ClusterView } from './view.js'
 
 export interface PartitionRanges extends TopicPartition {
@@ -15,6 +15,8 @@ export interface DiskLog {
   readonly log: ReplicaLog | null
   /** False: the leader holds all of it, so there is nothing to keep track of. */
   readonly matters: boolean
+  /** `log` is what the disk still shows of a damaged log. */
+  readonly isDamaged?: true
 }
 
 /** Everything that changes an incident record. */
@@ -37,6 +39,10 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly broker: number
       readonly mounts: readonly string[]
       readonly logs: readonly DiskLog[]
+      /** Some replica of the broker was not found, or could not be compared with the cluster. */
+      readonly isPartial?: boolean
+      /** What later shows that the broker has run since. */
+      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch'>
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }

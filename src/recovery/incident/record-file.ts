@@ -73,6 +73,7 @@ const seenLog = z.object({
   source: z.enum(['broker', 'disk']),
   isGrowing: flag,
   hasShrunk: flag,
+  isDamaged: flag,
 } satisfies Fields<SeenLog>)
 
 const watched = z.object({
@@ -113,6 +114,8 @@ const disk = z.object({
   broker: z.int(),
   read: z.array(z.string()),
   isGivenUp: z.boolean(),
+  inspectedAt: date.exactOptional(),
+  brokerEpoch: z.int().exactOptional(),
 } satisfies Fields<HandledDisk>)
 
 const progressFields = {
@@ -125,6 +128,7 @@ const progressFields = {
   disks: z.array(disk),
   unreadBrokers: ids,
   truncatedBrokers: ids.exactOptional(),
+  ranAfter: z.array(z.object({ broker: z.int(), at: date })).exactOptional(),
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,

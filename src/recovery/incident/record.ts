@@ -32,6 +32,8 @@ export interface Progress {
   readonly unreadBrokers: readonly number[]
   /** Of those, the ones that have returned and followed other leaders: no later reading shows what they truncated. */
   readonly truncatedBrokers?: readonly number[]
+  /** Brokers that have run again in this incident: an inspection that was made up to `at` is outdated. */
+  readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
   /** Brokers that the controller counts on and that do not report their logs. */
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
@@ -82,6 +84,10 @@ export interface HandledDisk {
   readonly read: readonly string[]
   /** The operator has given up what only this broker's disks hold. */
   readonly isGivenUp: boolean
+  /** When the inspection that was imported last was made, by the clock of the host that made it. */
+  readonly inspectedAt?: Date
+  /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
+  readonly brokerEpoch?: number
 }
 
 /** A replica's log as it was last read. */
@@ -95,6 +101,8 @@ export interface SeenLog {
   readonly isGrowing?: true
   /** It lacks committed records that it held earlier. */
   readonly hasShrunk?: true
+  /** Its disk shows damage: the log may have held more, and a broker that loads it may keep less. */
+  readonly isDamaged?: true
 }
 
 /** A partition whose records may be cut in this incident. */

@@ -1,20 +1,13 @@
-import { byTopicPartition, isCountedOn, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { isCountedOn } from '../../cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { type Declaration, declaredBrokers, isPending } from '../missing-brokers/declarations.js'
-import { withoutPartitions } from '../missing-brokers/unread-disks.js'
+import { type Declaration, isPending } from '../missing-brokers/declarations.js'
 import { mergeRanges } from '../planning/ranges.js'
+import { changed } from './change-watched.js'
+import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
 import type { IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
-import { newlyWatched, observingPartitions, rangesOf } from './observe-partitions.js'
-import {
-  type HandledDisk,
-  type Incident,
-  isUntruncated,
-  NO_PROGRESS,
-  type Progress,
-  type StepSummary,
-  type WatchedPartition,
-} from './record.js'
+import { observingPartitions } from './observe-partitions.js'
+import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
 import type { ClusterView } from './view.js'
 
 /** Trouble within this time after the last step belongs to the same incident. ms */
@@ -174,80 +167,6 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
   const seenEmpty = remembered.seenEmpty.filter(({ broker }) => !isOldDiskBack || !brokers.has(broker))
   const kept = (remembered.declarations ?? []).filter((old) => !isReplaced(old))
   return { remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] }, progress }
-}
-
-function diskRead(incident: Incident, { broker, mounts, logs }: EventOf<'diskRead'>): Incident {
-  const { progress } = incident
-  const names = new Set(progress.partitions.map(partitionName))
-  const kept = logs
-    .filter(({ state, matters }) => matters || names.has(partitionName(state)))
-    .map(({ state, log }) => ({ topic: state.topic, partition: state.partition, state, log }))
-
-  const partitions = changed(progress, kept, (watched, { state, log }) => {
-    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
-    const others = watched.logs.filter((seen) => seen.log.broker !== broker)
-    return {
-      ...withoutUnknown(watched, broker, progress),
-      state: watched.state ?? state,
-      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk' }],
-      held: mergeRanges([...watched.held, ...rangesOf(log)]),
-    }
-  })
-  const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
-  const found = new Set(whole.map(partitionName))
-  const isAllRead =
-    whole.length === logs.length &&
-    isUntruncated(progress, broker) &&
-    !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
-    progress.partitions.every(
-      ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
-    )
-  return {
-    remembered: withoutUnread(incident, broker, whole),
-    progress: {
-      ...progress,
-      partitions,
-      disks: withDisk(progress, broker, (disk) => ({ ...disk, read: [...new Set([...disk.read, ...mounts])] })),
-      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
-    },
-  }
-}
-
-function withoutUnknown(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
-  if (!isUntruncated(progress, broker)) return watched
-  return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
-}
-
-function withoutUnread(
-  { remembered }: Incident,
-  broker: number,
-  partitions: readonly TopicPartition[],
-): Incident['remembered'] {
-  const names = new Set(partitions.map(partitionName))
-  const unreadDisks = withoutPartitions(
-    remembered.unreadDisks,
-    (id, log) => id === broker && names.has(partitionName(log)),
-  )
-  return { ...remembered, unreadDisks }
-}
-
-function withDisk({ disks }: Progress, broker: number, change: (disk: HandledDisk) => HandledDisk): HandledDisk[] {
-  const before = disks.find((disk) => disk.broker === broker) ?? { broker, read: [], isGivenUp: false }
-  return [...disks.filter((disk) => disk !== before), change(before)]
-}
-
-/** The watched partitions with each of `entries` applied to its own; those that are not watched yet are added. */
-function changed<Entry extends TopicPartition>(
-  { partitions }: Progress,
-  entries: readonly Entry[],
-  change: (watched: WatchedPartition, entry: Entry) => WatchedPartition,
-): WatchedPartition[] {
-  const byName = new Map(partitions.map((watched) => [partitionName(watched), watched]))
-  for (const entry of entries) {
-    const name = partitionName(entry)
-    byName.set(name, change(byName.get(name) ?? newlyWatched(entry), entry))
-  }
-  return [...byName.values()].sort(byTopicPartition)
 }
 
 function summaryOf({ id, kind, title, reason, broker, partitions }: StepSummary): StepSummary {

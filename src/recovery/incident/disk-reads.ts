@@ -1,0 +1,84 @@
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { declaredBrokers } from '../missing-brokers/declarations.js'
+import { withoutPartitions } from '../missing-brokers/unread-disks.js'
+import { mergeRanges } from '../planning/ranges.js'
+import { changed } from './change-watched.js'
+import type { IncidentEvent } from './event.js'
+import { rangesOf } from './observe-partitions.js'
+import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
+
+/** Whether an inspection of the broker's disks is in the record, and the broker has not run since. */
+export function hasInspection({ disks }: Progress, broker: number): boolean {
+  return disks.some((disk) => disk.broker === broker && disk.inspectedAt !== undefined)
+}
+
+/** The record with the logs that were read on a broker's disks. */
+export function diskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
+  const { broker, mounts, logs, isPartial = false, marks = {} } = event
+  const { progress } = incident
+  const names = new Set(progress.partitions.map(partitionName))
+  const kept = logs
+    .filter(({ state, matters }) => matters || names.has(partitionName(state)))
+    .map((read) => ({ ...read, topic: read.state.topic, partition: read.state.partition }))
+
+  const partitions = changed(progress, kept, (watched, { state, log, isDamaged }) => {
+    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+    const others = watched.logs.filter((seen) => seen.log.broker !== broker)
+    return {
+      ...withoutUnknown(watched, broker, progress),
+      state: watched.state ?? state,
+      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...(isDamaged ? { isDamaged } : {}) }],
+      held: mergeRanges([...watched.held, ...rangesOf(log)]),
+    }
+  })
+  const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  const found = new Set(whole.map(partitionName))
+  const isAllRead =
+    !isPartial &&
+    whole.length === logs.length &&
+    isUntruncated(progress, broker) &&
+    !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
+    progress.partitions.every(
+      ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
+    )
+  return {
+    remembered: withoutUnread(incident, broker, whole),
+    progress: {
+      ...progress,
+      partitions,
+      disks: withDisk(progress, broker, (disk) => ({
+        ...disk,
+        ...marks,
+        read: [...new Set([...disk.read, ...mounts])],
+      })),
+      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
+    },
+  }
+}
+
+export function withoutUnknown(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
+  if (!isUntruncated(progress, broker)) return watched
+  return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
+}
+
+export function withoutUnread(
+  { remembered }: Incident,
+  broker: number,
+  partitions: readonly TopicPartition[],
+): Incident['remembered'] {
+  const names = new Set(partitions.map(partitionName))
+  const unreadDisks = withoutPartitions(
+    remembered.unreadDisks,
+    (id, log) => id === broker && names.has(partitionName(log)),
+  )
+  return { ...remembered, unreadDisks }
+}
+
+export function withDisk(
+  { disks }: Progress,
+  broker: number,
+  change: (disk: HandledDisk) => HandledDisk,
+): HandledDisk[] {
+  const before = disks.find((disk) => disk.broker === broker) ?? { broker, read: [], isGivenUp: false }
+  return [...disks.filter((disk) => disk !== before), change(before)]
+}
