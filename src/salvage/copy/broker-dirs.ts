@@ -1,0 +1,86 @@
+import { constants, existsSync } from 'node:fs'
+import { access, readdir, stat } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { RefusedError } from '../../recovery/refused.js'
+import { isInUse } from '../log-dir/broker-lock.js'
+import { errorCode } from '../log-dir/disk-file.js'
+import { type MountedLogDir, openLogDirs } from '../log-dir/mounted-log-dir.js'
+import { HEADER_NAME, readHeader } from './journal.js'
+import { realPathOf } from './pending.js'
+import type { BrokerDirs, CopyRequest } from './request.js'
+
+/** Opens a broker's log directories under their real paths. @throws RefusedError unless they are that broker's */
+export async function openBrokerDirs(clusterId: string, { broker, dirs }: BrokerDirs): Promise<MountedLogDir[]> {
+  if (dirs.length === 0) throw new RefusedError('step', `No log directory of broker ${broker} is named.`)
+  await refuseRunning({ broker, dirs })
+  const paths = await Promise.all(dirs.map((dir) => realPathOf(resolve(dir))))
+  const opened = await openLogDirs(paths).catch((error: unknown) => {
+    throw error instanceof InputFileError ? new RefusedError('step', error.message) : error
+  })
+  for (const dir of opened) {
+    if (dir.clusterId !== clusterId) {
+      const cluster = dir.clusterId === null ? 'names no cluster' : `belongs to cluster ${dir.clusterId}`
+      throw new RefusedError('otherCluster', `${dir.path} ${cluster}; a disk of cluster ${clusterId} is expected.`)
+    }
+    if (dir.broker !== broker) {
+      throw new RefusedError('step', `${dir.path} belongs to broker ${dir.broker}, not to broker ${broker}.`)
+    }
+  }
+  return opened
+}
+
+export function runningRefusal(broker: number, dir: string): RefusedError {
+  return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
+}
+
+export async function refuseRunning({ broker, dirs }: BrokerDirs): Promise<void> {
+  for (const dir of dirs) if (await isInUse(dir)) throw runningRefusal(broker, dir)
+}
+
+/** @throws RefusedError unless this user can write the directories, and give new files their owner */
+export async function refuseUnwritable(dirs: readonly MountedLogDir[]): Promise<void> {
+  for (const { path, warnings } of dirs) {
+    await access(path, constants.W_OK).catch((error: unknown) => {
+      throw new RefusedError('step', `${path} cannot be written (${errorCode(error)}). Fix permissions or the mount.`)
+    })
+    const [{ uid }, user] = [await stat(path), process.geteuid?.()]
+    if (user !== 0 && user !== uid) {
+      throw new RefusedError('step', `${path} belongs to user ${uid}. Run this as that user or as root.`)
+    }
+    if (warnings.length > 0) {
+      const advice = 'Start and stop its broker, which rewrites them.'
+      throw new RefusedError('step', `${path} has damaged or unreadable offset checkpoints. ${advice}`)
+    }
+  }
+}
+
+/** Kafka does not start with a foreign folder in a log directory. @throws RefusedError, also for one not named */
+export async function refuseFolderInLogDir(folder: string): Promise<void> {
+  for (let path = await realPathOf(resolve(folder)); ; path = dirname(path)) {
+    if (existsSync(join(path, 'meta.properties'))) {
+      throw new RefusedError('step', `${folder} is inside the log directory ${path}. Name a folder outside it.`)
+    }
+    if (path === dirname(path)) return
+  }
+}
+
+/** @throws RefusedError unless the folder is new, empty, or of a copy between the same brokers */
+export async function refuseUsedFolder({ folder, clusterId, source }: CopyRequest, target: BrokerDirs): Promise<void> {
+  const earlier = await readHeader(folder)
+  if (earlier === null) {
+    const names = await readdir(folder).catch((error: unknown) => {
+      if (errorCode(error) === 'ENOENT') return []
+      throw new RefusedError('journalUnavailable', `${folder} cannot be used as a folder (${errorCode(error)}).`)
+    })
+    // A kill may have left the header's temporary file.
+    if (names.every((name) => name.startsWith(`${HEADER_NAME}.`))) return
+    throw new RefusedError('journalUnavailable', `${folder} is not empty. Name a new folder.`)
+  }
+  const isSame =
+    earlier.clusterId === clusterId &&
+    earlier.source.broker === source.broker &&
+    earlier.target.broker === target.broker &&
+    target.dirs.every((dir) => earlier.target.dirs.includes(dir))
+  if (!isSame) throw new RefusedError('journalUnavailable', `${folder} holds another copy. Name a new folder.`)
+}

@@ -1,0 +1,82 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { RefusedError } from '../../recovery/refused.js'
+import { errorText } from '../../text/error-text.js'
+import { errorCode } from '../log-dir/disk-file.js'
+import { runningRefusal } from './broker-dirs.js'
+import { createFor } from './owned-files.js'
+import type { BrokerDirs } from './request.js'
+import { systemCalls } from './system-calls.js'
+
+/** Kafka takes a folder of this form for a deleted partition, and removes it by itself. */
+const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
+const stagingName = (): string => `kafka-recovery-copy-0.${randomBytes(16).toString('hex')}-delete`
+
+/** The scratch directory inside a held log directory. */
+export type ScratchOf = (dir: string) => string
+
+/**
+ * Runs `work` while this process holds the broker's locks, so that the broker cannot start. It also removes the
+ * staging folders that a killed run left: they never hold the only copy of a log.
+ * @throws RefusedError if a directory is in use, cannot be written, or cannot exchange folders
+ */
+export async function withHeldDirs<T>(target: BrokerDirs, work: (scratchOf: ScratchOf) => Promise<T>): Promise<T> {
+  const releases: (() => Promise<void>)[] = []
+  const staging = stagingName()
+  // Kafka loads the files of a deleted partition, but does not look into its subdirectories.
+  const scratchOf: ScratchOf = (dir) => join(dir, staging, 'scratch')
+  const refusing = (dir: string) => (error: unknown) => {
+    if (error instanceof RefusedError) throw error
+    throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
+  }
+  try {
+    for (const dir of target.dirs) releases.push(await lock(target.broker, dir).catch(refusing(dir)))
+    for (const dir of target.dirs) {
+      releases.push(() => removeStaging(dir))
+      await stage(dir, join(dir, staging), scratchOf(dir)).catch(refusing(dir))
+    }
+    return await work(scratchOf)
+  } finally {
+    // What cannot be removed is harmless, and must not hide the result.
+    for (const release of releases.reverse()) await release().catch(() => {})
+  }
+}
+
+async function lock(broker: number, dir: string): Promise<() => Promise<void>> {
+  const path = join(dir, '.lock')
+  const isNew = !existsSync(path)
+  if (isNew) await createFor(await stat(dir), 'file', path)
+  const handle: FileHandle = await open(path, 'r+')
+  try {
+    if (!systemCalls().tryLock(handle.fd)) throw runningRefusal(broker, dir)
+  } catch (error) {
+    await handle.close()
+    throw error
+  }
+  return async () => {
+    try {
+      if (isNew) await rm(path)
+    } finally {
+      await handle.close()
+    }
+  }
+}
+
+async function stage(dir: string, staging: string, scratch: string): Promise<void> {
+  await removeStaging(dir)
+  const [first, second] = [join(scratch, 'first'), join(scratch, 'second')]
+  const owner = await stat(dir)
+  for (const path of [staging, scratch, first, second]) await createFor(owner, 'directory', path)
+  try {
+    systemCalls().exchange(first, second)
+  } catch (error) {
+    const problem = `The file system of ${dir} cannot exchange two folders atomically (${errorCode(error)}).`
+    throw new RefusedError('step', `${problem} Save the records and produce them again instead.`)
+  }
+}
+
+async function removeStaging(dir: string): Promise<void> {
+  for (const name of await readdir(dir)) if (STAGING.test(name)) await rm(join(dir, name), { recursive: true })
+}

@@ -1,0 +1,136 @@
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { readdir } from 'node:fs/promises'
+import { dirname, isAbsolute, join } from 'node:path'
+import { z } from 'zod'
+import { byTopicPartition, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { isTopicName } from '../../cluster/topic-name.js'
+import { syncFolder } from '../../folders/sync-folder.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { firstIssue } from '../../lib/schema-issue.js'
+import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
+import { replaceFile } from '../../recovery/files/cluster-file.js'
+import { readRegularFile } from '../../recovery/files/input-file.js'
+
+export const HEADER_NAME = 'copy.json'
+const ENTRY_NAME = 'journal.json'
+
+const id = z.int().min(0).max(2_147_483_647)
+const offset = z.int().min(0)
+const format = z.literal(1, 'is another format: use the version of this program that made the copy')
+const path = z.string().refine(isAbsolute, 'is not an absolute path')
+const brokerDirs = z.strictObject({ broker: id, dirs: z.array(path).min(1) })
+
+const header = z.strictObject({
+  format,
+  clusterId: z.string().min(1),
+  startedAt: z.iso.datetime(),
+  source: brokerDirs,
+  target: brokerDirs,
+})
+
+const checkpointed = z.int().nullable()
+const log = z.strictObject({
+  offsets: z.strictObject({
+    recoveryPoint: checkpointed,
+    highWatermark: checkpointed,
+    cleanedTo: checkpointed,
+    logStart: checkpointed,
+  }),
+  /** The last entry of its epoch checkpoint. */
+  lastEpoch: id.nullable(),
+  files: z.array(
+    z.strictObject({
+      name: z.string().regex(/^(?!\.\.?$)[^/\0]+$/, 'is not the name of a file'),
+      bytes: offset,
+      sha256: z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in hexadecimal digits'),
+    }),
+  ),
+})
+
+const entry = z.strictObject({
+  format,
+  topic: z.string().refine(isTopicName, 'is not the name of a topic'),
+  partition: id,
+  topicId: z.string().nullable(),
+  /** The target's log directory that holds the partition. */
+  dir: path,
+  /** While `copying` or `undoing`, either log may be in place. */
+  state: z.enum(['copying', 'copied', 'undoing', 'undone']),
+  changedAt: z.iso.datetime(),
+  /** Whether `dir` had its clean-shutdown marker before the copy. */
+  wasCleanShutdown: z.boolean(),
+  displaced: log,
+  copied: log,
+})
+
+export type JournalHeader = z.infer<typeof header>
+export type JournalEntry = z.infer<typeof entry>
+export type JournalledLog = JournalEntry['copied']
+
+/** Where the folder keeps a partition's log while the other one is in place. */
+export function keptPath(folder: string, partition: TopicPartition, which: 'displaced' | 'copied'): string {
+  return join(folder, partitionName(partition), which)
+}
+
+/** Null: the folder has none. @throws InputFileError */
+export function readHeader(folder: string): Promise<JournalHeader | null> {
+  return read(join(folder, HEADER_NAME), header)
+}
+
+export function writeHeader(folder: string, written: JournalHeader): Promise<void> {
+  return write(join(folder, HEADER_NAME), written)
+}
+
+/** Null: this folder's copy has not changed the partition. @throws InputFileError */
+export function readEntry(folder: string, partition: TopicPartition): Promise<JournalEntry | null> {
+  return readEntryOf(folder, partitionName(partition))
+}
+
+/** @throws InputFileError */
+export async function readEntries(folder: string): Promise<JournalEntry[]> {
+  const entries: (JournalEntry | null)[] = []
+  for (const name of await readdir(folder)) entries.push(await readEntryOf(folder, name))
+  return entries.filter((found) => found !== null).sort(byTopicPartition)
+}
+
+export function entryPath(folder: string, partition: TopicPartition): string {
+  return join(folder, partitionName(partition), ENTRY_NAME)
+}
+
+export function writeEntry(folder: string, written: JournalEntry): Promise<void> {
+  return write(entryPath(folder, written), written)
+}
+
+async function readEntryOf(folder: string, name: string): Promise<JournalEntry | null> {
+  const file = join(folder, name, ENTRY_NAME)
+  const found = await read(file, entry)
+  if (found === null || partitionName(found) === name) return found
+  throw new InputFileError(`${file}: is the journal of ${partitionName(found)}, not of ${name}`)
+}
+
+async function read<T>(file: string, schema: z.ZodType<T>): Promise<T | null> {
+  if (!existsSync(file)) return null
+  const document = readStrictJson(await readRegularFile(file), file)
+  if (!isJsonObject(document.value)) throw document.errorAt([], 'is not the journal of a copy')
+  const { checksum, ...rest } = document.value
+  const parsed = schema.safeParse(rest)
+  if (!parsed.success) {
+    const issue = firstIssue(parsed.error)
+    throw document.errorAt(issue.path, issue.message ?? 'does not fit')
+  }
+  if (checksum === checksumOf(rest)) return parsed.data
+  throw new InputFileError(`${file}: was changed after the copy (its checksum does not match)`)
+}
+
+async function write(file: string, value: object): Promise<void> {
+  await replaceFile(file, `${JSON.stringify({ ...value, checksum: checksumOf(value) }, null, 2)}\n`)
+  await syncFolder(dirname(file))
+}
+
+/** Keys are sorted, so that a tool that reformats the JSON does not invalidate it. */
+function checksumOf(value: object): string {
+  const sorted = (_key: string, part: unknown): unknown =>
+    isJsonObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part
+  return createHash('sha256').update(JSON.stringify(value, sorted)).digest('hex')
+}

@@ -1,0 +1,95 @@
+import { lstat, readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { readEpochCheckpoint } from '../log-dir/checkpoints.js'
+import { foldersOf } from '../log-dir/folder-names.js'
+import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+import type { JournalledLog } from './journal.js'
+import { type PlannedFile, sha256Of } from './owned-files.js'
+import { topicIdIn } from './pending.js'
+import { PartitionRefusal } from './request.js'
+
+export const EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
+
+/** The folder of a partition's current log. */
+export interface ReplicaFolder {
+  readonly dir: MountedLogDir
+  readonly path: string
+  /** The id that it records, or else the expected one. */
+  readonly topicId: string | null
+}
+
+/** The target's folder, with all that it holds. */
+export interface TargetFolder extends ReplicaFolder {
+  readonly files: readonly PlannedFile[]
+  readonly bytes: number
+  /** The last entry of its epoch checkpoint, which Kafka adds as soon as the replica leads. */
+  readonly lastEpoch: number | null
+}
+
+type Wanted = TopicPartition & { readonly topicId: string | null }
+
+/** @throws PartitionRefusal unless exactly one directory has a current log of this topic */
+export async function findFolder(dirs: readonly MountedLogDir[], wanted: Wanted): Promise<ReplicaFolder> {
+  const name = partitionName(wanted)
+  const [dir, second] = dirs.filter(({ folders }) => foldersOf(folders, wanted).includes(name))
+  if (dir === undefined) {
+    const paths = dirs.map(({ path }) => path).join(', ')
+    throw new PartitionRefusal(`broker ${dirs[0]?.broker} has no replica of it: there is no folder ${name} in ${paths}`)
+  }
+  if (second !== undefined) throw new PartitionRefusal(`both ${dir.path} and ${second.path} have a folder ${name}`)
+  const path = join(dir.path, name)
+  const topicId = (await topicIdIn(path)) ?? wanted.topicId
+  if (wanted.topicId !== null && topicId !== wanted.topicId) {
+    throw new PartitionRefusal(`${path} holds another topic of that name (id ${topicId}, not ${wanted.topicId})`)
+  }
+  return { dir, path, topicId }
+}
+
+/** @throws PartitionRefusal also if the folder cannot be replaced, or not be kept whole */
+export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: Wanted): Promise<TargetFolder> {
+  for (const { path, folders } of dirs) {
+    // Kafka would go on filling the future log from the new one, and then promote the mixture.
+    const future = foldersOf(folders, wanted).find((name) => name.endsWith('-future'))
+    if (future !== undefined) {
+      throw new PartitionRefusal(`the replica is moving to ${join(path, future)}: finish or cancel that move first`)
+    }
+  }
+  const folder = await findFolder(dirs, wanted)
+  if (!(await lstat(folder.path)).isDirectory()) throw new PartitionRefusal(`${folder.path} is a link or a file`)
+  const files: PlannedFile[] = []
+  for (const name of (await readdir(folder.path)).sort()) {
+    const from = join(folder.path, name)
+    const found = await lstat(from)
+    if (!found.isFile()) throw new PartitionRefusal(`${from} is not a regular file: move it out of the log directory`)
+    files.push({ name, from, bytes: found.size })
+  }
+  const epochs = await readEpochCheckpoint(join(folder.path, EPOCH_CHECKPOINT), () => {})
+  return { ...folder, files, bytes: totalBytes(files), lastEpoch: epochs.at(-1)?.epoch ?? null }
+}
+
+export function totalBytes(files: readonly { readonly bytes: number }[]): number {
+  return files.reduce((sum, { bytes }) => sum + bytes, 0)
+}
+
+/**
+ * Whether the folder holds these records, and has not led since. A start of the broker alone changes only indexes,
+ * snapshots and empty segments.
+ * @param depth `sizes` reads no segment
+ */
+export async function holds(folder: TargetFolder, log: JournalledLog, depth: 'sizes' | 'contents'): Promise<boolean> {
+  if (hasLedSince(folder, log)) return false
+  const isSegment = ({ name, bytes }: { name: string; bytes: number }): boolean => name.endsWith('.log') && bytes > 0
+  const sizes = new Map(folder.files.filter(isSegment).map(({ name, bytes }) => [name, bytes]))
+  const segments = log.files.filter(isSegment)
+  if (sizes.size !== segments.length || segments.some(({ name, bytes }) => sizes.get(name) !== bytes)) return false
+  if (depth === 'sizes') return true
+  for (const { name, bytes, sha256 } of segments) {
+    if ((await sha256Of(join(folder.path, name), bytes)) !== sha256) return false
+  }
+  return true
+}
+
+export function hasLedSince(folder: TargetFolder, log: JournalledLog): boolean {
+  return (folder.lastEpoch ?? -1) > (log.lastEpoch ?? -1)
+}

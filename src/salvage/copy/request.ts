@@ -1,0 +1,79 @@
+import type { ReplicaLog } from '../../cluster/replica-log.js'
+import type { TopicPartition } from '../../cluster/snapshot.js'
+
+/** A broker and its log directories, as paths on this machine. */
+export interface BrokerDirs {
+  readonly broker: number
+  readonly dirs: readonly string[]
+}
+
+export interface PartitionToCopy extends TopicPartition {
+  /** Null: the cluster reports none. */
+  readonly topicId: string | null
+  /** The logs as the caller last saw them. A partition whose logs differ now is refused. */
+  readonly source: ReplicaLog
+  readonly target: ReplicaLog
+  /** Whether the topic is compacted. Unless this or the source's disk says so, a gap in the offsets is damage. */
+  readonly isCompacted?: boolean
+}
+
+export interface CopyRequest {
+  readonly clusterId: string
+  readonly source: BrokerDirs
+  readonly target: BrokerDirs
+  readonly partitions: readonly PartitionToCopy[]
+  /** For the journal and the displaced logs: a new or empty folder, or that of an earlier run of this copy. */
+  readonly folder: string
+}
+
+export interface CopyOptions {
+  /** Stops before the next exchange of logs; an exchange that has begun is finished. */
+  readonly stop?: AbortSignal
+  readonly onProgress?: (doneBytes: number, totalBytes: number) => void
+  readonly now?: () => Date
+}
+
+export interface PartitionCheck extends TopicPartition {
+  /** One line; null: nothing speaks against it before its batches are verified. */
+  readonly refusal: string | null
+  /** To write into the target's log directory. */
+  readonly bytes: number
+  /** To move from there into the folder. */
+  readonly displacedBytes: number
+}
+
+/** One file system that is written to. */
+export interface Space {
+  /** A log directory or the folder. */
+  readonly path: string
+  readonly neededBytes: number
+  readonly freeBytes: number
+}
+
+/** The preview of a copy or an undo. Its totals leave refused partitions out. */
+export interface CopyCheck {
+  readonly clusterId: string
+  readonly target: BrokerDirs
+  readonly bytes: number
+  readonly displacedBytes: number
+  readonly space: readonly Space[]
+  readonly partitions: readonly PartitionCheck[]
+}
+
+/**
+ * `refused` and `notReached`: this run left the partition as it was.
+ * `unfinished`: a write failed during the exchange. One of the two logs is in place, whole; run again, or undo.
+ */
+export type PartitionResult<Done extends string> = TopicPartition &
+  ({ readonly outcome: Done | 'notReached' } | { readonly outcome: 'refused' | 'unfinished'; readonly reason: string })
+
+export interface CopyResult<Done extends string = 'copied'> {
+  readonly clusterId: string
+  readonly target: BrokerDirs
+  readonly partitions: readonly PartitionResult<Done>[]
+}
+
+/** Refuses one partition; the others go on. The message is one line. */
+export class PartitionRefusal extends Error {
+  override readonly name = 'PartitionRefusal'
+}
