@@ -42,6 +42,8 @@ export interface ReplicaHistory {
   /**
    * Its broker started without the directory that held it, and it has not been in sync under another leader since: its
    * log began again from nothing, in this leader epoch or a later one. Null: the metadata shows no such start.
+   * The metadata knows directories, not files: a log that someone copied into the other directory looks the same.
+   * `unreported`: the broker started with a new directory in its place, and has not yet reported the replica there.
    */
-  readonly emptied: { readonly at: Date | null; readonly leaderEpoch: number } | null
+  readonly emptied: { readonly at: Date | null; readonly leaderEpoch: number; readonly unreported?: true } | null
 }

@@ -10,7 +10,8 @@ import { DescribeShareGroupOffsets } from './describe-share-group-offsets.js'
 import { DescribeTopicPartitions } from './describe-topic-partitions.js'
 import { DescribeTransactions } from './describe-transactions.js'
 import { ElectLeaders } from './elect-leaders.js'
-import { FetchRecords } from './fetch.js'
+import { FetchMetadataLog, FetchRecords } from './fetch.js'
+import { FetchSnapshot } from './fetch-snapshot.js'
 import { GetReplicaLogInfo } from './get-replica-log-info.js'
 import { IncrementalAlterConfigs } from './incremental-alter-configs.js'
 import { InitProducerId } from './init-producer-id.js'
@@ -22,7 +23,7 @@ import { Metadata } from './metadata.js'
 import { OffsetFetch } from './offset-fetch.js'
 import { Produce } from './produce.js'
 
-/** Every RPC that this program speaks. */
+/** Every RPC that this program sends to brokers. */
 export const ALL_RPCS: readonly AnyRpc[] = [
   AlterPartitionReassignments,
   ApiVersions,
@@ -47,3 +48,6 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   OffsetFetch,
   Produce,
 ]
+
+/** Those that it sends to controllers alone. */
+export const CONTROLLER_RPCS: readonly AnyRpc[] = [FetchMetadataLog, FetchSnapshot]

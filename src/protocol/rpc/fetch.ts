@@ -13,6 +13,7 @@ import {
   string,
   struct,
   tagged,
+  uuid,
 } from '../schema/types.js'
 
 /**
@@ -20,6 +21,39 @@ import {
  * 4.4.0). With -2, and as a consumer with -1, a fetch ends at the high watermark.
  */
 export const LOCAL_LOG_REPLICA_ID = -3
+
+const wantedPartitions = arrayOf({
+  partition: int32,
+  currentLeaderEpoch: optional(int32, -1),
+  fetchOffset: int64,
+  lastFetchedEpoch: since(12, int32, -1),
+  logStartOffset: optional(int64, -1n),
+  partitionMaxBytes: int32,
+})
+
+const fetchedPartitions = arrayOf({
+  partitionIndex: int32,
+  errorCode: int16,
+  highWatermark: int64,
+  lastStableOffset: optional(int64, -1n),
+  logStartOffset: optional(int64, -1n),
+  /** The largest epoch <= lastFetchedEpoch that this log has, and where it ends in this log. Epoch -1: not reported. */
+  divergingEpoch: tagged(0, 12, struct({ epoch: optional(int32, -1), endOffset: optional(int64, -1n) }), {
+    epoch: -1,
+    endOffset: -1n,
+  }),
+  currentLeader: tagged(1, 12, struct({ leaderId: optional(int32, -1), leaderEpoch: optional(int32, -1) }), {
+    leaderId: -1,
+    leaderEpoch: -1,
+  }),
+  snapshotId: tagged(2, 12, struct({ endOffset: optional(int64, -1n), epoch: optional(int32, -1) }), {
+    endOffset: -1n,
+    epoch: -1,
+  }),
+  abortedTransactions: nullable(arrayOf({ producerId: int64, firstOffset: int64 }), 4),
+  preferredReadReplica: optional(int32, -1),
+  records: nullable(bytes),
+})
 
 /** For records. Brokers before 2.7 have no version 12; from 13 on topics have ids in place of names. */
 export const FetchRecords = rpc({
@@ -39,14 +73,7 @@ export const FetchRecords = rpc({
     sessionEpoch: optional(int32, -1),
     topics: arrayOf({
       topic: string,
-      partitions: arrayOf({
-        partition: int32,
-        currentLeaderEpoch: optional(int32, -1),
-        fetchOffset: int64,
-        lastFetchedEpoch: since(12, int32, -1),
-        logStartOffset: optional(int64, -1n),
-        partitionMaxBytes: int32,
-      }),
+      partitions: wantedPartitions,
     }),
     forgottenTopicsData: optional(arrayOf({ topic: string, partitions: array(int32) }), []),
     rackId: optional(string, ''),
@@ -57,32 +84,25 @@ export const FetchRecords = rpc({
     sessionId: optional(int32, 0),
     responses: arrayOf({
       topic: string,
-      partitions: arrayOf({
-        partitionIndex: int32,
-        errorCode: int16,
-        highWatermark: int64,
-        lastStableOffset: optional(int64, -1n),
-        logStartOffset: optional(int64, -1n),
-        /** The largest epoch <= lastFetchedEpoch that this log has, and where it ends in this log. Epoch -1: not reported. */
-        divergingEpoch: tagged(0, 12, struct({ epoch: optional(int32, -1), endOffset: optional(int64, -1n) }), {
-          epoch: -1,
-          endOffset: -1n,
-        }),
-        currentLeader: tagged(1, 12, struct({ leaderId: optional(int32, -1), leaderEpoch: optional(int32, -1) }), {
-          leaderId: -1,
-          leaderEpoch: -1,
-        }),
-        snapshotId: tagged(2, 12, struct({ endOffset: optional(int64, -1n), epoch: optional(int32, -1) }), {
-          endOffset: -1n,
-          epoch: -1,
-        }),
-        abortedTransactions: nullable(arrayOf({ producerId: int64, firstOffset: int64 }), 4),
-        preferredReadReplica: optional(int32, -1),
-        records: nullable(bytes),
-      }),
+      partitions: fetchedPartitions,
     }),
   },
 })
 
 /** For epochs: version 12 alone, the first that reports the diverging epoch (KIP-595). */
 export const Fetch = rpc({ ...FetchRecords, versions: [12, 12] })
+
+/** The fixed topic id of the metadata log. */
+export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
+
+/** For the metadata log, from a controller: it answers version 12 with error 42. Replica -1 is not noted as an observer. */
+export const FetchMetadataLog = rpc({
+  ...FetchRecords,
+  versions: [13, 13],
+  request: {
+    ...FetchRecords.request,
+    topics: arrayOf({ topicId: uuid, partitions: wantedPartitions }),
+    forgottenTopicsData: optional(arrayOf({ topicId: uuid, partitions: array(int32) }), []),
+  },
+  response: { ...FetchRecords.response, responses: arrayOf({ topicId: uuid, partitions: fetchedPartitions }) },
+})

@@ -1,0 +1,84 @@
+import type { RecordData } from '../../../protocol/metadata-log/record-schemas.js'
+import type { BrokerHistory } from '../facts.js'
+import type { RegisteredBroker } from './image.js'
+
+/** By Kafka's SecurityProtocol id. */
+const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
+/** The first ids are reserved (Kafka's DirectoryId): MIGRATING, UNASSIGNED and LOST name no directory. */
+const RESERVED_PREFIX = 'AAAAAAAAAAAAAAAAAAAA'
+const LOST = 'AAAAAAAAAAAAAAAAAAAAAg'
+
+export function isRealDirectory(directory: string | undefined): directory is string {
+  return directory !== undefined && !directory.startsWith(RESERVED_PREFIX)
+}
+
+/** What the records so far say of one broker. It outlives an unregistration: its id may return with other disks. */
+export class ReplayedBroker {
+  /** Null: unregistered. */
+  registration: RegisteredBroker | null = null
+  history: BrokerHistory = { epoch: -1, registeredAt: null, directories: [], replaced: [] }
+  /** Its directories that have not failed since it started. */
+  online: readonly string[] = []
+  /** False: `history.directories` is from a snapshot, which leaves out those that failed while the broker ran. */
+  isStartKnown = false
+  #incarnation: string | null = null
+  readonly #everSeen = new Set<string>()
+
+  /**
+   * @param at ms since 1970; null: the record is from a snapshot
+   * @returns the directories that it never had before; null: the running broker only amended its registration
+   */
+  register(record: RecordData<'RegisterBroker'>, at: number | null): string[] | null {
+    const { brokerId: id, rack, fenced, logDirs, incarnationId } = record
+    const listeners = record.endPoints.map(({ name, host, port, securityProtocol }) => ({
+      name,
+      host,
+      port,
+      securityProtocol: PROTOCOLS[securityProtocol] ?? null,
+    }))
+    this.registration = { id, listeners, rack, fenced }
+    this.online = logDirs
+    const fresh = logDirs.filter((directory) => !this.#everSeen.has(directory))
+    for (const directory of fresh) this.#everSeen.add(directory)
+    const epoch = Number(record.brokerEpoch)
+    const { directories, replaced } = this.history
+    if (incarnationId === this.#incarnation) {
+      this.history = { ...this.history, epoch, directories: [...directories, ...fresh] }
+      return null
+    }
+    this.#incarnation = incarnationId
+    this.isStartKnown = at !== null || fenced
+    const registeredAt = at === null ? null : new Date(at)
+    const left = logDirs.length === 0 ? [] : directories.map((directory) => ({ directory, at: registeredAt }))
+    this.history = {
+      epoch,
+      registeredAt,
+      directories: logDirs,
+      replaced: [...replaced, ...left].filter(({ directory }) => !logDirs.includes(directory)),
+    }
+    return fresh
+  }
+
+  /** Notes a directory that holds a replica. A snapshot's registration lacks it if it had failed. */
+  noteDirectory(directory: string): void {
+    this.#everSeen.add(directory)
+  }
+
+  /** Notes that it started without a directory that a snapshot's registration did not list. */
+  noteLeftOut(directory: string, at: Date | null): void {
+    const { replaced } = this.history
+    if (replaced.some((known) => known.directory === directory)) return
+    this.history = { ...this.history, replaced: [...replaced, { directory, at }] }
+  }
+
+  startedWithout(directory: string): boolean {
+    const { directories } = this.history
+    return this.isStartKnown && directories.length > 0 && !directories.includes(directory)
+  }
+
+  /** As Kafka's DirectoryId.isOnline: what names no directory, or a broker that names none, counts as online. */
+  hasOnline(directory: string | undefined): boolean {
+    if (!isRealDirectory(directory)) return directory !== LOST
+    return this.online.length === 0 || this.online.includes(directory)
+  }
+}

@@ -1,0 +1,84 @@
+import type { ReplicaHistory } from '../facts.js'
+
+/** A start of a broker without the directory that held a replica. */
+interface StartWithout {
+  readonly directory: string
+  /** Null: before the snapshot. */
+  readonly at: Date | null
+  readonly leaderEpoch: number
+}
+
+/**
+ * What happened to one replica since its partition was last fully in sync. These rules decide `emptied`: it takes a
+ * start without the replica's directory, and then another directory that takes the replica.
+ */
+export class ReplicaPast {
+  leftIsrAt: Date | null = null
+  /** The broker runs without the assigned directory, and has reported no other. */
+  #missing: StartWithout | null = null
+  /** A new directory stands in for the missing one, so the broker creates the log there before it reports that. */
+  #isReplaced = false
+  /** Each directory that the replica had to leave, oldest first. */
+  #left: StartWithout[] = []
+  /** The assigned directory is missing, and the replica caught up elsewhere before its broker reported where. */
+  #refilledFrom: string | null = null
+
+  /** @param isReplaced the broker has a new directory for each one that is missing */
+  startedWithout(start: StartWithout, isReplaced: boolean): void {
+    if (isReplaced) this.#refilledFrom = null
+    if (this.#refilledFrom === start.directory || (this.#isReplaced && !isReplaced)) return
+    this.#missing = start
+    this.#isReplaced = isReplaced
+  }
+
+  /** The broker started with these directories. One that the replica had left still holds its earlier log. */
+  startedWith(directories: readonly string[], assigned: string): void {
+    const hasAssigned = directories.includes(assigned)
+    const returned = hasAssigned ? -1 : this.#left.findIndex(({ directory }) => directories.includes(directory))
+    if (returned >= 0) this.#left.length = returned
+    if (returned < 0 && !hasAssigned) return
+    this.#forgetMissing()
+    this.#refilledFrom = hasAssigned ? null : assigned
+  }
+
+  /** The broker has served for long and did not report the replica: the missing directory failed beside an added one. */
+  notTakenIn(): void {
+    this.#isReplaced = false
+  }
+
+  /**
+   * The broker reported the replica in another directory.
+   * @param start null: the broker started with the earlier directory, so it moved the log
+   */
+  reassigned(start: StartWithout | null): void {
+    if (start !== null && this.#refilledFrom !== start.directory) this.#left.push(this.#missing ?? start)
+    this.#forgetMissing()
+    this.#refilledFrom = null
+  }
+
+  /** The replica holds what another leader holds. */
+  caughtUp(): void {
+    this.#refilledFrom = this.#missing?.directory ?? this.#refilledFrom
+    this.#left = []
+    this.#forgetMissing()
+  }
+
+  /** A later report of its directory must find this object, even if the partition is fully in sync. */
+  get awaitsReport(): boolean {
+    return this.#refilledFrom !== null
+  }
+
+  get emptied(): ReplicaHistory['emptied'] {
+    const missing = this.#missing
+    if (missing !== null && this.#isReplaced) {
+      return { at: missing.at, leaderEpoch: missing.leaderEpoch, unreported: true }
+    }
+    const last = this.#left.at(-1)
+    return last === undefined ? null : { at: last.at, leaderEpoch: last.leaderEpoch }
+  }
+
+  #forgetMissing(): void {
+    this.#missing = null
+    this.#isReplaced = false
+  }
+}

@@ -1,0 +1,88 @@
+import { ByteReader, ByteWriter } from '../schema/bytes.js'
+import { type Codec, compileStruct } from '../schema/codec.js'
+import {
+  type MetadataRecord,
+  RECORD_SCHEMAS,
+  type RecordInput,
+  type RecordType,
+  SKIPPED_RECORDS,
+} from './record-schemas.js'
+
+/** A record's value is three varints (this one, the type, its version) and then the fields (KIP-631). */
+const FRAME_VERSION = 1
+
+/** A record that a newer Kafka wrote. Reading past it would be a guess about what it changed. */
+export class UnknownRecordError extends Error {
+  override readonly name = 'UnknownRecordError'
+}
+
+const TYPES: ReadonlyMap<number, RecordType> = new Map(
+  (Object.keys(RECORD_SCHEMAS) as RecordType[]).map((type) => [RECORD_SCHEMAS[type].apiKey, type]),
+)
+const codecs = new Map<RecordType, Codec[]>()
+
+function codecOf(type: RecordType, version: number): Codec {
+  let versions = codecs.get(type)
+  if (versions === undefined) {
+    versions = []
+    codecs.set(type, versions)
+  }
+  versions[version] ??= compileStruct(RECORD_SCHEMAS[type].fields, version, true, 'ignore')
+  return versions[version]
+}
+
+/**
+ * Decodes a record's value. Null: its type is one of SKIPPED_RECORDS, in whatever version.
+ * @throws UnknownRecordError, MalformedMessageError
+ */
+export function decodeMetadataRecord(value: Buffer): MetadataRecord | null {
+  const reader = new ByteReader(value)
+  const frame = reader.unsignedVarint()
+  if (frame !== FRAME_VERSION) throw new UnknownRecordError(`a record in frame version ${frame}`)
+  const apiKey = reader.unsignedVarint()
+  if (SKIPPED_RECORDS.has(apiKey)) return null
+  const type = TYPES.get(apiKey)
+  if (type === undefined) throw new UnknownRecordError(`a record of type ${apiKey}`)
+  const version = reader.unsignedVarint()
+  if (version > RECORD_SCHEMAS[type].newest) throw new UnknownRecordError(`a ${type}Record of version ${version}`)
+  return { type, data: codecOf(type, version).decode(reader.view(reader.remaining)) } as MetadataRecord
+}
+
+/** A record's value, in the newest version of its type. */
+export function encodeMetadataRecord({ type, data }: MetadataRecord): Buffer {
+  const { apiKey, newest } = RECORD_SCHEMAS[type]
+  const writer = new ByteWriter()
+  for (const part of [FRAME_VERSION, apiKey, newest]) writer.unsignedVarint(part)
+  writer.bytes(codecOf(type, newest).encode(data))
+  return writer.toBuffer()
+}
+
+/** A record as decoding would give it: fields that are left out have their fallback. */
+export function metadataRecord<Type extends RecordType>(type: Type, given: RecordInput<Type>): MetadataRecord {
+  const data: Record<string, unknown> = { ...given }
+  for (const [name, field] of Object.entries<{ kind: string; fallback?: unknown }>(RECORD_SCHEMAS[type].fields)) {
+    if (data[name] === undefined) data[name] = field.fallback
+  }
+  return { type, data } as MetadataRecord
+}
+
+/** ControlRecordType of a snapshot's first record. Its key is a version and this type, its value a version and a time. */
+const SNAPSHOT_HEADER = 3
+
+interface ControlRecord {
+  readonly key: Buffer | null
+  readonly value: Buffer | null
+}
+
+/** When the last record in a snapshot was written, ms since 1970. Null: this control record is not its header. */
+export function snapshotTime({ key, value }: ControlRecord): number | null {
+  if (key === null || value === null || key.length < 4 || value.length < 10) return null
+  return key.readInt16BE(2) === SNAPSHOT_HEADER ? Number(value.readBigInt64BE(2)) : null
+}
+
+/** The control record that begins a snapshot. @param at ms since 1970 */
+export function snapshotHeader(at: number): ControlRecord {
+  const value = Buffer.alloc(11)
+  value.writeBigInt64BE(BigInt(at), 2)
+  return { key: Buffer.from([0, 0, 0, SNAPSHOT_HEADER]), value }
+}
