@@ -63,6 +63,13 @@ export function isAway(cause: NotReadCause): boolean {
   return cause === 'down' || cause === 'fenced' || cause === 'offlineLogDir'
 }
 
+/** A replica's log as it lies on the disk of a stopped broker. No broker serves its records. */
+export interface LogOnDisk {
+  readonly log: ReplicaLog
+  /** False: it is damaged, or may have been emptied, so the replica may have held more. */
+  readonly isWhole: boolean
+}
+
 export interface ReplicaNotRead {
   readonly kind: 'notRead'
   readonly broker: number
@@ -71,6 +78,8 @@ export interface ReplicaNotRead {
   readonly reason: string
   /** What a fenced broker reported anyway: it cannot be elected, and an election cuts it as any other. */
   readonly shown?: ReplicaLog
+  /** Added from the incident record (recovery/comparison/disk-logs.ts). Never beside `shown`. */
+  readonly onDisk?: LogOnDisk
 }
 
 export type ReplicaRead = ReplicaLog | ReplicaNotRead
@@ -78,6 +87,21 @@ export type ReplicaRead = ReplicaLog | ReplicaNotRead
 /** The log that a broker reported of its replica, fenced or not. */
 export function reportedLog(replica: ReplicaRead | undefined): ReplicaLog | undefined {
   return replica?.kind === 'notRead' ? replica.shown : replica
+}
+
+/** The log that was read from the disk of an unavailable replica. */
+export function diskLog(replica: ReplicaRead | undefined): LogOnDisk | undefined {
+  return replica?.kind === 'notRead' ? replica.onDisk : undefined
+}
+
+/** A replica's log from either source. For comparing and showing: only `reportedLog` can be fetched. */
+export function knownLog(replica: ReplicaRead | undefined): ReplicaLog | undefined {
+  return reportedLog(replica) ?? diskLog(replica)?.log
+}
+
+/** Whether a replica may hold records that no one has seen. */
+export function mayHoldUnseen(replica: ReplicaRead): boolean {
+  return reportedLog(replica) === undefined && diskLog(replica)?.isWhole !== true
 }
 
 /** Where a log begins. `epoch`: that of its first record, or of the leader that found it empty; null: none is kept. */

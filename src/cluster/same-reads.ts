@@ -41,7 +41,13 @@ export function sameRead(a: ReplicaRead, b: ReplicaRead | undefined): boolean {
   if (a === b) return true
   if (a.kind === 'read') return b?.kind === 'read' && sameLog(a, b)
   if (b?.kind !== 'notRead' || a.broker !== b.broker || a.cause !== b.cause || a.reason !== b.reason) return false
-  return a.shown === undefined || b.shown === undefined ? a.shown === b.shown : sameLog(a.shown, b.shown)
+  return (
+    sameIfAny(a.shown, b.shown) && sameIfAny(a.onDisk?.log, b.onDisk?.log) && a.onDisk?.isWhole === b.onDisk?.isWhole
+  )
+}
+
+function sameIfAny(a: ReplicaLog | undefined, b: ReplicaLog | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : sameLog(a, b)
 }
 
 function sameLog(a: ReplicaLog, b: ReplicaLog): boolean {

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto'
 import { partitionName } from '../cluster/snapshot.js'
 import { keepRun } from '../history/keep-run.js'
 import { leaderChoice, stepPlanning } from '../recovery/advice/elect-rules.js'
-import { worldOf } from '../recovery/advice/world.js'
 import { runPlan } from '../recovery/apply/apply-plan.js'
 import { isDone } from '../recovery/apply/report.js'
 import { electionRefusal } from '../recovery/confirm/election-refusal.js'
@@ -10,15 +9,13 @@ import type { ClusterView } from '../recovery/incident/view.js'
 import { findRestorable, unfinishedOn } from '../recovery/journal/found.js'
 import { applyNotingDisks, keepUnreadDisks } from '../recovery/missing-brokers/unread-disks-memory.js'
 import { leadershipOf, NO_PLACEMENT } from '../recovery/planning/equal-logs.js'
-import { lossIfElected } from '../recovery/planning/loss.js'
 import { makePlan } from '../recovery/planning/make-plan.js'
-import type { PlannedPartition, RecoveryPlan } from '../recovery/planning/plan.js'
+import type { RecoveryPlan } from '../recovery/planning/plan.js'
 import { rankReplicas } from '../recovery/planning/rank.js'
 import { RefusedError } from '../recovery/refused.js'
 import { RESTORE_DEFAULTS, restoreOrders } from '../recovery/restore/restore.js'
 import { count, counted } from '../text/wording.js'
 import type { Job, Performer, StepOutcome } from './performing.js'
-import type { Guide } from './read-guide.js'
 
 /** How often an election that Kafka answers with a retriable error is sent. */
 const ELECTION_ATTEMPTS = 3
@@ -46,18 +43,6 @@ export function planOfStep(
     planId: randomUUID(),
     choices: new Map(overruling.map(({ evidence, leader }) => [partitionName(evidence.state), leaderChoice(leader)])),
     spread: { ...leadershipOf(snapshot), placement: NO_PLACEMENT },
-  })
-}
-
-/** The partitions of an election step. Their losses include the logs that were read from mounted disks. */
-export function previewOfElection({ view, incident }: Guide, action: Job<'elect'>['action']): PlannedPartition[] {
-  const cases = new Map(worldOf(view, incident, new Set()).cases.map((one) => [partitionName(one.state), one]))
-  return planOfStep(view, action).partitions.map((planned) => {
-    const read = cases.get(partitionName(planned))?.copies.filter(({ source }) => source !== null) ?? []
-    const leader = read.find(({ broker }) => broker === planned.designatedLeader)?.held
-    if (leader == null || !read.some(({ source }) => source === 'disk')) return planned
-    const logs = read.flatMap(({ held }) => held ?? [])
-    return { ...planned, loss: lossIfElected(leader, logs, planned.evidence) }
   })
 }
 

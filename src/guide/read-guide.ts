@@ -5,6 +5,7 @@ import { runInSlices, sharedSlices } from '../lib/slices.js'
 import { advising } from '../recovery/advice/advise.js'
 import type { Advice } from '../recovery/advice/step.js'
 import { readMoveTargets } from '../recovery/apply/move-replicas.js'
+import { diskLogsIn, NO_DISK_LOGS } from '../recovery/comparison/disk-logs.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
 import { WATCH_LIMIT } from '../recovery/incident/observe-partitions.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../recovery/incident/record.js'
@@ -121,14 +122,15 @@ const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
 
 /** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */
 export async function guideOf(
-  view: ClusterView,
+  read: ClusterView,
   before: Incident,
   ports: IncidentStores & Pick<GuidePorts, 'servers'>,
   trouble: string | null = null,
 ): Promise<Guide> {
-  const at = view.snapshot.readAt
-  const observed = { type: 'observed', view, servers: ports.servers, at } satisfies IncidentEvent
+  const at = read.snapshot.readAt
+  const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
   const incident = await runInSlices(observing(before, observed), sharedSlices)
+  const view = withDiskLogs(read, incident)
   const advise = (from: ClusterView): Promise<Advice> => runInSlices(advising(from, incident), sharedSlices)
   const troubled = async (problem: string): Promise<Guide> => {
     const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`
@@ -148,6 +150,12 @@ export async function guideOf(
     (recorded) => ({ ...advice, view, incident: recorded }),
     (error: unknown) => troubled(errorText(error)),
   )
+}
+
+function withDiskLogs(view: ClusterView, incident: Incident): ClusterView {
+  const diskLogs = diskLogsIn(incident, view.snapshot)
+  if (diskLogs === NO_DISK_LOGS) return view
+  return { ...view, logs: new Map([...view.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
 }
 
 /**

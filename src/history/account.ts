@@ -4,7 +4,8 @@ import { newlyWatched } from '../recovery/incident/observe-partitions.js'
 import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../recovery/incident/record.js'
 import { type IncidentTotals, totalsOf } from '../recovery/incident/totals.js'
 import { electedOf } from '../recovery/missing-brokers/unread-disks.js'
-import { mergeRanges } from '../recovery/planning/ranges.js'
+import { mergeRanges, offsetsIn } from '../recovery/planning/ranges.js'
+import { servedLosses } from '../recovery/planning/served-loss.js'
 import { count } from '../text/wording.js'
 import type { KeptReport } from './list-runs.js'
 
@@ -114,10 +115,12 @@ function withElections(
       const unknownOn = isRecorded ? [] : replicas.map(({ broker }) => broker).filter((broker) => !isKnown(broker))
       // A report does not say which offsets an incomplete salvage holds, so none of them counts as saved.
       const taken = salvaged.get(name)
+      const served = mergeRanges(servedLosses({ loss, evidence }).flatMap(({ ranges }) => ranges))
+      const isWhole = asPlanned.has(name) && taken !== undefined && taken.saved >= offsetsIn(served)
       const isNew = salvage !== null && !watched.saved.some(({ folder }) => folder === salvage.folder)
       const saved =
         isNew && taken !== undefined && taken.saved > 0
-          ? [{ folder: salvage.folder, leaderEpoch: state.leaderEpoch, ranges: taken.saved >= taken.lost ? cut : [] }]
+          ? [{ folder: salvage.folder, leaderEpoch: state.leaderEpoch, ranges: isWhole ? served : [] }]
           : []
       byName.set(name, {
         ...watched,

@@ -1,4 +1,4 @@
-import { type ReplicaRead, reportedLog } from '../cluster/replica-log.js'
+import { knownLog, type ReplicaRead } from '../cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../cluster/snapshot.js'
 import type { PartitionOutcome, RecoveryPhase, RecoveryReport } from '../recovery/apply/outcome.js'
 import {
@@ -163,7 +163,7 @@ function logRows(decided: Decided, led: ReadonlySet<string>): string[][] {
   const { evidence } = decided
   if (evidence === null) return []
   return evidence.replicas.map((replica) => {
-    const log = reportedLog(replica)
+    const log = knownLog(replica)
     const epoch = log?.lastWrittenEpoch
     return [
       partitionName(decided),
@@ -184,10 +184,16 @@ function roleOf(broker: number, { isr, elr, lastKnownElr }: PartitionState): str
 }
 
 function remarkOf(replica: ReplicaRead, decided: Decided, hadLeader: boolean): string {
-  if (replica.kind === 'notRead') return `not read: ${replica.reason}`
-  if (!isPlanned(decided) || hadLeader) return '-'
+  if (replica.kind === 'read') return lossRemark(replica, decided, hadLeader) ?? '-'
+  if (replica.onDisk === undefined) return `not read: ${replica.reason}`
+  const loss = lossRemark(replica, decided, hadLeader)
+  return `read from its disk${loss === null ? '' : `; ${loss}`}`
+}
+
+function lossRemark(replica: ReplicaRead, decided: Decided, hadLeader: boolean): string | null {
+  if (!isPlanned(decided) || hadLeader) return null
   if (replica.broker === decided.designatedLeader) return 'designated leader'
   const lost = decided.loss.perReplica.find(({ broker }) => broker === replica.broker)
-  if (lost === undefined) return '-'
+  if (lost === undefined) return null
   return lost.offsets === null ? 'its loss is unknown' : `loses ${counted(lost.offsets, 'offset')}`
 }

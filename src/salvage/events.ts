@@ -25,6 +25,8 @@ export interface SalvagedPartition extends TopicPartition {
   readonly lastTimestamp: number | null
   /** Replicas whose logs could not be read for the plan: what they lose is unknown. No reason to call the salvage incomplete. */
   readonly notRead: readonly number[]
+  /** Stopped brokers whose disks alone hold some of `lost`. No reason to call the salvage incomplete. Absent: none. */
+  readonly onDisks?: readonly number[]
   /** Null: all that the plan names was saved. Else one line: what is missing, and why. */
   readonly incomplete: string | null
 }

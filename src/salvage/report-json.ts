@@ -25,6 +25,7 @@ export const salvageFromJson = z.object({
       firstTimestamp: z.int().nullable(),
       lastTimestamp: z.int().nullable(),
       notRead: z.array(whole),
+      onDisks: z.array(whole).exactOptional(),
       incomplete: z.string().nullable(),
     }),
   ),

@@ -1,4 +1,6 @@
 import { systemClock } from '../../lib/clock.js'
+import { diskLogsIn } from '../../recovery/comparison/disk-logs.js'
+import { historyOf } from '../../recovery/comparison/replica-history.js'
 import { compareReplicas } from '../../recovery/use-cases/compare-replicas.js'
 import { lastRecordTimes } from '../../recovery/use-cases/last-record-time.js'
 import { compareRecords } from '../../salvage/compare/diverging-records.js'
@@ -50,6 +52,12 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
     const guide = await context.interruption.whileReading(
       guideFor(connected, { durationMs: options.recoveryDurationMs, snapshot, known }),
     )
+    const diskLogs = diskLogsIn(guide.incident, snapshot)
+    const partitions = compared.partitions.map(({ evidence, ranking }) => ({
+      evidence: diskLogs(evidence),
+      ranking,
+      history: historyOf(snapshot, evidence.state),
+    }))
     if (output.json) noteDanger(output, connected, guide)
     const missing = compared.missing.map(skipRemark)
     noteReported(output, missing, options.all === true)
@@ -77,13 +85,13 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
             ),
           )
         : null
-    if (output.json) output.document(replicasToJson(compared.partitions, seen, times))
+    if (output.json) output.document(replicasToJson(partitions, seen, times))
     else {
       output.text([
         clusterHeading(compared.snapshot, name, readOnly),
         ...(compared.partitions.length === 0
           ? [selection.kind === 'allOffline' ? 'no offline partition' : 'no partition was found']
-          : replicasText(compared.partitions, { width: output.columns, all }, times)),
+          : replicasText(partitions, { width: output.columns, all }, times)),
         ...seenText(seen ?? [], output.columns),
         ...closingLines(guide, connected.connection, output.columns),
       ])

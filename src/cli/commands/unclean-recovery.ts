@@ -92,10 +92,10 @@ async function finish(
   if (!output.json) {
     output.text([
       clusterHeading(snapshot, connected.name, connected.readOnly),
-      ...(show ? replicasText(comparedIn(plan), texts) : []),
+      ...(show ? replicasText(comparedIn(plan, snapshot), texts) : []),
     ])
   }
-  const replicas = show ? { replicas: replicasToJson(comparedIn(plan)) } : {}
+  const replicas = show ? { replicas: replicasToJson(comparedIn(plan, snapshot)) } : {}
 
   if (options.dryRun === true) {
     const requests = await interruption.whileReading(requestsFor(connected, plan))

@@ -1,5 +1,7 @@
+import type { PartitionHistory } from '../../cluster/controllers/facts.js'
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { byTopicPartition } from '../../cluster/snapshot.js'
+import { byTopicPartition, type ClusterSnapshot } from '../../cluster/snapshot.js'
+import { historyOf } from '../../recovery/comparison/replica-history.js'
 import { evidenceToJson } from '../../recovery/files/evidence-json.js'
 import type { RankedReplica, RecoveryPlan } from '../../recovery/planning/plan.js'
 import { type RecordTimeRead, recordTimeKey } from '../../recovery/use-cases/last-record-time.js'
@@ -9,6 +11,7 @@ import { recordToJson } from './record-json.js'
 export interface Compared {
   readonly evidence: PartitionEvidence
   readonly ranking: readonly RankedReplica[]
+  readonly history?: PartitionHistory | undefined
 }
 
 /**
@@ -21,11 +24,12 @@ export function replicasToJson(
   times: ReadonlyMap<string, RecordTimeRead> | null = null,
 ) {
   return {
-    partitions: partitions.map(({ evidence, ranking }, index) => {
+    partitions: partitions.map(({ evidence, ranking, history }, index) => {
       const records = seen?.[index]
       const json = evidenceToJson(evidence, ranking, [])
       return {
         ...json,
+        ...(history === undefined ? {} : { history: historyToJson(history) }),
         ...(times === null
           ? {}
           : {
@@ -36,6 +40,29 @@ export function replicasToJson(
         ...(records === undefined ? {} : { records: seenToJson(records) }),
       }
     }),
+  }
+}
+
+interface HistoryJson {
+  readonly lastLeader: PartitionHistory['lastLeader']
+  readonly replicas: readonly {
+    readonly broker: number
+    readonly directoryId: string | null
+    readonly leftIsrAt: string | null
+    /** Null: the metadata shows no start of the broker without the directory that held this log. */
+    readonly diskReplaced: { readonly at: string | null; readonly leaderEpoch: number } | null
+  }[]
+}
+
+function historyToJson({ lastLeader, replicas }: PartitionHistory): HistoryJson {
+  return {
+    lastLeader,
+    replicas: replicas.map(({ broker, directory, leftIsrAt, emptied }) => ({
+      broker,
+      directoryId: directory,
+      leftIsrAt: leftIsrAt?.toISOString() ?? null,
+      diskReplaced: emptied && { at: emptied.at?.toISOString() ?? null, leaderEpoch: emptied.leaderEpoch },
+    })),
   }
 }
 
@@ -58,8 +85,10 @@ function seenToJson({ from, replicas }: SeenPartition) {
 }
 
 /** Whatever a plan has evidence of, planned or needing a decision. */
-export function comparedIn(plan: RecoveryPlan): Compared[] {
+export function comparedIn(plan: RecoveryPlan, snapshot: Pick<ClusterSnapshot, 'controllers'> = {}): Compared[] {
   return [...plan.partitions, ...plan.skipped]
-    .flatMap(({ evidence, ranking }) => (evidence === null ? [] : [{ evidence, ranking }]))
+    .flatMap(({ evidence, ranking }) =>
+      evidence === null ? [] : [{ evidence, ranking, history: historyOf(snapshot, evidence.state) }],
+    )
     .sort((a, b) => byTopicPartition(a.evidence.state, b.evidence.state))
 }

@@ -17,7 +17,7 @@ import type { PlannedPartition, RecoveryPlan } from '../../recovery/planning/pla
 import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { readSituationNow } from '../../recovery/use-cases/read-situation.js'
 import { cutBrokers, cutsRecords, expectedSalvage } from '../../salvage/take/expected-salvage.js'
-import { notReadTexts, willBeCutText } from '../../salvage/take/saving-words.js'
+import { notReadTexts, onlyOnDisksLines, willBeCutText } from '../../salvage/take/saving-words.js'
 import { capitalized } from '../../text/wording.js'
 import type { AcceptOption, RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
@@ -86,6 +86,7 @@ async function noteCut(
   { partitions }: RecoveryPlan,
   { folder, howToSave, readAnyway = [] }: Saving,
 ): Promise<void> {
+  for (const line of onlyOnDisksLines(partitions)) output.note(line)
   if (!cutsRecords(partitions)) return
   const asked = folder === null ? [] : cutBrokers(partitions).filter((broker) => !readAnyway.includes(broker))
   const answers = await interruption.whileReading(

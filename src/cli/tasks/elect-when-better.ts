@@ -24,7 +24,7 @@ import { counted } from '../text/words.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
 import { guideFor } from './guide-session.js'
-import { type GuidedPlan, planningOptions } from './plan.js'
+import { type GuidedPlan, planningOptions, recordedFor } from './plan.js'
 import { saveBeforeWait } from './save-before.js'
 import { noteDanger } from './steps-around.js'
 
@@ -111,6 +111,7 @@ async function electInTurn<Given extends Options>(
         strategy: first.plan.strategy,
         ...(first.plan.placement === undefined ? {} : { placement: first.plan.placement }),
         memory: connected.memory,
+        recorded: (snapshot) => recordedFor(connected, snapshot),
         readLed: true,
       },
     )

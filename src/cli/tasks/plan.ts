@@ -1,10 +1,18 @@
-import { recordedLogs } from '../../guide/incident-stores.js'
+import type { ClusterSnapshot } from '../../cluster/snapshot.js'
+import { loadIncident, recordedLogs } from '../../guide/incident-stores.js'
 import type { LiveGuide } from '../../guide/read-guide.js'
+import { diskLogsIn } from '../../recovery/comparison/disk-logs.js'
 import { viewIsOld } from '../../recovery/diagnosis/reachability.js'
 import { withSituation } from '../../recovery/diagnosis/situation-warnings.js'
 import { ACCEPTABLE_CODES, isLedAsWanted, type RecoveryPlan } from '../../recovery/planning/plan.js'
 import { planInSituation, refuseOtherCluster } from '../../recovery/use-cases/plan-from-file.js'
-import { type PlannedRecovery, type PlanningOptions, planPartitions } from '../../recovery/use-cases/plan-recovery.js'
+import {
+  NOTHING_RECORDED,
+  type PlannedRecovery,
+  type PlanningOptions,
+  planPartitions,
+  type RecordedLogs,
+} from '../../recovery/use-cases/plan-recovery.js'
 import { takeSnapshot } from '../../recovery/use-cases/read-situation.js'
 import type { Selection } from '../../recovery/use-cases/select-partitions.js'
 import type { RecoveryOptions } from '../options/recovery.js'
@@ -27,6 +35,13 @@ export function planningOptions(options: RecoveryOptions): PlanningOptions {
   }
 }
 
+/** What the incident record adds to a plan. Never rejects: a damaged record is reported with the steps. */
+export async function recordedFor(connected: Connected, snapshot: ClusterSnapshot): Promise<RecordedLogs> {
+  const incident = await loadIncident(guidePortsOf(connected), snapshot.clusterId).catch(() => null)
+  if (incident === null) return NOTHING_RECORDED
+  return { expected: recordedLogs(incident.progress), diskLogs: diskLogsIn(incident, snapshot) }
+}
+
 /** A plan with the steps of the whole cluster, from one reading. */
 export interface GuidedPlan extends PlannedRecovery {
   readonly guide: LiveGuide
@@ -45,11 +60,7 @@ export async function planFor(
     ...planningOptions(options),
     ...further,
     logDirs: true,
-    // A damaged record is reported with the steps.
-    earlierLogs: (clusterId) =>
-      guidePortsOf(connected)
-        .progress.load(clusterId)
-        .then(recordedLogs, () => []),
+    recorded: (snapshot) => recordedFor(connected, snapshot),
     onProgress: progress.readingLogs,
   }
   const read = async (): Promise<GuidedPlan> => {

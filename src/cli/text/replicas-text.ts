@@ -1,19 +1,18 @@
-import { type PartitionEvidence, type ReplicaRead, reportedLog } from '../../cluster/replica-log.js'
+import type { ReplicaHistory } from '../../cluster/controllers/facts.js'
+import { diskLog, knownLog, type ReplicaRead } from '../../cluster/replica-log.js'
 import { partitionName } from '../../cluster/snapshot.js'
 import { countUp } from '../../lib/groups.js'
+import { historyOn, replacedDiskText } from '../../recovery/comparison/replica-history.js'
+import { NOT_WHOLE } from '../../recovery/planning/loss.js'
 import type { RankedReplica } from '../../recovery/planning/plan.js'
 import { partialEpochsText } from '../../recovery/planning/truncation.js'
 import { type RecordTimeRead, recordTimeKey } from '../../recovery/use-cases/last-record-time.js'
 import { utcText } from '../../text/wording.js'
-import { columns } from './columns.js'
+import type { Compared } from '../json/replicas-json.js'
+import { type Column, columns } from './columns.js'
 import { byTopic, EXAMPLES, examplesOf, listsEach } from './grouping.js'
 import type { PlanTextOptions } from './plan-text.js'
 import { bytesText, counted, numberText } from './words.js'
-
-interface Compared {
-  readonly evidence: PartitionEvidence
-  readonly ranking: readonly RankedReplica[]
-}
 
 /** Up to so many partitions every replica is a row. */
 const LISTED_PARTITIONS = 50
@@ -58,7 +57,7 @@ export function replicasText(
 
 function topicRow(topic: string, partitions: readonly Compared[]): string[] {
   const read = partitions.map(({ evidence }) => {
-    const number = evidence.replicas.filter(({ kind }) => kind === 'read').length
+    const number = evidence.replicas.filter((replica) => replica.kind === 'read' || replica.onDisk !== undefined).length
     return number === 0 ? 'none' : number === evidence.replicas.length ? 'all' : 'some'
   })
   const number = (which: 'all' | 'some' | 'none') => numberText(read.filter((one) => one === which).length)
@@ -66,7 +65,13 @@ function topicRow(topic: string, partitions: readonly Compared[]): string[] {
   return [topic, numberText(partitions.length), numberText(leaderless), number('all'), number('some'), number('none')]
 }
 
+const HISTORY_COLUMNS: readonly Column[] = [
+  { title: 'LEFT ISR (UTC)', drop: 5 },
+  { title: 'DIRECTORY ID', drop: 0.5 },
+]
+
 function rows(partitions: readonly Compared[], width: number | null, times: Times): string[] {
+  const hasHistory = partitions.some(({ history }) => history !== undefined)
   return columns(
     [
       { title: 'PARTITION', mayCut: true },
@@ -80,30 +85,25 @@ function rows(partitions: readonly Compared[], width: number | null, times: Time
       { title: 'HIGH WATERMARK', short: 'HWM', align: 'right', drop: 2 },
       { title: 'SIZE', align: 'right', drop: 1 },
       { title: 'ROLE' },
+      ...(hasHistory ? HISTORY_COLUMNS : []),
       { title: 'NOTE', mayCut: true },
     ],
-    partitions.flatMap(({ evidence, ranking }) =>
-      evidence.replicas.map((replica) =>
-        replicaRow(
-          evidence,
-          replica,
-          ranking.find(({ broker }) => broker === replica.broker),
-          times,
-        ),
-      ),
+    partitions.flatMap((compared) =>
+      compared.evidence.replicas.map((replica) => replicaRow(compared, replica, times, hasHistory)),
     ),
     width,
   )
 }
 
-function replicaRow(
-  evidence: PartitionEvidence,
-  replica: ReplicaRead,
-  ranked: RankedReplica | undefined,
-  times: Times,
-): string[] {
-  const { state } = evidence
-  const log = reportedLog(replica)
+function replicaRow(compared: Compared, replica: ReplicaRead, times: Times, hasHistory: boolean): string[] {
+  const { state } = compared.evidence
+  const ranked = compared.ranking.find(({ broker }) => broker === replica.broker)
+  const past = historyOn(replica.broker, compared.history)
+  const log = knownLog(replica)
+  const marks = [
+    noteOf(replica, ranked) ?? remarkOf(replica) ?? [],
+    sourceNotes(replica, past).map(({ mark }) => mark),
+  ].flat()
   const lastEpoch = log?.lastWrittenEpoch
   return [
     partitionName(state),
@@ -122,14 +122,19 @@ function replicaRow(
     ...(times === null ? [] : [timeCell(times.get(recordTimeKey(state, replica.broker)))]),
     numberText(log?.highWatermark ?? null),
     bytesText(log?.sizeBytes ?? null),
-    roleText(evidence, replica.broker),
-    noteOf(replica, ranked) ?? remarkOf(replica) ?? log?.logDir ?? '',
+    roleText(compared, replica.broker),
+    ...(hasHistory ? [past?.leftIsrAt == null ? '-' : utcCell(past.leftIsrAt), past?.directory ?? '-'] : []),
+    marks.length > 0 ? marks.join(', ') : (log?.logDir ?? ''),
   ]
 }
 
 function timeCell(time: RecordTimeRead | undefined): string {
   if (time?.kind === 'none') return 'none'
-  return time?.kind === 'time' ? utcText(time.at).replace(' UTC', '') : '?'
+  return time?.kind === 'time' ? utcCell(time.at) : '?'
+}
+
+function utcCell(at: Date): string {
+  return utcText(at).replace(' UTC', '')
 }
 
 /** Why a time is unknown, each reason once. */
@@ -160,11 +165,27 @@ function remarkOf(replica: ReplicaRead): string | null {
   return replica.kind === 'read' && replica.epochCoverage === 'partial' ? 'EPOCHS PARTIAL' : null
 }
 
+/** What a stopped broker's disk and the controllers' metadata log add: a mark for the row, and what it means. */
+function sourceNotes(replica: ReplicaRead, past: ReplicaHistory | undefined): { mark: string; reason: string }[] {
+  const disk = diskLog(replica)
+  const replaced = past === undefined ? null : replacedDiskText(past)
+  const read = `the log of broker ${replica.broker} was read from its disk, and cannot be elected`
+  return [
+    ...(disk === undefined ? [] : [{ mark: 'ON DISK', reason: read }]),
+    ...(disk?.isWhole === false
+      ? [{ mark: 'NOT WHOLE', reason: `broker ${replica.broker} may have held more: ${NOT_WHOLE}` }]
+      : []),
+    ...(replaced === null ? [] : [{ mark: 'DISK REPLACED', reason: replaced }]),
+  ]
+}
+
 /** Each reason once, with the brokers and how many replicas it is reported of. */
 function notes(partitions: readonly Compared[]): string[] {
   const found = new Map<string, number>()
-  for (const { evidence, ranking } of partitions) {
+  for (const { evidence, ranking, history } of partitions) {
     for (const replica of evidence.replicas) {
+      for (const { mark, reason } of sourceNotes(replica, historyOn(replica.broker, history)))
+        countUp(found, `${mark}: ${reason}`)
       const ranked = ranking.find(({ broker }) => broker === replica.broker)
       const note = noteOf(replica, ranked) ?? remarkOf(replica)
       if (note === null) continue
@@ -182,11 +203,12 @@ function notes(partitions: readonly Compared[]): string[] {
   ]
 }
 
-function roleText({ state }: PartitionEvidence, broker: number): string {
+function roleText({ evidence: { state }, history }: Compared, broker: number): string {
+  const ledLast = state.leader === null && history?.lastLeader?.broker === broker
   const roles = [
     ...(state.isr.includes(broker) ? ['ISR'] : []),
     ...(state.elr?.includes(broker) ? ['ELR'] : []),
-    ...(state.lastKnownElr?.includes(broker) ? ['last known'] : []),
+    ...(ledLast ? ['led last'] : state.lastKnownElr?.includes(broker) ? ['last known'] : []),
   ]
   return roles.length === 0 ? '-' : roles.join(', ')
 }

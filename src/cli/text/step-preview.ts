@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { skipCost } from '../../guide/perform.js'
-import { previewOfElection } from '../../guide/perform-elect.js'
+import { planOfStep } from '../../guide/perform-elect.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { CODE_MEANINGS } from '../../recovery/advice/text.js'
@@ -45,7 +45,7 @@ function laterLines({ kind, partitions }: Step, { steps, incident }: Guide): str
 function detailLines({ action, partitions, state }: Step, guide: Guide, options: PreviewOptions): string[] {
   switch (action.kind) {
     case 'elect': {
-      const planned = state === 'ready' ? previewOfElection(guide, action) : []
+      const planned = state === 'ready' ? [...planOfStep(guide.view, action).partitions] : []
       planned.sort((a, b) => b.loss.atLeast - a.loss.atLeast)
       const lines = table(
         planned,

@@ -1,5 +1,6 @@
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageTotals, savedText } from '../../salvage/report.js'
+import { onlyOnDisksText } from '../../salvage/take/saving-words.js'
 import { brokerList, offsetsText, unreadText } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import { nextLines } from './command-line.js'
@@ -25,6 +26,7 @@ export function takenText(
       ? []
       : [`${offsetsText(totals.saved - totals.records)} without a record: markers of transactions, or compacted`]),
     ...(notRead.length === 0 ? [] : [unreadText(notRead)]),
+    ...onDisksLines(partitions),
     ...readAnywayLines({ failingBrokers }),
     ...usingLines({ folder, partitions }, connection, width, toProduce),
   ]
@@ -33,7 +35,16 @@ export function takenText(
 /** takenText below an election's report. The preview and the report have named what was not read. */
 export function savedBeforeText(report: SalvageReport, connection: ConnectionOptions, width: number | null): string[] {
   const { folder } = report
-  return [`${savedText(salvageTotals(report))} in ${folder}`, ...usingLines(report, connection, width, [folder])]
+  return [
+    `${savedText(salvageTotals(report))} in ${folder}`,
+    ...onDisksLines(report.partitions),
+    ...usingLines(report, connection, width, [folder]),
+  ]
+}
+
+function onDisksLines(partitions: SalvageReport['partitions']): string[] {
+  const brokers = partitions.flatMap(({ onDisks = [] }) => onDisks)
+  return brokers.length === 0 ? [] : [`Some of what is cut is ${onlyOnDisksText(brokers)}`]
 }
 
 function usingLines(

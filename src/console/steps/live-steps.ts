@@ -11,6 +11,7 @@ import {
 } from '../../guide/read-guide.js'
 import { rememberedGuide } from '../../guide/remembered-guide.js'
 import type { Timers } from '../../lib/clock.js'
+import { diskLogsIn } from '../../recovery/comparison/disk-logs.js'
 import type { Progress } from '../../recovery/incident/record.js'
 import type { Remembered } from '../../recovery/missing-brokers/remembered.js'
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
@@ -140,6 +141,8 @@ class FollowedSteps implements LiveSteps {
       (guide) => ({ guide, problem: null }),
       (error: unknown) => ({ guide: this.#shown.guide, problem: errorText(error) }),
     )
+    const { guide } = advised
+    if (guide !== null) live.seeDiskLogs(diskLogsIn(guide.incident, guide.view.snapshot))
     const restMs = Math.min((timers.now() - startedAt) * REST_FACTOR, LONGEST_REST_MS)
     this.#shown = { ...advised, isCurrent: false }
     this.#basis = advised.problem === null && !this.#isSnapshotOld ? basis : null

@@ -1,5 +1,5 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
-import { distinctOffsets, lossOf } from '../planning/loss.js'
+import { diskLogsOf, distinctOffsets, lossOf, lossOnDisk } from '../planning/loss.js'
 import { type EpochHistory, hasUnknownEpochs } from '../planning/truncation.js'
 
 /**
@@ -19,7 +19,9 @@ export function measuredLoss(before: PartitionEvidence, leaderAfter: ReplicaLog)
   if (takenOver === null) return null
   const losses = logsBefore.map((log) => lossOf(takenOver, log))
   if (losses.some(({ offsets }) => offsets === null)) return null
-  return distinctOffsets(losses.flatMap(({ ranges }) => ranges))
+  // A disk that cannot be compared whole adds what it can: the plan's loss marks the sum as a lower bound.
+  const onDisks = diskLogsOf(before).map((disk) => lossOnDisk(takenOver, disk))
+  return distinctOffsets([...losses, ...onDisks].flatMap(({ ranges }) => ranges))
 }
 
 /** The leader's log as it was at the election, freed of what it wrote or deleted since. Null: not known any more. */

@@ -1,21 +1,26 @@
+import type { PartitionHistory, ReplicaHistory } from '../../cluster/controllers/facts.js'
 import {
+  diskLog,
+  knownLog,
   type LastWrittenEpoch,
+  type LogOnDisk,
   type PartitionEvidence,
   type ReplicaLog,
   type ReplicaRead,
-  reportedLog,
 } from '../../cluster/replica-log.js'
 import type { Broker, BrokerState, PartitionState, TopicConfig } from '../../cluster/snapshot.js'
 import { lastLeader } from '../../cluster/snapshot.js'
 import type { DecidedPartition } from '../diagnosis/diagnosed-partition.js'
 import { outcomesOfStarts, type StartOutcome } from '../missing-brokers/if-started.js'
-import { answeredLogs, lossIfElected } from '../planning/loss.js'
+import { missingWithMore } from '../planning/better-missing.js'
+import { diskLogsOf, lossIfElected } from '../planning/loss.js'
 import type { Loss } from '../planning/plan.js'
 import { type LeaderChoice, planPartition } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import { acceptableAsLeader, type PredictedWinner, predictedWinner } from '../planning/predicted-winner.js'
 import { isEmptyLog, type Ranking, rankReplicas } from '../planning/rank.js'
 import { rankReason } from '../planning/rank-reason.js'
+import { historyOn } from './replica-history.js'
 import { type EpochSegment, epochSegments, type Parting, partingOf } from './ruler.js'
 
 /** How a replica stands to the first by rank. */
@@ -23,7 +28,7 @@ export type VersusBest =
   | { readonly kind: 'best' }
   /** Its log ends that many offsets after (or before, if negative) the best one's. */
   | { readonly kind: 'offsets'; readonly difference: number }
-  /** Not read, and it led last or is in ISR, ELR or last known ELR. */
+  /** Its whole log is unknown, and it may hold more (missingWithMore). */
   | { readonly kind: 'mayHaveMore' }
   | { readonly kind: 'unknown' }
 
@@ -40,8 +45,14 @@ export interface ComparedReplica {
   readonly ledLast: boolean
   /** Null: the cluster reports no ELR. */
   readonly roles: { readonly isr: boolean; readonly elr: boolean | null; readonly lastKnownElr: boolean | null }
-  /** What was reported of its log: of one that counts, or of a fenced broker's, which may be shown only. Null: nothing. */
+  /** Its log: one that counts, a fenced broker's, or that on a stopped broker's disk. Null: it was not read. */
   readonly log: ReplicaLog | null
+  /** Null: `log` is not from its disk. */
+  readonly onDisk: LogOnDisk | null
+  /** Null: the controllers' metadata log was not read. */
+  readonly history: ReplicaHistory | null
+  /** It cannot be elected, and may hold more than the first by rank. */
+  readonly isAwaited: boolean
   /** Null: not reported. */
   readonly epoch: LastWrittenEpoch | null
   readonly empty: boolean
@@ -51,6 +62,7 @@ export interface ComparedReplica {
 /** One row of the ruler: what its log holds from where the logs part. */
 interface RulerRow {
   readonly broker: number
+
   /** Null: not read, unknown from end to end. */
   readonly segments: readonly EpochSegment[] | null
 }
@@ -87,6 +99,8 @@ export interface Comparison {
   readonly parting: Parting | null
   /** Null: nothing parts, the logs that were read are the same to their ends. */
   readonly ruler: Ruler | null
+  /** The brokers that serve records from where their logs part, ascending. Empty: those logs are the same to their ends. */
+  readonly differing: readonly number[]
   /** Best first. */
   readonly candidates: readonly Candidate[]
   /** Why the first of them is the first; null: there is one at most. */
@@ -102,18 +116,23 @@ export interface ComparisonOptions {
   readonly brokers: readonly Broker[]
   /** The leader chosen by hand. */
   readonly choice?: number
+  readonly history?: PartitionHistory | undefined
 }
 
 /** One partition without a leader, every replica's log side by side. Pure. */
 export function comparePartition(
   evidence: PartitionEvidence,
   context: PlanningContext,
-  { brokers, choice }: ComparisonOptions,
+  { brokers, choice, history }: ComparisonOptions,
 ): Comparison {
   const { state } = evidence
   const ranking = rankReplicas(evidence, context)
-  const replicas = comparedReplicas(evidence, ranking, context, brokers)
-  const parting = partingOf(ranking.eligible)
+  const replicas = comparedReplicas(evidence, ranking, context, { brokers, history })
+  // A disk that ends below the live logs' start would hide where those part.
+  const start = Math.max(0, ...ranking.eligible.map(({ logStartOffset }) => logStartOffset))
+  const onDisks = diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > start ? log : []))
+  const drawn = [...ranking.eligible, ...onDisks]
+  const parting = partingOf(drawn)
   const candidates = ranking.eligible.map((log, index) => candidate(log, index === 0, evidence, ranking, context))
   const second = ranking.eligible[1]?.broker
   const lostBySecond = candidates[0]?.loss.perReplica.find(({ broker }) => broker === second)?.offsets ?? null
@@ -123,7 +142,8 @@ export function comparePartition(
     config: context.topicConfigs.get(state.topic) ?? null,
     replicas,
     parting,
-    ruler: parting === null ? null : rulerFrom(parting.at, replicas, ranking),
+    ruler: parting === null ? null : rulerFrom(parting.at, replicas, drawn),
+    differing: differingAmong(ranking.eligible),
     candidates,
     whyFirst: rankReason(ranking.eligible, state, context.strategy, lostBySecond),
     ifStarted: outcomesOfStarts(evidence, context),
@@ -133,13 +153,16 @@ export function comparePartition(
 }
 
 function comparedReplicas(
-  { state, replicas }: PartitionEvidence,
+  evidence: PartitionEvidence,
   ranking: Ranking,
   context: PlanningContext,
-  brokers: readonly Broker[],
+  { brokers, history }: ComparisonOptions,
 ): ComparedReplica[] {
+  const { state, replicas } = evidence
+  const [best] = ranking.eligible
+  const awaited = missingWithMore(evidence, ranking.replicas, best?.broker ?? null)
   const known = new Map(brokers.map((broker) => [broker.id, broker]))
-  const last = lastLeader(state)
+  const last = history?.lastLeader?.broker ?? lastLeader(state)
   const compared = ranking.replicas.map(({ broker, rank, reason }): ComparedReplica => {
     const read: ReplicaRead = replicas.find((replica) => replica.broker === broker) ?? {
       kind: 'notRead',
@@ -152,9 +175,11 @@ function comparedReplicas(
       elr: state.elr?.includes(broker) ?? null,
       lastKnownElr: state.lastKnownElr?.includes(broker) ?? null,
     }
-    const log = reportedLog(read) ?? null
+    const log = knownLog(read) ?? null
+    const onDisk = diskLog(read) ?? null
+    const isAwaited = awaited.includes(broker)
     const host = known.get(broker)
-    const hasRole = roles.isr || roles.elr === true || roles.lastKnownElr === true
+
     return {
       broker,
       host: host?.host ?? null,
@@ -166,40 +191,48 @@ function comparedReplicas(
       ledLast: last === broker,
       roles,
       log,
+      onDisk,
+      history: historyOn(broker, history) ?? null,
+      isAwaited,
       epoch: log?.lastWrittenEpoch ?? null,
       empty: log !== null && isEmptyLog(log),
-      versusBest: versusBest(rank, log, ranking.eligible[0], hasRole),
+      versusBest: versusBest({ rank, log, onDisk, isAwaited }, best),
     }
   })
   return compared.sort((a, b) => place(a) - place(b))
 }
 
 function versusBest(
-  rank: number | null,
-  log: ReplicaLog | null,
+  { rank, log, onDisk, isAwaited }: Pick<ComparedReplica, 'rank' | 'log' | 'onDisk' | 'isAwaited'>,
   best: ReplicaLog | undefined,
-  hasRole: boolean,
 ): VersusBest {
   if (rank === 1) return { kind: 'best' }
-  if (rank === null || log === null || best === undefined) return { kind: hasRole ? 'mayHaveMore' : 'unknown' }
+  const isComparable = rank !== null || onDisk?.isWhole === true
+  if (!isComparable || log === null || best === undefined) return { kind: isAwaited ? 'mayHaveMore' : 'unknown' }
   return { kind: 'offsets', difference: log.logEndOffset - best.logEndOffset }
 }
 
 /** Sorting is stable: within one place the assignment's order stays. */
-function place({ rank, ledLast, versusBest }: ComparedReplica): number {
+function place({ rank, ledLast, isAwaited }: ComparedReplica): number {
   if (rank !== null) return rank
-  if (versusBest.kind !== 'mayHaveMore') return Number.MAX_SAFE_INTEGER
+  if (!isAwaited) return Number.MAX_SAFE_INTEGER
   return ledLast ? -1 : 0
 }
 
-function rulerFrom(from: number, replicas: readonly ComparedReplica[], { eligible }: Ranking): Ruler | null {
-  const to = Math.max(...eligible.map(({ logEndOffset }) => logEndOffset))
+function rulerFrom(from: number, replicas: readonly ComparedReplica[], logs: readonly ReplicaLog[]): Ruler | null {
+  const to = Math.max(...logs.map(({ logEndOffset }) => logEndOffset))
   if (to <= from) return null
-  const rows = replicas.map(({ broker, rank, log }) => ({
+  const rows = replicas.map(({ broker, rank, log, onDisk }) => ({
     broker,
-    segments: rank === null || log === null ? null : epochSegments(log, from),
+    segments: log === null || (rank === null && onDisk === null) ? null : epochSegments(log, from),
   }))
   return { from, to, rows }
+}
+
+function differingAmong(logs: readonly ReplicaLog[]): number[] {
+  const parting = partingOf(logs)
+  if (parting === null || logs.every(({ logEndOffset }) => logEndOffset <= parting.at)) return []
+  return parting.compared.toSorted((a, b) => a - b)
 }
 
 function candidate(
@@ -210,14 +243,16 @@ function candidate(
   context: PlanningContext,
 ): Candidate {
   const { replicas } = evidence.state
-  const answered = answeredLogs(eligible, evidence)
+  const loss = lossIfElected(log, eligible, evidence)
   const choice: LeaderChoice = { designatedLeader: log.broker, by: 'hand' }
   return {
     broker: log.broker,
     by: first ? 'rank' : 'hand',
-    loss: lossIfElected(log, eligible, evidence),
+    loss,
     empty: isEmptyLog(log),
-    unread: replicas.filter((broker) => !answered.some((other) => other.broker === broker)),
+    unread: replicas.filter(
+      (broker) => broker !== log.broker && !loss.perReplica.some((other) => other.broker === broker),
+    ),
     decided: planPartition(evidence, context, choice),
   }
 }

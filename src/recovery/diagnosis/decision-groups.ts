@@ -1,9 +1,10 @@
-import { hasRole, partitionName } from '../../cluster/snapshot.js'
+import { partitionName } from '../../cluster/snapshot.js'
 import { isInternal } from '../../cluster/system-topics.js'
 import { addTo, countUp } from '../../lib/groups.js'
 import type { ShownLoss } from '../../text/wording.js'
 import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
 import type { StartFinding } from '../missing-brokers/start-advice.js'
+import { missingWithMore } from '../planning/better-missing.js'
 import { allInMark } from '../planning/loss-summary.js'
 import type { SkipCode } from '../planning/plan.js'
 import { isPlanned } from '../planning/plan-partition.js'
@@ -28,12 +29,12 @@ export interface DecisionGroup {
   readonly codes: readonly { readonly code: SkipCode; readonly count: number }[]
 }
 
-/** Replicas that were not read, and hold a role: each probably holds more. The planned partitions that have one are betterMissing. */
-export function betterMissingBrokers({ evidence, ranking }: DecidedPartition): number[] {
-  if (evidence === null) return []
-  return ranking
-    .filter(({ broker, eligible }) => !eligible && hasRole(broker, evidence.state))
-    .map(({ broker }) => broker)
+/** Replicas that cannot be elected and may hold more. The planned partitions that have one are betterMissing. */
+export function betterMissingBrokers(decided: DecidedPartition): number[] {
+  const { evidence, ranking } = decided
+  return evidence === null
+    ? []
+    : missingWithMore(evidence, ranking, isPlanned(decided) ? decided.designatedLeader : null)
 }
 
 /**

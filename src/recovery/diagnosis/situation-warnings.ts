@@ -4,8 +4,8 @@ import { brokerList } from '../../text/wording.js'
 import { type Alarm, alarmedBrokers } from '../missing-brokers/alarm.js'
 import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
 import type { Situation } from '../missing-brokers/situation.js'
+import { betterMissingWarning } from '../planning/better-missing.js'
 import type { PlannedPartition, RecoveryPlan, Warning } from '../planning/plan.js'
-import { betterMissingWarning } from '../planning/warnings.js'
 import { betterMissingBrokers } from './decision-groups.js'
 
 /** What the situation of the cluster adds to a plan's warnings. */
@@ -80,7 +80,7 @@ function notProbablyMore(
     warnings: planned.warnings.flatMap((warning): Warning[] =>
       warning.code === 'betterMissing'
         ? [
-            ...(better.length === 0 ? [] : [betterMissingWarning(better)]),
+            ...(better.length === 0 ? [] : [betterMissingWarning(better, planned.evidence, planned.designatedLeader)]),
             {
               code: 'seenEmpty',
               text: `${brokerList(empty)} ${empty.length === 1 ? 'is' : 'are'} not read now, and ${empty.length === 1 ? 'was' : 'were'} seen with an EMPTY log before`,

@@ -1,4 +1,5 @@
 import {
+  diskLog,
   type EpochCoverage,
   type PartitionEvidence,
   type ReplicaLog,
@@ -8,12 +9,8 @@ import {
 import { knownLeader, leaderText } from '../../cluster/snapshot.js'
 import type { RankedReplica, Warning } from '../planning/plan.js'
 
-/** One replica in `replicas --json` and in a plan's evidence. Offsets are numbers; null is unknown, `unknown` says why. */
-interface ReplicaJson {
-  readonly broker: number
-  readonly eligible: boolean
-  readonly reason: string | null
-  readonly rank: number | null
+/** A log. Every field is null where it was not read. */
+interface LogJson {
   readonly logStartOffset: number | null
   readonly logEndOffset: number | null
   readonly lastEpoch: number | null
@@ -23,12 +20,22 @@ interface ReplicaJson {
   readonly highWatermark: number | null
   readonly sizeBytes: number | null
   readonly logDir: string | null
+}
+
+/** One replica in `replicas --json` and in a plan's evidence. Offsets are numbers; null is unknown, `unknown` says why. */
+interface ReplicaJson extends LogJson {
+  readonly broker: number
+  readonly eligible: boolean
+  readonly reason: string | null
+  readonly rank: number | null
   readonly inIsr: boolean
   /** Null: the cluster reported no ELR of this partition. */
   readonly inElr: boolean | null
   readonly inLastKnownElr: boolean | null
   /** Null: it was read. A fenced broker's offsets may stand above anyway; they never count. */
   readonly notRead: { readonly cause: string; readonly reason: string } | null
+  /** Its log as it was read from its stopped broker's disk. `whole` false: it may have held more. Absent: not read there. */
+  readonly onDisk?: LogJson & { readonly whole: boolean }
   /** For each field above that is null: why. */
   readonly unknown: Readonly<Record<string, string>>
 }
@@ -82,11 +89,30 @@ function replicaToJson(
   { state }: PartitionEvidence,
 ): ReplicaJson {
   const log = reportedLog(replica)
+  const disk = diskLog(replica)
   return {
     broker: replica.broker,
     eligible: ranked?.eligible ?? false,
     reason: ranked?.reason ?? (replica.kind === 'notRead' ? replica.reason : null),
     rank: ranked?.rank ?? null,
+    ...logToJson(log),
+    inIsr: state.isr.includes(replica.broker),
+    inElr: state.elr?.includes(replica.broker) ?? null,
+    inLastKnownElr: state.lastKnownElr?.includes(replica.broker) ?? null,
+    notRead: replica.kind === 'notRead' ? { cause: replica.cause, reason: replica.reason } : null,
+    ...(disk === undefined ? {} : { onDisk: { ...logToJson(disk.log), whole: disk.isWhole } }),
+    unknown: {
+      ...(log === undefined ? { log: replica.kind === 'notRead' ? replica.reason : 'not read' } : unknownOf(log)),
+      ...(state.elr === null ? { inElr: 'the cluster reported no ELR of this partition' } : {}),
+      ...(state.lastKnownElr === null
+        ? { inLastKnownElr: 'the cluster reported no last known ELR of this partition' }
+        : {}),
+    },
+  }
+}
+
+function logToJson(log: ReplicaLog | undefined): LogJson {
+  return {
     logStartOffset: log?.logStartOffset ?? null,
     logEndOffset: log?.logEndOffset ?? null,
     lastEpoch: log?.lastWrittenEpoch.kind === 'epoch' ? log.lastWrittenEpoch.epoch : null,
@@ -95,17 +121,6 @@ function replicaToJson(
     highWatermark: log?.highWatermark ?? null,
     sizeBytes: log?.sizeBytes ?? null,
     logDir: log?.logDir ?? null,
-    inIsr: state.isr.includes(replica.broker),
-    inElr: state.elr?.includes(replica.broker) ?? null,
-    inLastKnownElr: state.lastKnownElr?.includes(replica.broker) ?? null,
-    notRead: replica.kind === 'notRead' ? { cause: replica.cause, reason: replica.reason } : null,
-    unknown: {
-      ...(log === undefined ? { log: replica.kind === 'notRead' ? replica.reason : 'not read' } : unknownOf(log)),
-      ...(state.elr === null ? { inElr: 'the cluster reported no ELR of this partition' } : {}),
-      ...(state.lastKnownElr === null
-        ? { inLastKnownElr: 'the cluster reported no last known ELR of this partition' }
-        : {}),
-    },
   }
 }
 

@@ -27,11 +27,7 @@ const brokers = z.array(id).transform((ids) => brokerLists.of(ids))
 const text = z.string().transform(sharedText)
 const when = z.iso.datetime()
 
-const replica = z.object({
-  broker: id,
-  eligible: z.boolean(),
-  reason: text.nullable(),
-  rank: z.int().min(1).nullable(),
+const logFields = z.object({
   logStartOffset: offset.nullable(),
   logEndOffset: offset.nullable(),
   lastEpoch: epoch.nullable(),
@@ -41,6 +37,15 @@ const replica = z.object({
   highWatermark: offset.nullable(),
   sizeBytes: z.int().min(0).nullable(),
   logDir: z.string().nullable(),
+})
+
+const replica = z.object({
+  broker: id,
+  eligible: z.boolean(),
+  reason: text.nullable(),
+  rank: z.int().min(1).nullable(),
+  ...logFields.shape,
+  onDisk: logFields.extend({ whole: z.boolean() }).exactOptional(),
   notRead: z
     .object({
       cause: z.enum([
@@ -291,10 +296,14 @@ function rankingFromJson({ replicas }: EvidenceInFile): RankedReplica[] {
 }
 
 function replicaFromJson(entry: z.output<typeof replica>): ReplicaRead {
-  const log = logFromJson(entry)
+  const { broker, onDisk } = entry
+  const log = logFromJson(broker, entry)
   if (entry.notRead === null && log !== null) return log
   const { cause, reason } = entry.notRead ?? { cause: 'error' as const, reason: 'the plan file has no log of it' }
-  return { kind: 'notRead', broker: entry.broker, cause, reason, ...(log === null ? {} : { shown: log }) }
+  const notRead = { kind: 'notRead', broker, cause, reason } as const
+  if (log !== null) return { ...notRead, shown: log }
+  const diskLog = onDisk === undefined ? null : logFromJson(broker, onDisk)
+  return diskLog === null ? notRead : { ...notRead, onDisk: { log: diskLog, isWhole: onDisk?.whole === true } }
 }
 
 /** As far as the history itself shows it. */
@@ -309,8 +318,8 @@ function coverageOf(
   return first[1] > logStartOffset ? 'partial' : 'whole'
 }
 
-function logFromJson(entry: z.output<typeof replica>): ReplicaLog | null {
-  const { broker, logStartOffset, logEndOffset, lastEpoch, epochs, highWatermark, sizeBytes, logDir } = entry
+function logFromJson(broker: number, entry: z.output<typeof logFields>): ReplicaLog | null {
+  const { logStartOffset, logEndOffset, lastEpoch, epochs, highWatermark, sizeBytes, logDir } = entry
   if (logStartOffset === null || logEndOffset === null || epochs === null) return null
   return {
     kind: 'read',

@@ -1,8 +1,9 @@
 import type { Capabilities } from '../../cluster/cluster.js'
-import { sameMembers } from '../../cluster/same-reads.js'
+import { sameEvidence, sameMembers } from '../../cluster/same-reads.js'
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
 import { errorText } from '../../text/error-text.js'
+import { type DiskLogs, NO_DISK_LOGS } from '../comparison/disk-logs.js'
 import { electionsBy, type MethodChoice } from '../planning/election-method.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import { renewContext } from './context.js'
@@ -18,6 +19,7 @@ export class LiveDecisions {
   #context: PlanningContext | null = null
   #capabilities: Capabilities | null = null
   #methodProblem: string | null = null
+  #diskLogs: DiskLogs = NO_DISK_LOGS
 
   /** Null: no snapshot was seen yet. */
   get context(): PlanningContext | null {
@@ -72,6 +74,18 @@ export class LiveDecisions {
     return true
   }
 
+  /** Partitions whose replicas have other logs on their disks than before are decided again. */
+  async seeDiskLogs(diskLogs: DiskLogs, tracked: readonly Tracked[], slices: Slices): Promise<void> {
+    const before = this.#diskLogs
+    if (diskLogs === before) return
+    this.#diskLogs = diskLogs
+    await planAgain(
+      tracked,
+      slices,
+      ({ evidence }) => evidence !== null && !sameEvidence(before(evidence), diskLogs(evidence)),
+    )
+  }
+
   /** Plans the partitions for which that is due. @returns whether any was decided */
   async decide(tracked: readonly Tracked[], choices: Choices, slices: Slices): Promise<boolean> {
     const elections = this.#elections(choices.method)
@@ -82,7 +96,7 @@ export class LiveDecisions {
       this.#context = { ...before, elections, strategy, accepted }
       await planAgain(tracked, slices)
     }
-    return planUnplanned(tracked, this.#context, slices)
+    return planUnplanned(tracked, this.#context, this.#diskLogs, slices)
   }
 
   /** Null: what the brokers offer was not read yet, or is not what was asked for by name. */

@@ -1,4 +1,5 @@
 import { eachInSlices, type Slices } from '../../lib/slices.js'
+import type { DiskLogs } from '../comparison/disk-logs.js'
 import { touchFinding } from '../missing-brokers/broker-alarms.js'
 import { startFindings } from '../missing-brokers/start-advice.js'
 import { planPartition } from '../planning/plan-partition.js'
@@ -9,6 +10,7 @@ import type { Tracked } from './tracked.js'
 export async function planUnplanned(
   tracked: readonly Tracked[],
   context: PlanningContext,
+  diskLogs: DiskLogs,
   slices: Slices,
 ): Promise<boolean> {
   let any = false
@@ -17,7 +19,7 @@ export async function planUnplanned(
     if (!one.unplanned || evidence === null) return
     any = true
     one.unplanned = false
-    one.entry = { ...one.entry, decided: planPartition(evidence, context) }
+    one.entry = { ...one.entry, decided: planPartition(diskLogs(evidence), context) }
     one.touch = touchFinding(evidence, context)
     one.starts = startFindings(evidence, context)
   })

@@ -1,5 +1,5 @@
-import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
-import { distinctOffsets, lossOf } from '../planning/loss.js'
+import { diskLog, knownLog, type PartitionEvidence, type ReplicaLog } from '../../cluster/replica-log.js'
+import { diskLogsOf, distinctOffsets, lossOf, lossUnder } from '../planning/loss.js'
 import type { PlanningContext } from '../planning/planning-context.js'
 import { rankReplicas } from '../planning/rank.js'
 import { effectOfReturn, isHarmful, type LeaderEffect, passedOver, type StopKind } from './return-effect.js'
@@ -80,7 +80,8 @@ function lossOfStart(
   if (effect.kind === 'unknown') return { kind: 'unknown' }
   if (effect.kind !== 'leads') return { kind: 'nothing' }
   const open = state.replicas.some((id) => id !== effect.broker && !others.some(({ broker }) => broker === id))
-  const log = reportedLog(replicas.find(({ broker }) => broker === effect.broker))
+  const leader = replicas.find(({ broker }) => broker === effect.broker)
+  const log = knownLog(leader)
   if (emptied) {
     const nothing = { logStartOffset: 0, logEndOffset: 0, epochs: [] }
     const atLeast = distinctOffsets(others.flatMap((log) => lossOf(nothing, log).ranges))
@@ -90,13 +91,9 @@ function lossOfStart(
     return { kind: mayHold ? 'all' : 'offsets', atLeast, open: mayHold }
   }
   if (log === undefined) return { kind: 'unknown' }
-  const losses = others.map((follower) => lossOf(log, follower))
-  const compared = losses.every(({ offsets }) => offsets !== null)
-  return {
-    kind: 'offsets',
-    atLeast: distinctOffsets(losses.flatMap(({ ranges }) => ranges)),
-    open: open || !compared,
-  }
+  const disks = diskLogsOf({ replicas }).filter((disk) => disk.log !== log)
+  const { known, atLeast } = lossUnder(log, others, state.replicas, disks)
+  return { kind: 'offsets', atLeast, open: known === null || diskLog(leader)?.isWhole === false }
 }
 
 function textOf({ broker, disk, effect, harmful, wiped, overruled, followers }: Omit<StartOutcome, 'text'>): string {

@@ -12,7 +12,7 @@ import {
 } from '../../cluster/snapshot.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import type { RecoveryReport } from '../apply/outcome.js'
-import { lossOf } from '../planning/loss.js'
+import { lossOf, lossOnDisk } from '../planning/loss.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { isEmptyLog } from '../planning/rank.js'
 import { type SeenPartition, seenPartition } from './seen-partition.js'
@@ -39,6 +39,7 @@ export interface UnreadDisk {
 /**
  * The disks that electing these leaves unread, by broker. Without replicas that cannot hold more: those that were seen empty, those that a fenced broker
  * reported and the elected log has whole, and those without a role where the elected replica is in ISR or ELR and has all that was committed.
+ * A log that was read from its disk counts by what it holds.
  */
 export function disksLeftUnread(
   partitions: readonly PlannedPartition[],
@@ -48,7 +49,8 @@ export function disksLeftUnread(
   const byBroker = new Map<number, UnreadPartition[]>()
   for (const { evidence, designatedLeader } of partitions) {
     const { state, replicas } = evidence
-    const unsure = replicas.every((log) => log.kind !== 'read' || isEmptyLog(log))
+    const logs = replicas.flatMap((replica) => (replica.kind === 'read' ? replica : (replica.onDisk?.log ?? [])))
+    const unsure = logs.every(isEmptyLog)
     const unread = { ...seenPartition(state), electedLeader: designatedLeader }
     for (const broker of mayHoldMore(evidence, designatedLeader)) {
       if (hasNothing(broker, state)) continue
@@ -63,8 +65,11 @@ function mayHoldMore({ state, replicas }: PartitionEvidence, leader: number): nu
   const hasCommitted = state.isr.includes(leader) || state.elr?.includes(leader) === true
   return replicas.flatMap((replica) => {
     if (replica.kind === 'read' || replica.broker === leader) return []
+    const { shown, onDisk } = replica
+    const lostOnDisk = onDisk !== undefined && elected?.kind === 'read' ? lossOnDisk(elected, onDisk) : null
+    if (lostOnDisk?.offsets === 0) return []
+    if (lostOnDisk !== null && lostOnDisk.ranges.length > 0) return replica.broker
     if (hasCommitted && !hasRole(replica.broker, state)) return []
-    const { shown } = replica
     const isCovered = shown !== undefined && elected?.kind === 'read' && lossOf(elected, shown).offsets === 0
     return isCovered ? [] : replica.broker
   })

@@ -1,7 +1,7 @@
-import { reportedLog } from '../../cluster/replica-log.js'
+import { mayHoldUnseen } from '../../cluster/replica-log.js'
 import { partitionName } from '../../cluster/snapshot.js'
 import { brokerList, count, type ShownLoss } from '../../text/wording.js'
-import { emptiedLastLeader } from './loss.js'
+import { diskLogsOf, emptiedLastLeader } from './loss.js'
 import type { Loss, PlannedPartition } from './plan.js'
 
 const NAMED_PARTITIONS = 5
@@ -27,7 +27,10 @@ export function summedLoss(partitions: readonly PlannedPartition[]): ShownLoss {
 export function totalLossLines(partitions: readonly PlannedPartition[]): string[] {
   const lost = partitions.filter(({ loss }) => loss.all)
   if (lost.length === 0) return []
-  const holders = unseenHolders(lost)
+  const onDisk = lost.flatMap(({ evidence }) =>
+    diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > 0 ? log.broker : [])),
+  )
+  const holders = [...new Set([...unseenHolders(lost), ...onDisk])].sort((a, b) => a - b)
   const keep =
     holders.length === 0 ? '' : ` Keep the original disks of ${brokerList(holders)}: they may hold the only copy.`
   return [`ALL records of ${namesOf(lost)} are lost: the new leader's log is EMPTY.${keep}`]
@@ -53,7 +56,7 @@ function namesOf(partitions: readonly PlannedPartition[]): string {
 function unseenHolders(partitions: readonly PlannedPartition[]): number[] {
   const brokers = partitions.flatMap(({ evidence }) =>
     evidence.replicas
-      .filter((replica) => reportedLog(replica) === undefined || replica.broker === emptiedLastLeader(evidence))
+      .filter((replica) => mayHoldUnseen(replica) || replica.broker === emptiedLastLeader(evidence))
       .map(({ broker }) => broker),
   )
   return [...new Set(brokers)].sort((a, b) => a - b)

@@ -1,4 +1,11 @@
-import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
+import {
+  diskLog,
+  knownLog,
+  type LogOnDisk,
+  type PartitionEvidence,
+  type ReplicaLog,
+  reportedLog,
+} from '../../cluster/replica-log.js'
 import { lastLeader } from '../../cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { brokerList, unreadText } from '../../text/wording.js'
@@ -35,6 +42,36 @@ export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly
   if (ranges.length === 0) return withoutRanges(broker, keepsUnknown ? null : 0)
   if (keepsUnknown) return { broker, offsets: null, ranges }
   return { broker, offsets: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0), ranges }
+}
+
+/**
+ * What a stopped broker's disk loses when `leader` leads. Offsets below the leader's log start do not count: retention
+ * went on while the disk stood still.
+ */
+export function lossOnDisk(leader: EpochHistory, { log, isWhole }: LogOnDisk): ReplicaLoss {
+  const loss = lossOf(leader, retained(log, leader))
+  return isWhole ? loss : { ...loss, offsets: null }
+}
+
+/** The log without what lies below the leader's log start. */
+export function retained(log: ReplicaLog, leader: EpochHistory): ReplicaLog {
+  if (log.logStartOffset >= leader.logStartOffset) return log
+  return { ...log, logStartOffset: Math.min(leader.logStartOffset, log.logEndOffset) }
+}
+
+/** The logs that were read from the disks of unavailable replicas. */
+export function diskLogsOf({ replicas }: Pick<PartitionEvidence, 'replicas'>): LogOnDisk[] {
+  return replicas.flatMap((replica) => diskLog(replica) ?? [])
+}
+
+/** The log on this broker's disk. Undefined: the broker reported its log, or its disk was not read. */
+export function diskLogOn(broker: number, { replicas }: Pick<PartitionEvidence, 'replicas'>): LogOnDisk | undefined {
+  return diskLog(replicas.find((replica) => replica.broker === broker))
+}
+
+/** "broker 3", or "disk of broker 3" where its log was read there. */
+export function holderText(broker: number, evidence: Pick<PartitionEvidence, 'replicas'>): string {
+  return `${diskLogOn(broker, evidence) === undefined ? '' : 'disk of '}broker ${broker}`
 }
 
 const losses = new SharedParts<ReplicaLoss>()
@@ -76,11 +113,18 @@ export function distinctOffsets(ranges: readonly LostRange[]): number {
  * What is lost when `leader` leads, over all other logs that were read. `assignment`: all replicas; the loss is known only
  * if each of them was read.
  */
-export function lossUnder(leader: ReplicaLog, read: readonly ReplicaLog[], assignment: readonly number[]): Loss {
+export function lossUnder(
+  leader: ReplicaLog,
+  read: readonly ReplicaLog[],
+  assignment: readonly number[],
+  disks: readonly LogOnDisk[] = [],
+): Loss {
   const others = read.filter(({ broker }) => broker !== leader.broker)
-  const perReplica = others.map((log) => lossOf(leader, log))
+  const perReplica = others.map((log) => lossOf(leader, log)).concat(disks.map((disk) => lossOnDisk(leader, disk)))
   const atLeast = distinctOffsets(perReplica.flatMap(({ ranges }) => ranges))
-  const allRead = assignment.every((broker) => broker === leader.broker || others.some((log) => log.broker === broker))
+  const allRead = assignment.every(
+    (broker) => broker === leader.broker || perReplica.some((loss) => loss.broker === broker),
+  )
   const allKnown = perReplica.every(({ offsets }) => offsets !== null)
   return { known: allRead && allKnown ? atLeast : null, atLeast, perReplica }
 }
@@ -90,7 +134,7 @@ export function lossUnder(leader: ReplicaLog, read: readonly ReplicaLog[], assig
  * record: its old disk may have held the only copy.
  */
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
-  const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas)
+  const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas, diskLogsOf(evidence))
   return markTotalLoss(emptiedLastLeader(evidence) === null ? loss : { ...loss, known: null }, leader)
 }
 
@@ -130,14 +174,21 @@ export function answeredLogs(
   return [...eligible, ...fenced]
 }
 
+/** Why a log on a disk gives only a lower bound, one clause. */
+export const NOT_WHOLE = 'the log on disk is damaged or was emptied'
+
 /** What the `?` stands for in the losses of partitions that are not `known`, one clause. */
 export function unknownLossText(evidences: readonly PartitionEvidence[]): string {
   const unread = evidences.flatMap(({ replicas }) =>
-    replicas.filter((replica) => reportedLog(replica) === undefined).map(({ broker }) => broker),
+    replicas.filter((replica) => knownLog(replica) === undefined).map(({ broker }) => broker),
   )
+  const damaged = evidences.flatMap(diskLogsOf).flatMap(({ log, isWhole }) => (isWhole ? [] : log.broker))
   const emptied = [...new Set(evidences.flatMap((evidence) => emptiedLastLeader(evidence) ?? []))].sort((a, b) => a - b)
   const parts = [
     ...(unread.length === 0 ? [] : [unreadText(unread)]),
+    ...(damaged.length === 0
+      ? []
+      : [`? is what ${brokerList([...new Set(damaged)].sort((a, b) => a - b))} may have held: ${NOT_WHOLE}`]),
     ...(emptied.length === 0 ? [] : [`? is what ${brokerList(emptied)} held before its log was emptied`]),
   ]
   return parts.length === 0 ? '? is what cannot be compared: records without epochs' : parts.join('; ')

@@ -1,5 +1,6 @@
 import type { PartitionEvidence, ReplicaLog, ReplicaNotRead } from '../../cluster/replica-log.js'
 import { brokerList, count } from '../../text/wording.js'
+import { diskLogsOf } from './loss.js'
 import type { AcceptableCode, Loss } from './plan.js'
 import type { PlanningContext } from './planning-context.js'
 import { acceptableAsLeader } from './predicted-winner.js'
@@ -30,12 +31,14 @@ export function doubtsAbout(
 
 function emptyDoubt(
   chosen: ReplicaLog,
-  { state }: PartitionEvidence,
+  { state, replicas }: PartitionEvidence,
   { eligible }: Ranking,
   { emptyBrokers }: Pick<PlanningContext, 'emptyBrokers'>,
 ): Doubt[] {
   if (!isEmptyLog(chosen)) return []
-  const allEmpty = eligible.length === state.replicas.length && eligible.every(isEmptyLog)
+  const onDisks = diskLogsOf({ replicas }).flatMap(({ log, isWhole }) => (isWhole || !isEmptyLog(log) ? log : []))
+  const logs = [...eligible, ...onDisks]
+  const allEmpty = logs.length === state.replicas.length && logs.every(isEmptyLog)
   const unmounted = eligible.flatMap(({ broker }) => (emptyBrokers.has(broker) ? [broker] : []))
   if (allEmpty && unmounted.length > 0) {
     const has = unmounted.length === 1 ? 'has' : 'have'
@@ -47,8 +50,8 @@ function emptyDoubt(
     ]
   }
   if (allEmpty) return []
-  const records = eligible.filter((log) => !isEmptyLog(log)).map(({ broker }) => broker)
-  const unread = state.replicas.filter((id) => !eligible.some(({ broker }) => broker === id))
+  const records = logs.filter((log) => !isEmptyLog(log)).map(({ broker }) => broker)
+  const unread = state.replicas.filter((id) => !logs.some(({ broker }) => broker === id))
   const danger =
     records.length > 0
       ? `${brokerList(records)} would lose all`

@@ -10,7 +10,7 @@ import {
 } from '../../cluster/snapshot.js'
 import { brokerLists } from '../../lib/shared-lists.js'
 import { electionRoute } from './election-order.js'
-import { answeredLogs, committedLossAtLeast, lossIfElected } from './loss.js'
+import { answeredLogs, committedLossAtLeast, diskLogsOf, lossIfElected, retained } from './loss.js'
 import { doubtsAbout } from './needs-decision.js'
 import { nextWithoutCandidate, whyNoCandidate } from './no-candidate.js'
 import { obstacleTo } from './obstacle.js'
@@ -87,7 +87,8 @@ export function planPartition(
     return skip(standing.code, standing.reason, { next })
   }
 
-  const committedAtLeast = committedLossAtLeast(candidate, answered)
+  const onDisks = diskLogsOf(evidence).map(({ log }) => retained(log, candidate))
+  const committedAtLeast = committedLossAtLeast(candidate, answered.concat(onDisks))
   return {
     topic: state.topic,
     topicId: state.topicId,

@@ -2,8 +2,9 @@ import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js
 import { partitionName } from '../../cluster/snapshot.js'
 import { internalLossWarning, isInternal, systemTopic } from '../../cluster/system-topics.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
+import { betterMissingWarning, missingWithMore } from './better-missing.js'
 import type { ElectionRoute } from './election-order.js'
-import { distinctOffsets } from './loss.js'
+import { diskLogOn, distinctOffsets, holderText, NOT_WHOLE } from './loss.js'
 import type { Doubt } from './needs-decision.js'
 import type { AcceptableCode, Loss, PlannedPartition, Warning } from './plan.js'
 import type { PlanningContext } from './planning-context.js'
@@ -56,20 +57,9 @@ export function warningsOf(planned: Planned, context: PlanningContext): readonly
 
 const shared = new SharedParts<Warning>()
 
-function betterMissing({ evidence, ranking }: Planned): Warning[] {
-  const { isr, elr, lastKnownElr, replicas } = evidence.state
-  const roles = [...isr, ...(elr ?? []), ...(lastKnownElr ?? [])]
-  const missing = replicas.filter((id) => roles.includes(id) && !ranking.eligible.some(({ broker }) => broker === id))
-  return missing.length === 0 ? [] : [betterMissingWarning(missing)]
-}
-
-/** These are down, fenced or without their log directory, and stand in ISR, ELR or last known ELR. */
-export function betterMissingWarning(missing: readonly number[]): Warning {
-  const verb = missing.length === 1 ? 'probably holds' : 'probably hold'
-  return {
-    code: 'betterMissing',
-    text: `${brokerList(missing)} cannot be elected now and ${verb} more: in ISR, ELR or last known ELR`,
-  }
+function betterMissing({ chosen, evidence, ranking }: Planned): Warning[] {
+  const missing = missingWithMore(evidence, ranking.replicas, chosen.broker)
+  return missing.length === 0 ? [] : [betterMissingWarning(missing, evidence, chosen.broker)]
 }
 
 /** Only where re-ordering is ruled out: else the chosen one stands first. */
@@ -85,17 +75,22 @@ function committedLoss({ committedAtLeast }: Planned): Warning[] {
   return [{ code: 'committedLoss', text: `committed data is lost: at least ${offsetsText(committedAtLeast)}` }]
 }
 
-function lossWarning({ loss }: Planned): Warning[] {
-  const unknown = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
+function lossWarning({ loss, evidence }: Planned): Warning[] {
+  const uncounted = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
+  const damaged = uncounted.filter((broker) => diskLogOn(broker, evidence)?.isWhole === false)
+  const unknown = uncounted.filter((broker) => !damaged.includes(broker))
   const parts: string[] = []
   if (loss.atLeast > 0) {
     const losers = loss.perReplica.filter(({ ranges }) => ranges.length > 0)
-    const each = losers.map(({ broker, ranges }) => `broker ${broker}: ${count(distinctOffsets(ranges))}`)
+    const each = losers.map(
+      ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
+    )
     parts.push(`at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} lost (${each.join(', ')})`)
   }
   if (unknown.length > 0) {
     parts.push(`what ${brokerList(unknown)} would lose is unknown: records without leader epochs cannot be compared`)
   }
+  if (damaged.length > 0) parts.push(`${brokerList(damaged)} may lose more: ${NOT_WHOLE}`)
   return parts.length === 0 ? [] : [{ code: 'loss', text: parts.join('; ') }]
 }
 

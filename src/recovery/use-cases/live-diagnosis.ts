@@ -4,6 +4,7 @@ import type { ClusterSnapshot, TopicPartition } from '../../cluster/snapshot.js'
 import type { Watcher } from '../../cluster/watcher.js'
 import type { Clock } from '../../lib/clock.js'
 import { type Slices, sharedSlices } from '../../lib/slices.js'
+import { type DiskLogs, NO_DISK_LOGS } from '../comparison/disk-logs.js'
 import type { Diagnosis, DiagnosisChanges } from '../diagnosis/diagnosis.js'
 import type { Assembled } from '../live/assemble.js'
 import { LiveAssembly } from '../live/assembly.js'
@@ -57,6 +58,8 @@ export interface LiveDiagnosis {
   settled(): Promise<SettledRead | null>
   /** Another writer has changed what is remembered: the alarms are worked out again. */
   reconsider(): void
+  /** Takes up what the incident record now holds of stopped brokers' disks. */
+  seeDiskLogs(diskLogs: DiskLogs): void
   /** An operator knows of the wiped partitions: they are no alarm any more. Rejects where that cannot be kept. */
   acknowledgeWiped(): Promise<void>
   stop(): void
@@ -100,6 +103,7 @@ class RunningDiagnosis implements LiveDiagnosis {
   readonly #assembly: LiveAssembly
   /** An election of this program has ended. */
   #decideAnew = false
+  #diskLogs: DiskLogs = NO_DISK_LOGS
 
   #confirmedAt: Date | null = null
   #logProblems: readonly string[] = []
@@ -143,6 +147,12 @@ class RunningDiagnosis implements LiveDiagnosis {
 
   reconsider(): void {
     this.#decideAnew = true
+    void this.#update()
+  }
+
+  seeDiskLogs(diskLogs: DiskLogs): void {
+    if (diskLogs === this.#diskLogs) return
+    this.#diskLogs = diskLogs
     void this.#update()
   }
 
@@ -223,6 +233,7 @@ class RunningDiagnosis implements LiveDiagnosis {
     if (this.#led.takeArrived()) changed = true
     const arrived = this.#schedule.take()
     if (arrived !== null && (await this.#takeUp(arrived, slices))) changed = true
+    await this.#decisions.seeDiskLogs(this.#diskLogs, this.#tracked, slices)
     if (await this.#decisions.decide(this.#tracked, this.#choices, slices)) changed = true
     const { context } = this.#decisions
     if (snapshot === null || context === null || this.#stopped) return this.#tell(notices, false)

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import type { Capabilities, Cluster, LogReadProgress } from '../../cluster/cluster.js'
 import type { PartitionEvidence } from '../../cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName } from '../../cluster/snapshot.js'
+import { type DiskLogs, NO_DISK_LOGS } from '../comparison/disk-logs.js'
 import { withSituation } from '../diagnosis/situation-warnings.js'
 import { allEmptyBrokers } from '../missing-brokers/all-empty.js'
 import type { SeenEmptyStorage } from '../missing-brokers/remembered.js'
@@ -29,10 +30,19 @@ export interface PlanningOptions {
   readonly readLed?: boolean
   /** Read the log directories, too: the steps can then use the plan's snapshot. */
   readonly logDirs?: boolean
-  /** A cluster's logs as they were at some earlier time: they save round trips. */
-  readonly earlierLogs?: (clusterId: string) => Promise<readonly PartitionEvidence[]>
+  /** Left out: the plan rests on what brokers report now. */
+  readonly recorded?: (snapshot: ClusterSnapshot) => Promise<RecordedLogs>
   readonly onProgress?: (progress: LogReadProgress) => void
 }
+
+/** What the incident record adds to a reading. */
+export interface RecordedLogs {
+  /** Logs as they were at some earlier time: they save round trips. */
+  readonly expected: readonly PartitionEvidence[]
+  readonly diskLogs: DiskLogs
+}
+
+export const NOTHING_RECORDED: RecordedLogs = { expected: [], diskLogs: NO_DISK_LOGS }
 
 /** A plan with what it was made from. */
 export interface Planned {
@@ -79,7 +89,7 @@ export async function planPartitions(
   const elections = electionsBy(options.method, capabilities)
   const selected = new Set(toRead.map(partitionName))
   const others = toReadForSituation(snapshot).filter((state) => !selected.has(partitionName(state)))
-  const expected = (await options.earlierLogs?.(snapshot.clusterId)) ?? []
+  const { expected, diskLogs } = (await options.recorded?.(snapshot)) ?? NOTHING_RECORDED
   const asked =
     toRead.length + others.length === 0
       ? Promise.resolve([new Set<string>(), []] as const)
@@ -113,7 +123,7 @@ export async function planPartitions(
   }
   const plan = makePlan({
     clusterId: snapshot.clusterId,
-    evidences: evidences.filter(({ state }) => selected.has(partitionName(state))),
+    evidences: evidences.filter(({ state }) => selected.has(partitionName(state))).map(diskLogs),
     skippedAlready: [
       ...missing,
       ...led.flatMap((one) =>

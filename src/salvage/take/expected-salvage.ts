@@ -1,12 +1,13 @@
 import { distinctOffsets } from '../../recovery/planning/loss.js'
 import type { PlannedPartition } from '../../recovery/planning/plan.js'
+import { offsetsOnlyOnDisks, servedLosses } from '../../recovery/planning/served-loss.js'
 import { estimatedBytes } from './estimated-bytes.js'
 import { PartitionSalvage } from './partition-salvage.js'
 import { wantedLogs } from './wanted-logs.js'
 
 /** What a salvage of these partitions will hold, as far as it is known before. */
 export interface ExpectedSalvage {
-  /** Offsets that are cut; each counted once, however many replicas hold it. */
+  /** Offsets that running brokers lose; each counted once, however many replicas hold it. */
   readonly offsets: number
   /** Replicas that are cut, ascending. */
   readonly brokers: readonly number[]
@@ -31,14 +32,14 @@ export type ReadingDangers = ReadonlyMap<number, string>
 const NO_DANGERS: ReadingDangers = new Map()
 const READABLE: ReadonlySet<number> = new Set()
 
-/** Whether electing these cuts something that can be saved, or may. What only unread replicas hold cannot be. */
+/** Whether electing these cuts something that can be saved, or may. What only unavailable replicas hold cannot be. */
 export function cutsRecords(partitions: readonly PlannedPartition[]): boolean {
-  return partitions.some(({ loss }) => loss.perReplica.some(({ offsets }) => offsets !== 0))
+  return partitions.some((planned) => servedLosses(planned).some(({ offsets }) => offsets !== 0))
 }
 
 /** Brokers that hold what electing these cuts, ascending: a salvage may read each of them. */
 export function cutBrokers(partitions: readonly PlannedPartition[]): number[] {
-  const cut = partitions.flatMap(({ loss }) => loss.perReplica.filter(({ ranges }) => ranges.length > 0))
+  const cut = partitions.flatMap((planned) => servedLosses(planned).filter(({ ranges }) => ranges.length > 0))
   return [...new Set(cut.map(({ broker }) => broker))].sort((a, b) => a - b)
 }
 
@@ -52,7 +53,7 @@ export function expectedSalvage(
     return salvage
   })
   return {
-    offsets: partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0),
+    offsets: partitions.reduce((sum, planned) => sum + planned.loss.atLeast - offsetsOnlyOnDisks(planned), 0),
     brokers: cutBrokers(partitions),
     bytes: estimatedBytes(salvages),
     notSaved: dangers.size === 0 ? null : notSavedOf(salvages, dangers),
@@ -63,8 +64,8 @@ export function expectedSalvage(
 function notSavedOf(salvages: readonly PartitionSalvage[], dangers: ReadingDangers): NotSaved | null {
   let offsets = 0
   const holders = new Set<number>()
-  for (const { planned, wanted } of salvages) {
-    const missing = wantedLogs(planned.loss.perReplica, wanted, READABLE, planned.partition)
+  for (const { planned, served, wanted } of salvages) {
+    const missing = wantedLogs(served, wanted, READABLE, planned.partition)
     offsets += distinctOffsets(missing.flatMap(({ ranges }) => ranges))
     for (const { broker } of missing) holders.add(broker)
   }

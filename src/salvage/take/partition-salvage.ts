@@ -1,9 +1,10 @@
-import { reportedLog } from '../../cluster/replica-log.js'
+import { mayHoldUnseen } from '../../cluster/replica-log.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import { distinctOffsets } from '../../recovery/planning/loss.js'
 import { allMark } from '../../recovery/planning/loss-summary.js'
-import type { PlannedPartition } from '../../recovery/planning/plan.js'
+import type { PlannedPartition, ReplicaLoss } from '../../recovery/planning/plan.js'
 import { ascendingPart, withoutRanges } from '../../recovery/planning/ranges.js'
+import { onlyOnDisks, servedLosses } from '../../recovery/planning/served-loss.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
 import type { SalvagedPartition } from '../events.js'
 import { type MissingRecords, NOT_READ_YET, type SalvagedFile } from '../manifest.js'
@@ -27,17 +28,21 @@ export class PartitionSalvage {
   /** Replicas that are not read, each with the reason. */
   private readonly leftOut = new Map<number, string>()
   private stopped: string | null = null
+  /** What a take can read. The rest of the loss lies on the disks of stopped brokers. */
+  readonly served: readonly ReplicaLoss[]
 
   constructor(
     readonly planned: PartitionLoss,
     private readonly kept: readonly SavedRecords[],
-  ) {}
+  ) {
+    this.served = servedLosses(planned)
+  }
 
   /** What is to be read now: a replica that has failed in this take is not asked again, but another that holds the same. */
   get wanted(): readonly WantedLog[] {
     if (this.contradiction !== null) return []
     const failed = this.logs.filter(({ hasFailed }) => hasFailed).map(({ wanted }) => wanted.broker)
-    const untried = this.planned.loss.perReplica.map((replica) => {
+    const untried = this.served.map((replica) => {
       const tried = this.logs.flatMap(({ wanted }) => (wanted.broker === replica.broker ? wanted.ranges : []))
       return { ...replica, ranges: withoutRanges(replica.ranges, tried) }
     })
@@ -96,16 +101,18 @@ export class PartitionSalvage {
     const { topic, partition, loss, evidence } = this.planned
     const { missingRanges: missing, saved } = this
     const lost = distinctOffsets(loss.perReplica.flatMap(({ ranges }) => ranges))
+    const onDisks = onlyOnDisks(this.planned).map(({ broker }) => broker)
     const notSaved = distinctOffsets(missing.flatMap(({ ranges }) => ranges))
     return {
       topic,
       partition,
       lost,
       ...allMark(loss),
-      saved: lost - notSaved,
+      saved: distinctOffsets(this.served.flatMap(({ ranges }) => ranges)) - notSaved,
       ...saved.reduce(sumOf, NO_RECORDS),
       bytes: saved.reduce((sum, { bytes }) => sum + bytes, 0),
-      notRead: evidence.replicas.filter((replica) => reportedLog(replica) === undefined).map(({ broker }) => broker),
+      notRead: evidence.replicas.filter(mayHoldUnseen).map(({ broker }) => broker),
+      ...(onDisks.length === 0 ? {} : { onDisks }),
       incomplete: this.incomplete(missing, notSaved),
     }
   }
@@ -125,19 +132,19 @@ export class PartitionSalvage {
     return faults
   }
 
-  private notSaved(unreadable: ReadonlySet<number>, perReplica = this.planned.loss.perReplica): readonly WantedLog[] {
+  private notSaved(unreadable: ReadonlySet<number>, perReplica = this.served): readonly WantedLog[] {
     const held = [...this.kept, ...this.logs.map(({ wanted, saved }) => ({ broker: wanted.broker, ranges: saved }))]
     return wantedLogs(perReplica, held, unreadable, this.planned.partition)
   }
 
   private incomplete(missing: readonly MissingRecords[], offsets: number): string | null {
     const [first] = missing
-    const unknown = this.planned.loss.perReplica.filter((replica) => replica.offsets === null)
+    const unknown = this.served.filter((replica) => replica.offsets === null)
     const parts = [
       ...(first === undefined
         ? []
         : [
-            `${offsetsText(offsets)} of ${count(distinctOffsets(this.planned.loss.perReplica.flatMap(({ ranges }) => ranges)))} not saved: ${[...new Set(missing.map(({ reason }) => reason))].join('; ')}`,
+            `${offsetsText(offsets)} of ${count(distinctOffsets(this.served.flatMap(({ ranges }) => ranges)))} not saved: ${[...new Set(missing.map(({ reason }) => reason))].join('; ')}`,
           ]),
       ...(this.planned.unknownEnds ?? []).map(({ reason }) => reason),
       ...(unknown.length === 0

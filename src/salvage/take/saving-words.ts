@@ -1,5 +1,6 @@
 import { freeName } from '../../folders/free-name.js'
 import type { PlannedPartition } from '../../recovery/planning/plan.js'
+import { offsetsOnlyOnDisks, onlyOnDisks } from '../../recovery/planning/served-loss.js'
 import { brokerList, capitalized, count, offsetsText } from '../../text/wording.js'
 import { cutsRecords, type ExpectedSalvage } from './expected-salvage.js'
 
@@ -38,6 +39,21 @@ export function notReadTexts(
     ...reasons.map((reason) => `${capitalized(reason)}.`),
     `${capitalized(brokerList(brokers))} will not be read, unless ${howToRead(brokers)}. That may take further log directories offline.`,
   ]
+}
+
+/** Says what electing these cuts and no salvage from brokers can hold, in one line. Empty: there is no such record. */
+export function onlyOnDisksLines(partitions: readonly PlannedPartition[]): string[] {
+  const brokers = partitions.flatMap((planned) => onlyOnDisks(planned).map(({ broker }) => broker))
+  if (brokers.length === 0) return []
+  const offsets = partitions.reduce((sum, planned) => sum + offsetsOnlyOnDisks(planned), 0)
+  return [`${offsetsText(offsets)} that will be cut ${offsets === 1 ? 'is' : 'are'} ${onlyOnDisksText(brokers)}`]
+}
+
+/** "only on the disk of broker 1, and NOT saved here. Keep the disk, and follow the recovery steps." */
+export function onlyOnDisksText(brokers: readonly number[]): string {
+  const ids = [...new Set(brokers)].sort((a, b) => a - b)
+  const disks = ids.length === 1 ? 'disk' : 'disks'
+  return `only on the ${disks} of ${brokerList(ids)}, and NOT saved here. Keep the ${disks}, and follow the recovery steps.`
 }
 
 /** The option that makes `elect` save first what these lose; none where nothing is cut. `given`: the folder that was named already. */

@@ -17,9 +17,9 @@ import type { ConsoleData } from '../../model/console-data.js'
 import { choiceText, sinceText } from '../listing/partition-cells.js'
 import { partitionNotes } from '../listing/partition-notes.js'
 import { recordTimeText } from '../listing/record-times.js'
-
 import type { Compared } from './compared.js'
 import { ledLines } from './led-lines.js'
+import { pastLines } from './past-lines.js'
 import { rulerLines } from './ruler-lines.js'
 import { whatIfLines } from './what-if-lines.js'
 
@@ -103,6 +103,7 @@ function comparisonLines(
     ...old,
     ...rule,
     ...replicaTable(comparison, cursor, width, look, emptied),
+    ...pastLines(comparison, width),
     ...emptied.flatMap(({ broker, seenAt }) =>
       sentenceLines(
         `Broker ${broker} was up with an EMPTY log of this partition at ${clockText(seenAt)}. Elect a leader before broker ${broker} starts.`,
@@ -185,7 +186,7 @@ function replicaTable(
     ...replicas.map((replica, index): Line => {
       const cell = cells[index]
       const here = replica.broker === cursor
-      const mayHaveMore = replica.versusBest.kind === 'mayHaveMore'
+
       const unread = replica.rank === null
       const line: Span[] = [
         ` ${here ? look.glyphs.cursor : ' '} `,
@@ -199,7 +200,7 @@ function replicaTable(
             cell?.epoch ?? '',
             cell?.start ?? '',
             span(cell?.end === 'not read' ? 'unknown' : 'plain', cell?.end ?? ''),
-            span(mayHaveMore ? 'warning' : 'plain', cell?.versus ?? ''),
+            span(replica.isAwaited ? 'warning' : 'plain', cell?.versus ?? ''),
           ],
           ellipsis,
         ),
@@ -210,11 +211,11 @@ function replicaTable(
 }
 
 /** "up, rank 1"; "DOWN, LED LAST"; never by colour alone. Shorter where there is little room: what is ranked is up. */
-function stateText({ brokerState, read, rank, empty, ledLast }: ComparedReplica, narrow: boolean): string {
+function stateText({ brokerState, read, rank, empty, ledLast, onDisk }: ComparedReplica, narrow: boolean): string {
   const broker = brokerState !== 'up' ? [brokerState.toUpperCase()] : narrow ? [] : ['up']
   const place = rank !== null ? [`rank ${rank}`] : brokerState === 'up' ? [notReadText(read)] : []
   const led = ledLast ? [rank === null ? 'LED LAST' : 'led last'] : []
-  return [...broker, ...place, ...(empty ? ['EMPTY'] : []), ...led].join(', ')
+  return [...broker, ...place, ...(onDisk === null ? [] : ['ON DISK']), ...(empty ? ['EMPTY'] : []), ...led].join(', ')
 }
 
 function notReadText(read: ComparedReplica['read']): string {
@@ -247,11 +248,12 @@ function versusText(versus: VersusBest): string {
 
 function detailLines({ replicas, state }: Comparison, { recordTimes }: ConsoleData, width: number): Line[] {
   return replicas.flatMap((replica) => {
-    const { broker, log, roles, reason, rack } = replica
+    const { broker, log, roles, reason, rack, history } = replica
     const held = [roles.isr ? 'ISR' : '', roles.elr ? 'ELR' : '', roles.lastKnownElr ? 'last known ELR' : '']
     const time = recordTimes.get(recordTimeKey(state, broker))
     const parts = [
       log?.logDir ?? 'directory unknown',
+      history?.directory == null ? '' : `directory id ${history.directory}`,
       log?.sizeBytes == null ? 'size unknown' : bytesText(log.sizeBytes),
       log?.highWatermark == null ? 'high watermark unknown' : `high watermark ${wholeNumber(log.highWatermark)}`,
       rack === null ? '' : `rack ${rack}`,

@@ -1,5 +1,7 @@
+import type { PartitionHistory } from '../../../cluster/controllers/facts.js'
 import type { PartitionState, TopicPartition } from '../../../cluster/snapshot.js'
 import { type Comparison, comparePartition } from '../../../recovery/comparison/comparison.js'
+import { historyOf } from '../../../recovery/comparison/replica-history.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import { type Diagnosis, findPartition } from '../../../recovery/diagnosis/diagnosis.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -24,6 +26,7 @@ interface Remembered {
   readonly context: Diagnosis['context']
   readonly brokers: Diagnosis['brokers']
   readonly choice: number | null
+  readonly history: PartitionHistory | undefined
   readonly comparison: Comparison
 }
 const remembered = new WeakMap<DiagnosedPartition, Remembered>()
@@ -42,10 +45,11 @@ export function comparedPartition({ diagnosis, watched, draft }: ConsoleData, na
   const choice = chosen?.kind === 'leader' || chosen?.kind === 'accepted' ? chosen.planned.designatedLeader : null
   const { context, brokers } = diagnosis
   const last = remembered.get(partition)
-  if (last !== undefined && last.context === context && last.brokers === brokers && last.choice === choice) {
+  const history = historyOf(watched.snapshot, partition)
+  if (last?.context === context && last.brokers === brokers && last.choice === choice && last.history === history) {
     return { kind: 'comparison', partition, comparison: last.comparison }
   }
-  const comparison = comparePartition(evidence, context, { brokers, ...(choice === null ? {} : { choice }) })
-  remembered.set(partition, { context, brokers, choice, comparison })
+  const comparison = comparePartition(evidence, context, { brokers, history, ...(choice === null ? {} : { choice }) })
+  remembered.set(partition, { context, brokers, choice, history, comparison })
   return { kind: 'comparison', partition, comparison }
 }

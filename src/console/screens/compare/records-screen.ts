@@ -1,3 +1,4 @@
+import { diskLog } from '../../../cluster/replica-log.js'
 import { partitionName } from '../../../cluster/snapshot.js'
 import { systemClock } from '../../../lib/clock.js'
 import type { Comparison } from '../../../recovery/comparison/comparison.js'
@@ -29,17 +30,19 @@ export async function askForRecords(
   control: ConsoleControl<ConsoleData>,
   { cluster, requestTimeoutMs }: ConsoleServices,
   { decided }: DiagnosedPartition,
-  { parting, ruler }: Comparison,
+  { differing }: Comparison,
 ): Promise<void> {
   const evidence = decided?.evidence ?? null
-  if (evidence === null || parting === null || ruler === null) {
+  if (evidence === null || differing.length === 0) {
     const isRead = evidence?.replicas.some(({ kind }) => kind === 'read') === true
-    const why = isRead ? 'the logs that were read are the same to their ends' : 'no log of this partition was read'
+    const logs =
+      evidence?.replicas.some(diskLog) === true ? 'the logs of the running brokers' : 'the logs that were read'
+    const why = isRead ? `${logs} are the same to their ends` : 'no log of this partition was read'
     return control.notice(`There is nothing to look at: ${why}.`, 'muted')
   }
   const name = partitionName(evidence.state)
   const answer = await control.ask({
-    label: `Type y to read records of ${brokerList([...parting.compared].sort((a, b) => a - b))}, or anything else to cancel:`,
+    label: `Type y to read records of ${brokerList(differing)}, or anything else to cancel:`,
     body: [
       {
         sentence: `This makes these brokers read segments of ${name} from their disks. An error on a failing disk would take the whole directory offline. A broker with a failed directory is not asked.`,

@@ -7,7 +7,7 @@ import { type Line, type Span, span, withRight } from '../../engine/layout/line.
 import { sentenceLines } from '../../engine/layout/sentence.js'
 
 /** The logs drawn from where they part: one row for each replica, the same offset in the same column everywhere. */
-export function rulerLines({ ruler, parting }: Comparison, width: number, look: Look): Line[] {
+export function rulerLines({ ruler, parting, replicas }: Comparison, width: number, look: Look): Line[] {
   if (parting === null)
     return sentenceLines('The logs cannot be compared: they are unread, empty or without leader epochs.', width)
   const common =
@@ -26,7 +26,8 @@ export function rulerLines({ ruler, parting }: Comparison, width: number, look: 
   // Bars are nothing to listen to; what each holds beyond is reported with the losses.
   if (look.profile.screenReader)
     return sentenceLines(`The logs that were read: ${common}; the furthest ends at ${wholeNumber(ruler.to)}.`, width)
-  const names = ruler.rows.map(({ broker }) => `   broker ${broker}  `)
+  const onDisk = new Set(replicas.flatMap((replica) => (replica.onDisk === null ? [] : replica.broker)))
+  const names = ruler.rows.map(({ broker }) => `   broker ${broker}${onDisk.has(broker) ? ' (disk)' : ''}  `)
   const left = Math.max(...names.map(({ length }) => length))
   const columns = Math.max(4, width - left - 1)
   const columnOf = columnScale(cutsOf(ruler.rows.map((row) => row.segments ?? [])), ruler.from, ruler.to, columns)
@@ -37,15 +38,16 @@ export function rulerLines({ ruler, parting }: Comparison, width: number, look: 
     const runs = scaleSegments(segments, ruler.from, ruler.to, columns, columnOf)
     const last = runs.findLastIndex(({ epoch }) => epoch !== undefined)
     if (last === -1) return [name, span('muted', 'nothing after that')]
+    const token = onDisk.has(broker) ? 'warning' : 'key'
     const parts = runs.slice(0, last + 1).flatMap(({ epoch, columns: count }, at): Span[] => {
       if (epoch === undefined) return [' '.repeat(count)]
       const label = ` epoch ${epoch ?? 'unknown'} `
       // Neighbours differ in their shade, so that the border between two epochs shows without colours.
       const cell = at % 2 === 0 ? look.glyphs.barDone : look.glyphs.barSome
       if (count >= label.length + 2)
-        return [span('key', cell), label, span('key', cell.repeat(count - label.length - 1))]
+        return [span(token, cell), label, span(token, cell.repeat(count - label.length - 1))]
       unlabelled.push(`${label.trim()} on broker ${broker}`)
-      return [span('key', cell.repeat(count))]
+      return [span(token, cell.repeat(count))]
     })
     return [name, ...parts]
   })

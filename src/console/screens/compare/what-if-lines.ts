@@ -71,7 +71,7 @@ export function whatIfLines(
     lines.push(
       ...row(
         ` ${here ? signs.cursor : ' '} ${candidate.broker}  ${by}`,
-        lossesText(candidate),
+        lossesText(candidate, comparison),
         lossText({ ...candidate.loss, open }),
         open || candidate.empty ? 'unknown' : 'plain',
         here,
@@ -94,13 +94,15 @@ export function whatIfLines(
 }
 
 /** "broker 3: 1,199,870-1,200,230 (361); broker 8: ?" */
-function lossesText({ loss, unread, empty }: Candidate): string {
+function lossesText({ loss, unread, empty }: Candidate, { replicas }: Comparison): string {
   const read = loss.perReplica.flatMap(({ broker, offsets, ranges }) => {
+    const onDisk = replicas.find((replica) => replica.broker === broker)?.onDisk
+    const holder = onDisk == null ? `broker ${broker}` : `broker ${broker} (disk)`
     if (offsets === null) {
       const atLeast = ranges.length === 0 ? '' : `${rangesText(ranges)} (${wholeNumber(distinctOffsets(ranges))}) + `
-      return [`broker ${broker}: ${atLeast}? (epochs unknown)`]
+      return [`${holder}: ${atLeast}? (${onDisk?.isWhole === false ? 'not whole' : 'epochs unknown'})`]
     }
-    return offsets === 0 ? [] : [`broker ${broker}: ${rangesText(ranges)} (${wholeNumber(offsets)})`]
+    return offsets === 0 ? [] : [`${holder}: ${rangesText(ranges)} (${wholeNumber(offsets)})`]
   })
   const all = [...read, ...unread.map((broker) => `broker ${broker}: ?`)]
   if (all.length > 0) return all.join('; ')

@@ -1,3 +1,4 @@
+import { diskLog } from '../../../cluster/replica-log.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import { levelCell } from '../../components/levels.js'
 import type { Look } from '../../components/look.js'
@@ -17,7 +18,8 @@ export function showsLogLengths(width: number, { profile }: Pick<Look, 'profile'
 export function logLengths({ state, decided }: DiagnosedPartition, { glyphs }: Pick<Look, 'glyphs'>): string {
   const read = new Map<number, number>()
   for (const replica of decided?.evidence?.replicas ?? []) {
-    if (replica.kind === 'read') read.set(replica.broker, replica.logEndOffset - replica.logStartOffset)
+    const log = replica.kind === 'read' ? replica : diskLog(replica)?.log
+    if (log !== undefined) read.set(log.broker, log.logEndOffset - log.logStartOffset)
   }
   const longest = Math.max(1, ...read.values())
   return state.replicas

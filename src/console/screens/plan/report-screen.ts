@@ -11,6 +11,7 @@ import {
 } from '../../../recovery/apply/report.js'
 import { restoredByToolText } from '../../../recovery/apply/restore-guard.js'
 import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
+import { diskLogOn } from '../../../recovery/planning/loss.js'
 import { salvageTotals, savedText } from '../../../salvage/report.js'
 import { commandText } from '../../../text/command-text.js'
 import { capitalized } from '../../../text/wording.js'
@@ -201,7 +202,8 @@ function reportRows(run: FinishedRun, { place, watched }: ConsoleData, width: nu
   }
   for (const { broker, partitions } of run.unreadDisks) {
     text.push('')
-    add(`Not read: broker ${broker}`, 'title')
+    const isRead = run.plan.partitions.some(({ evidence }) => diskLogOn(broker, evidence) !== undefined)
+    add(`${isRead ? 'Not saved' : 'Not read'}: broker ${broker}`, 'title')
     const steps = isHere ? 'Recovery (!)' : 'the recover command on that cluster'
     add(`Only its disk may hold records of ${someNames(partitions)}. Follow ${steps} before it starts.`, 'plain')
   }

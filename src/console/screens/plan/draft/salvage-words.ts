@@ -7,7 +7,7 @@ import {
   type ExpectedSalvage,
   expectedSalvage,
 } from '../../../../salvage/take/expected-salvage.js'
-import { cutText, notReadTexts, willBeCutText } from '../../../../salvage/take/saving-words.js'
+import { cutText, notReadTexts, onlyOnDisksLines, willBeCutText } from '../../../../salvage/take/saving-words.js'
 import { count, offsetsText } from '../../../../text/wording.js'
 import { bytesText } from '../../../engine/layout/amounts.js'
 import { type Span, span } from '../../../engine/layout/line.js'
@@ -65,6 +65,15 @@ export function savingFact(
  * nothing is cut.
  */
 export function savingSentences(
+  partitions: readonly PlannedPartition[],
+  folder: string | null,
+  logDirs: ClusterSnapshot['logDirs'],
+): Sentence[] {
+  const onDisks = onlyOnDisksLines(partitions).map((sentence): Sentence => ({ sentence, token: 'warning' }))
+  return [...servedSentences(partitions, folder, logDirs), ...onDisks]
+}
+
+function servedSentences(
   partitions: readonly PlannedPartition[],
   folder: string | null,
   logDirs: ClusterSnapshot['logDirs'],

@@ -4,6 +4,7 @@ import { electionRefusal } from '../../../../recovery/confirm/election-refusal.j
 import { codeWords, needDecision } from '../../../../recovery/planning/code-words.js'
 import { totalLossLines } from '../../../../recovery/planning/loss-summary.js'
 import type { AcknowledgedCode, PlannedPartition, RecoveryPlan } from '../../../../recovery/planning/plan.js'
+import { onlyOnDisks } from '../../../../recovery/planning/served-loss.js'
 import { cutsRecords } from '../../../../salvage/take/expected-salvage.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
@@ -87,7 +88,7 @@ function whyAsked(code: AcknowledgedCode, many: string): string {
     case 'salvageIncomplete':
       return `${many}: some of what is cut could not be saved.`
     case 'betterMissing':
-      return `${many}: an unread replica led last or is in ISR or ELR. The records that only it holds are lost.`
+      return `${many}: a replica that cannot be elected may hold more. The records that only it holds are lost.`
     default:
       return `${many}: skipped as ${codeWords(code)} unless you decide otherwise; a leader was chosen anyway.`
   }
@@ -178,12 +179,15 @@ function lastWords(
 /** What must not be overlooked even where the plan is long: committed data that is lost, who may hold more, what was chosen by hand. */
 function gravest(partitions: readonly PlannedPartition[]): string[] {
   const committed = partitions.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
-  const warned = (code: string) => partitions.filter(({ warnings }) => warnings.some((one) => one.code === code)).length
-  const mayHaveMore = warned('betterMissing')
+
+  const awaiting = partitions.filter(({ warnings }) => warnings.some(({ code }) => code === 'betterMissing'))
+  const hasMore = awaiting.filter((planned) => onlyOnDisks(planned).length > 0).length
+  const mayHaveMore = awaiting.length - hasMore
   const byHand = partitions.filter((one) => one.byHand).length
   return [
     ...(committed > 0 ? [`COMMITTED data is lost: at least ${wholeNumber(committed)} offsets.`] : []),
     ...totalLossLines(partitions),
+    ...(hasMore > 0 ? [`For ${partitionsText(hasMore)} the disk of a stopped broker holds more.`] : []),
     ...(mayHaveMore > 0
       ? [
           `For ${partitionsText(mayHaveMore)} an unread replica probably holds more. That data is lost when the replica returns.`,
