@@ -196,6 +196,8 @@ class RunningDiagnosis implements LiveDiagnosis {
     this.#workLeft = true
     this.#work ??= this.#workOff().finally(() => {
       this.#work = null
+      // A change may have come between the end of the loop and this callback.
+      return this.#workLeft && !this.#stopped ? this.#update() : undefined
     })
     return this.#work
   }
