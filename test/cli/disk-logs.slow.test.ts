@@ -54,9 +54,14 @@ async function outage(change: (disk: string) => void = () => {}) {
     [null, 0],
   ])
   await run('declare', '--broker', '1', '--disks', 'readable', '--log-dir', disk)
-  const step = (await json('status')).steps.find(({ kind }: { kind: string }) => kind === 'inspect')
-  expect(await run(...step.args, '--yes')).toMatchObject({ exit: 0 })
-  return { server, run, json, losses }
+  const doNext = async (kind: string) => {
+    const step = (await json('status')).steps.find(({ state }: { state: string }) => state === 'ready')
+    expect(step.kind).toBe(kind)
+    expect(await run(...step.args, '--yes')).toMatchObject({ exit: 0 })
+  }
+  await doNext('save')
+  await doNext('inspect')
+  return { server, run, json, losses, doNext }
 }
 
 interface Planned {
@@ -88,8 +93,10 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
 })
 
 test('elect --salvage saves what brokers serve, and the steps then save the rest from the disk', async () => {
-  const { run, json } = await outage()
-  const ran = await run('elect', ALL, '--yes', ...ACCEPT_LOSS, '--salvage', folder.path('saved'), '--json')
+  const { run, doNext } = await outage()
+  const plan = folder.path('plan.json')
+  await run('plan', ALL, '--output', plan)
+  const ran = await run('elect', '--plan', plan, '--yes', ...ACCEPT_LOSS, '--salvage', folder.path('saved'), '--json')
   expect(ran.exit, ran.stderr).toBe(0)
   expect(ran.stderr).toContain('20 offsets that will be cut are only on the disk of broker 1, and NOT saved here.')
   expect(ran.stderr).toContain('5 offsets on broker 3 will be cut: saved first')
@@ -101,8 +108,7 @@ test('elect --salvage saves what brokers serve, and the steps then save the rest
   expect(report).toContain('read from its disk; loses 20 offsets')
   const totals = async () => documentOf(await recovery('incident', 'show', '--json')).totals
   expect(await totals()).toMatchObject({ cut: 25, saved: 5, unknown: 0 })
-  const save = (await json('status')).steps.find(({ kind }: { kind: string }) => kind === 'save')
-  expect(await run(...save.args, '--yes')).toMatchObject({ exit: 0 })
+  await doNext('save')
   expect(await totals()).toMatchObject({ cut: 25, saved: 25, unknown: 0 })
 })
 
@@ -114,7 +120,8 @@ test('a plan with disk logs applies without the record, and that machine remembe
   const results = async (...accept: string[]) => (await json('elect', '--plan', plan, '--yes', ...accept)).outcome
   expect(await results()).toMatchObject([{ result: 'skipped' }, { result: 'elected' }])
   expect((await results(...ACCEPT_LOSS))[0]).toMatchObject({ result: 'elected', loss: { predicted: 25, measured: 25 } })
-  expect((await json('status')).unreadDisks).toMatchObject([{ broker: 1, partitions: [{ topic: 't', partition: 0 }] }])
+  const ofElections = (await json('status')).unreadDisks.filter(({ report }: { report: unknown }) => report !== null)
+  expect(ofElections).toMatchObject([{ broker: 1, partitions: [{ topic: 't', partition: 0 }] }])
 })
 
 test('a damaged log gives a lower bound', async () => {

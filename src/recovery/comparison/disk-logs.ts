@@ -2,7 +2,7 @@ import { PartitionMap } from '../../cluster/partition-map.js'
 import type { LogOnDisk, PartitionEvidence, ReplicaNotRead, ReplicaRead } from '../../cluster/replica-log.js'
 import { type ClusterSnapshot, hasRole, lastLeader, type PartitionState, sameTopic } from '../../cluster/snapshot.js'
 import { type BrokerDisks, disksIn } from '../incident/disks.js'
-import type { Incident, Progress, SeenLog, WatchedPartition } from '../incident/record.js'
+import type { HandledDisk, Incident, Progress, SeenLog, WatchedPartition } from '../incident/record.js'
 import { isPending } from '../missing-brokers/declarations.js'
 
 /** Gives the unavailable replicas of freshly read evidence the logs from their disks. The same object if none has one. */
@@ -17,7 +17,7 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
   const disks = disksIn(incident)
   // The record drops a broker's entry as soon as it sees that broker up.
   const brokers = new Set(
-    progress.disks.map(({ broker }) => broker).filter((id) => isAsRead(id, disks(id), incident, snapshot)),
+    progress.disks.filter((disk) => isAsRead(disk, disks(disk.broker), incident, snapshot)).map(({ broker }) => broker),
   )
   const watched = new PartitionMap<WatchedPartition>()
   const withRecords = new Set<number>()
@@ -34,7 +34,7 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
     if (disks(broker).fateOf(state, seen) === 'lost') return undefined
     // A disk without any record may be the replacement of the one that earned the role.
     const mayBeNew = hasRole(broker, state) && !withRecords.has(broker)
-    return { log: seen.log, isWhole: !mayBeNew && !known.unknownOn.includes(broker) }
+    return { log: seen.log, isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker) }
   }
   return (evidence) => {
     const { state } = evidence
@@ -58,17 +58,22 @@ function isStopped(replica: ReplicaRead): replica is ReplicaNotRead {
 
 /** Whether the broker has not run since its disk was read, and no later declaration is about another disk. */
 function isAsRead(
-  broker: number,
+  { broker, inspectedAt, brokerEpoch }: HandledDisk,
   { pending, unreadMounts }: BrokerDisks,
   { remembered, progress }: Incident,
   { controllers }: Pick<ClusterSnapshot, 'controllers'>,
 ): boolean {
-  const readAt = lastReadAt(progress, broker)
+  const readAt = lastReadAt(progress, broker) ?? inspectedAt ?? null
   const isLater = (at: Date | null | undefined): boolean => at != null && readAt !== null && at > readAt
+  // Mounts are read under a declaration, which expires once the broker has run. An inspection needs none.
   const hasExpired =
-    pending.length === 0 && (remembered.declarations ?? []).some((fact) => fact.broker === broker && !isPending(fact))
+    inspectedAt === undefined &&
+    pending.length === 0 &&
+    (remembered.declarations ?? []).some((fact) => fact.broker === broker && !isPending(fact))
   const isLostSince = pending.some(({ disks, at }) => (disks === 'emptied' || disks === 'gone') && isLater(at))
-  const hasStarted = isLater(controllers?.history?.brokers.get(broker)?.registeredAt)
+  const now = controllers?.history?.brokers.get(broker)
+  const hasStarted =
+    now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch !== brokerEpoch)
   return unreadMounts.length === 0 && !hasExpired && !isLostSince && !hasStarted
 }
 

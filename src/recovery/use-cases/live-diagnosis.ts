@@ -176,7 +176,7 @@ class RunningDiagnosis implements LiveDiagnosis {
       await this.#update()
       await Promise.all([this.#schedule.ended, this.#led.ended])
       await this.#update()
-    } while (!this.#stopped && this.#schedule.busy)
+    } while (!this.#stopped && (this.#schedule.busy || this.#work !== null))
   }
 
   async acknowledgeWiped(): Promise<void> {
