@@ -1,8 +1,9 @@
 import type { Capabilities, Cluster } from '../cluster/cluster.js'
 import type { PartitionEvidence } from '../cluster/replica-log.js'
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
+import { type Broker, type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
 import { runInSlices, sharedSlices } from '../lib/slices.js'
 import { advising } from '../recovery/advice/advise.js'
+import { withInspectable } from '../recovery/advice/inspect-rules.js'
 import type { Advice } from '../recovery/advice/step.js'
 import { readMoveTargets } from '../recovery/apply/move-replicas.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../recovery/comparison/disk-logs.js'
@@ -31,6 +32,8 @@ export interface GuidePorts extends IncidentStores {
   /** What interrupted elections have left on a cluster. Never rejects. */
   leftByElections(clusterId: string): Promise<Pick<ClusterView, 'ordersLeft' | 'hasUnfinishedJournal'>>
   hasSalvage(folder: string): Promise<boolean>
+  /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
+  readonly canInspect?: (broker: Broker) => boolean
 }
 
 export interface GuideOptions {
@@ -124,13 +127,13 @@ const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
 export async function guideOf(
   read: ClusterView,
   before: Incident,
-  ports: IncidentStores & Pick<GuidePorts, 'servers'>,
+  ports: IncidentStores & Pick<GuidePorts, 'servers' | 'canInspect'>,
   trouble: string | null = null,
 ): Promise<Guide> {
   const at = read.snapshot.readAt
   const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
   const incident = await runInSlices(observing(before, observed), sharedSlices)
-  const view = withDiskLogs(read, incident)
+  const view = withInspectable(withDiskLogs(read, incident), incident.progress, ports.canInspect)
   const advise = (from: ClusterView): Promise<Advice> => runInSlices(advising(from, incident), sharedSlices)
   const troubled = async (problem: string): Promise<Guide> => {
     const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`

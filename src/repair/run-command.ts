@@ -30,6 +30,8 @@ export interface RunOptions {
   readonly graceMs?: number
   /** Each line as it comes, not escaped; at most SHOWN_BYTES in all. */
   readonly onLine: (line: string) => void
+  /** Takes stdout as data. The lines are then those of stderr alone. */
+  readonly onStdout?: (chunk: Buffer) => void
 }
 
 /** Shown as it comes; what comes after it is counted. bytes */
@@ -66,8 +68,9 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
   const streams = [running.stdout, running.stderr]
   const ends = streams.map((stream) => {
     const take = lines.stream()
+    const onData = (stream === running.stdout ? options.onStdout : undefined) ?? take.data
     stream.on('data', (chunk: Buffer) => {
-      if (!over) take.data(chunk)
+      if (!over) onData(chunk)
     })
     return take.end
   })

@@ -21,9 +21,11 @@ import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-sto
 import { addRepairRuns, type RunRecord, runRecordOf } from '../../repair/run-records.js'
 import type { SeenCluster } from '../../repair/seen-placements.js'
 import { seenPlacementsOf } from '../../repair/seen-placements-file.js'
+import { looksLikeInspection, parseInspection } from '../../salvage/inspection/inspection-file.js'
 import { utcText } from '../../text/wording.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { importInspection } from '../tasks/import-inspection.js'
 import { type Candidates, candidateClusters, type IncidentOptions } from '../tasks/incident-cluster.js'
 import { seenEmptyIn, seenFolder } from '../tasks/journals.js'
 import { readAccount } from '../tasks/read-account.js'
@@ -39,7 +41,9 @@ interface Parts {
 export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [path = '']) => {
   const file = inputName(path)
   const { output } = context
-  const exported = parseExport(await readInputFile(path), file)
+  const bytes = await readInputFile(path)
+  if (looksLikeInspection(bytes)) return importInspection(context, options, parseInspection(bytes, file), file)
+  const exported = parseExport(bytes, file)
   const { clusterId, exportedAt, by } = exported
   const parts = partsOf(exported, file)
   const candidates = await candidateClusters(context, options)

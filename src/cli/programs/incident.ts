@@ -25,8 +25,10 @@ export function incidentCommands(group: Command, run: Run): void {
   )
   run(
     withCluster(group.command('import'))
-      .description("merge a colleague's export into this machine's record; writes nothing to the cluster")
-      .argument('<file>', 'a file from incident export'),
+      .description(
+        "add a colleague's export, or a broker's inspection, to this machine's record; writes nothing to the cluster",
+      )
+      .argument('<file>', 'a file from incident export or inspect'),
     async () => (await import('../commands/incident-import.js')).incidentImport,
   )
 }

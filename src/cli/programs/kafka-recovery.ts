@@ -26,6 +26,7 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { diskCommands } from './disks.js'
 import { guideCommands } from './guide.js'
 import { incidentCommands } from './incident.js'
 import { salvageCommands } from './salvage.js'
@@ -129,6 +130,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     program.command('salvage').description('save, show and produce again the records that an election cuts'),
     run,
   )
+  diskCommands(program, run)
   run(
     withAll(withJson(withConnection(program.command('log-dirs')))).description(
       'list all log directories with their state, space and offline partitions',

@@ -12,7 +12,10 @@ const READING_OPTIONS: Readonly<Record<string, number>> = {
   '--command-config': LIMITS.propertiesBytes,
 }
 
-/** Commands whose arguments do. */
+/** Options that write to stdout for `-`. */
+const WRITING_OPTIONS: readonly string[] = ['plan', 'inspect'].map((name) => `kafka-recovery ${name} --output`)
+
+/** Commands whose arguments read stdin. */
 const READING_COMMANDS: readonly string[] = ['replicas', 'plan', 'incident import'].map(
   (name) => `kafka-recovery ${name}`,
 )
@@ -31,7 +34,7 @@ export async function takeStandardInput({ output, interruption }: CommandContext
     if (!/<(file|dir)>/.test(flags) || command.getOptionValue(option.attributeName()) !== STANDARD_STREAM) continue
     const limit = canRead ? READING_OPTIONS[long] : undefined
     if (limit !== undefined) limits.push(limit)
-    else if (`${name} ${long}` !== 'kafka-recovery plan --output') throw needsName(long)
+    else if (!WRITING_OPTIONS.includes(`${name} ${long}`)) throw needsName(long)
   }
   if (command.args.includes(STANDARD_STREAM)) {
     if (READING_COMMANDS.includes(name)) limits.push(LIMITS.documentBytes)

@@ -11,6 +11,7 @@ import { MAX_ADDED } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, resolveTarget, type Target } from './connected.js'
+import { inspectCommandOf } from './host-command.js'
 import { noteRemembered } from './journals.js'
 
 /** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
@@ -41,13 +42,10 @@ export function guideFor(connected: Connected, options: Partial<GuideOptions> = 
   return readGuide(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }
 
-export function guidePortsOf({
-  memory,
-  journals,
-  servers,
-  recordFolder,
-}: Omit<Target, 'connect'>): GuidePorts & DeclarePorts {
-  return nodeGuidePorts({ folder: recordFolder, memory, journals, servers })
+export function guidePortsOf(target: Omit<Target, 'connect'>): GuidePorts & DeclarePorts {
+  const { memory, journals, servers, recordFolder } = target
+  const ports = nodeGuidePorts({ folder: recordFolder, memory, journals, servers })
+  return { ...ports, canInspect: (broker) => inspectCommandOf(target, broker) !== null }
 }
 
 /** `stateFolder`: for journals and the record, instead of this user's. */

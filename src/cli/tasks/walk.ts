@@ -5,10 +5,13 @@ import { planOfProduce } from '../../guide/perform-produce.js'
 import type { StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isFetch } from '../../recovery/advice/inspect-rules.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { confirmedName } from '../../recovery/confirm/election-policy.js'
 import { RefusedError } from '../../recovery/refused.js'
-import { runHostStep } from '../../repair/use-cases/run-host-step.js'
+import type { RunOptions } from '../../repair/run-command.js'
+import { fetchInspection } from '../../repair/use-cases/fetch-inspection.js'
+import { type HostCommand, runHostStep } from '../../repair/use-cases/run-host-step.js'
 import { commandLines } from '../../text/command-text.js'
 import { counted, readOnlyText } from '../../text/wording.js'
 import type { CommandContext } from '../process/context.js'
@@ -21,6 +24,7 @@ import { previewLines } from '../text/step-preview.js'
 import { hostAdvice, labelled, screenWidth } from '../text/steps-text.js'
 import type { GuideSession, Reading } from './guide-session.js'
 import { hostCommandOf } from './host-command.js'
+import { joinPortsOf } from './import-inspection.js'
 import type { Operator } from './operator.js'
 import { type PerformOptions, performWithProgress } from './perform-step.js'
 
@@ -74,6 +78,7 @@ export class Walk {
   async take(step: Step, reading: Reading): Promise<Turn> {
     this.#show(step, reading)
     const { action } = step
+    if (isFetch(action)) return this.#onHost(step, reading)
     if (step.args !== null) return this.#perform(step, reading)
     if (action.kind === 'declare') return this.#declare(step, reading)
     if (action.kind !== 'wait' && !this.#awaited.has(step.id)) return this.#onHost(step, reading)
@@ -177,19 +182,18 @@ export class Walk {
     // Between the stop and the start of a repair, someone has to work on the disk.
     const awaitsRepair = step.kind === 'start' && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
     if (!isPresent && (command === null || awaitsRepair)) return 'byHand'
+    let latest = reading
     if (command !== null || (step.kind === 'stop' && step.isOptional)) {
       await this.preview(step, reading)
       if (command !== null)
         this.say('  Your profile runs, on this machine:', ...commandLines(command.argv, this.#width))
       const confirmed = await this.#confirmed(step, reading, command && `${command.name} broker ${step.broker}`)
       if (typeof confirmed === 'string') return confirmed
+      latest = confirmed.reading
     }
+    if (command?.name === 'inspect') return this.#fetch(step, command, latest)
     if (command !== null) {
-      const ran = await runHostStep({ step, guide }, command, this.session.ports, {
-        timeLimitMs: this.options.timeLimitMs,
-        signal: this.context.interruption.signal,
-        onLine: (line) => this.context.output.note(`  | ${line}`),
-      })
+      const ran = await runHostStep({ step, guide }, command, this.session.ports, this.#runOptions)
       this.performed.push({ step, outcome: { ...ran, notes: [] } })
       this.#tell(ran.text)
       this.context.interruption.signal.throwIfAborted()
@@ -202,9 +206,34 @@ export class Walk {
     return 'next'
   }
 
-  async #perform(shown: Step, first: Reading): Promise<Turn> {
+  get #runOptions(): RunOptions {
+    const { interruption, output } = this.context
+    const onLine = (line: string): void => output.note(`  | ${line}`)
+    return { timeLimitMs: this.options.timeLimitMs, signal: interruption.signal, onLine }
+  }
+
+  /** The recovery goes on whether or not the inspection arrives. */
+  async #fetch(step: Step, command: HostCommand, reading: Reading): Promise<Turn> {
+    const ports = joinPortsOf(this.session, reading)
+    const outcome = await fetchInspection({ step, guide: reading.guide }, command, ports, this.#runOptions)
+    this.#report(step, outcome)
+    return 'next'
+  }
+
+  #report(step: Step, outcome: StepOutcome): void {
     const { output, interruption } = this.context
     const { all } = this.options
+    this.performed.push({ step, outcome })
+    const notes = listsEach(outcome.notes.length, all)
+      ? outcome.notes
+      : [...outcome.notes.slice(0, EXAMPLES), `--all shows ${counted(outcome.notes.length - EXAMPLES, 'more line')}`]
+    for (const line of [...notes, ...findingsText(outcome.produced?.findings ?? [], all)]) output.note(line)
+    if (!outcome.isDone) this.#isBrief = false
+    this.#tell(`${outcome.isDone ? 'Done' : 'Not done'}: ${outcome.text}`)
+    interruption.signal.throwIfAborted()
+  }
+
+  async #perform(shown: Step, first: Reading): Promise<Turn> {
     const { target } = this.session
     const { clusterId } = first.guide.view.snapshot
     await this.preview(shown, first)
@@ -214,14 +243,7 @@ export class Walk {
     if (typeof confirmed === 'string') return confirmed
     const { step } = confirmed
     const outcome = await performWithProgress(this.context, this.session, confirmed, this.options)
-    this.performed.push({ step, outcome })
-    const notes = listsEach(outcome.notes.length, all)
-      ? outcome.notes
-      : [...outcome.notes.slice(0, EXAMPLES), `--all shows ${counted(outcome.notes.length - EXAMPLES, 'more line')}`]
-    for (const line of [...notes, ...findingsText(outcome.produced?.findings ?? [], all)]) output.note(line)
-    if (!outcome.isDone) this.#isBrief = false
-    this.#tell(`${outcome.isDone ? 'Done' : 'Not done'}: ${outcome.text}`)
-    interruption.signal.throwIfAborted()
+    this.#report(step, outcome)
     if (outcome.isDone) return 'next'
     // A partition that changed meanwhile is no failure, and the next reading shows it. A second time it is one.
     this.#shown = null

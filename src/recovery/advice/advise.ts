@@ -6,6 +6,7 @@ import { type Blocker, blockersOf } from './check-start.js'
 import { mayHold } from './finding.js'
 import { findingsOf } from './findings.js'
 import { after, afterStop } from './forecast.js'
+import { isFetch } from './inspect-rules.js'
 import { nextDrafts } from './rules.js'
 import { type Action, type Advice, type ChangedDisk, type Draft, type Step, stepKey } from './step.js'
 import { stepWords } from './text.js'
@@ -164,7 +165,7 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
     args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
-    isOptional: OPTIONAL.has(kind) || isRepair || accept.includes('readFailingBroker'),
+    isOptional: OPTIONAL.has(kind) || isRepair || isFetch(action) || accept.includes('readFailingBroker'),
     isUrgent:
       (kind === 'stop' && !isRepair) || (kind === 'disableUnclean' && action.isKnownOn) || kind === 'acknowledgeWiped',
   }

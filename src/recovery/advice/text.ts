@@ -57,7 +57,7 @@ export function stepWords({ action, partitions }: Draft): Words {
       return startWords(action)
     case 'inspect':
       return {
-        title: `Read the logs on the disk of broker ${action.broker}.`,
+        title: `Read the logs on the ${action.mounts.length === 0 ? 'host' : 'disk'} of broker ${action.broker}.`,
         reason: 'They show which records only this disk holds.',
       }
     case 'save':

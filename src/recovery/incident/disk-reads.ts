@@ -49,6 +49,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
       disks: withDisk(progress, broker, (disk) => ({
         ...disk,
         ...marks,
+        readAt: event.at,
         read: [...new Set([...disk.read, ...mounts])],
       })),
       unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),

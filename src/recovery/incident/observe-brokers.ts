@@ -16,7 +16,7 @@ import type { ClusterView } from './view.js'
 const ASKED_FOR_MS = 3_600_000
 
 /** A broker that has led unseen has raised the epoch twice. A controller failover under ZooKeeper raises it once. */
-const EPOCHS_OF_A_LEADERSHIP = 2
+export const EPOCHS_OF_A_LEADERSHIP = 2
 
 const EMPTY_LOG_ALARMS: ReadonlySet<AlarmCode> = new Set(['emptyLogMayLead', 'emptyLogLeads', 'allLogsEmpty'])
 

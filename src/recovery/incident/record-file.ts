@@ -114,6 +114,7 @@ const disk = z.object({
   broker: z.int(),
   read: z.array(z.string()),
   isGivenUp: z.boolean(),
+  readAt: date.exactOptional(),
   inspectedAt: date.exactOptional(),
   brokerEpoch: z.int().exactOptional(),
 } satisfies Fields<HandledDisk>)

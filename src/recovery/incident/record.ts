@@ -84,6 +84,8 @@ export interface HandledDisk {
   readonly read: readonly string[]
   /** The operator has given up what only this broker's disks hold. */
   readonly isGivenUp: boolean
+  /** When its logs were last read, from a mount or an inspection. Absent: never, or the broker has run since. */
+  readonly readAt?: Date
   /** When the inspection that was imported last was made, by the clock of the host that made it. */
   readonly inspectedAt?: Date
   /** The broker's epoch when its logs were read. Absent: the controllers were not read. */

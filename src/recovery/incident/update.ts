@@ -7,6 +7,7 @@ import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.
 import type { IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
 import { observingPartitions } from './observe-partitions.js'
+import { withoutOutdatedReads } from './outdated-reads.js'
 import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
 import type { ClusterView } from './view.js'
 
@@ -105,7 +106,8 @@ function begun(incident: Incident, at: Date): Incident {
 
 /** `update` for a reading, which takes long in a large outage: it yields where a caller can pause. */
 export function* observing(incident: Incident, { view, servers, at }: EventOf<'observed'>): Generator<void, Incident> {
-  const withBrokers = observeBrokers(begun(incident, at), view, at)
+  const before = begun(incident, at)
+  const withBrokers = withoutOutdatedReads(before, observeBrokers(before, view, at), view, at)
   if (!view.isLive) return withBrokers
   const { remembered, progress } = yield* observingPartitions(withBrokers, view)
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))

@@ -23,4 +23,6 @@ export interface ClusterView {
   readonly hasUnfinishedJournal: boolean
   /** Salvage folders of the record that this machine cannot open: their records count as not saved. */
   readonly missingFolders: ReadonlySet<string>
+  /** Brokers whose disks the profile's inspect command can read on their hosts. Absent: none. */
+  readonly inspectable?: ReadonlySet<number>
 }

@@ -5,22 +5,28 @@ import { endText, runCommand, succeeded } from '../run-command.js'
 
 /** The profile's command for a step on a broker's host. */
 export interface HostCommand {
-  readonly name: 'stop' | 'start' | 'restart'
+  readonly name: 'stop' | 'start' | 'restart' | 'inspect'
   readonly argv: readonly [string, ...string[]]
 }
 
 /** Runs the command, with its beginning and its failure in the incident record. The cluster shows its success. */
 export async function runHostStep(
   { step, guide }: { readonly step: Step; readonly guide: Guide },
-  { name, argv }: HostCommand,
+  command: HostCommand,
   stores: IncidentStores,
   options: Parameters<typeof runCommand>[1],
 ): Promise<{ readonly isDone: boolean; readonly text: string }> {
   const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
     record(stores, guide.view.snapshot.clusterId, { type: 'step', step, result, text, at: new Date() })
-  await note('begun', `Running the profile's ${name} command for broker ${step.broker}.`)
+  const { name, argv } = command
+  await note('begun', runningText(command, step))
   const result = await runCommand(argv, options)
   const text = `The ${name} command: ${endText(result)}.`
   if (!succeeded(result)) await note('failed', text)
   return { isDone: succeeded(result), text }
+}
+
+/** The timeline's entry for the beginning of a command. */
+export function runningText({ name }: HostCommand, { broker }: Step): string {
+  return `Running the profile's ${name} command for broker ${broker}.`
 }

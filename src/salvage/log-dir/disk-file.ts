@@ -4,7 +4,7 @@ import { errorText } from '../../text/error-text.js'
 /** Bytes read at once. */
 export const WINDOW_BYTES = 1024 * 1024
 /** A bad sector makes one page unreadable. */
-const PAGE_BYTES = 4096
+export const PAGE_BYTES = 4096
 /** Stands in for unreadable bytes. It is not 0, which would pass for preallocated space. */
 const FILLER = 0xff
 
@@ -24,13 +24,17 @@ export class DiskFile {
   private constructor(
     private readonly handle: FileHandle,
     readonly size: number,
+    private readonly windowBytes: number,
   ) {}
 
-  /** @throws the system's error if the file cannot be opened */
-  static async use<T>(path: string, read: (file: DiskFile) => Promise<T>): Promise<T> {
+  /**
+   * @param windowBytes read at once; small for a reader that jumps
+   * @throws the system's error if the file cannot be opened
+   */
+  static async use<T>(path: string, read: (file: DiskFile) => Promise<T>, windowBytes = WINDOW_BYTES): Promise<T> {
     const handle = await open(path, 'r')
     try {
-      return await read(new DiskFile(handle, (await handle.stat()).size))
+      return await read(new DiskFile(handle, (await handle.stat()).size, windowBytes))
     } finally {
       await handle.close()
     }
@@ -41,7 +45,7 @@ export class DiskFile {
     const end = Math.min(at + length, this.size)
     if (end <= at) return Buffer.alloc(0)
     if (at < this.windowAt || end > this.windowAt + this.window.length) {
-      this.window = await this.load(at, Math.min(Math.max(end, at + WINDOW_BYTES), this.size))
+      this.window = await this.load(at, Math.min(Math.max(end, at + this.windowBytes), this.size))
       this.windowAt = at
     }
     return this.window.subarray(at - this.windowAt, end - this.windowAt)

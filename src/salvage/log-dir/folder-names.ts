@@ -2,12 +2,24 @@ import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 
 /** Kafka shortens the topic in a suffixed folder name to stay within this length. */
 const MAX_NAME_LENGTH = 255
-const SUFFIXED = /^(.+-\d+)\.[^.]+-(?:stray|future|delete)$/
+const SUFFIXED = /^(.+-\d+)\.[^.]+-(stray|future|delete)$/
 const SUFFIXES = ['stray', 'future', 'delete'].map((kind) => `.${'0'.repeat(32)}-${kind}`)
 
 /** A folder's name without the suffix that Kafka adds to a log that is not the current one. */
 export function withoutSuffix(folder: string): string {
   return SUFFIXED.exec(folder)?.[1] ?? folder
+}
+
+/** current: the broker's replica. The others are the suffixes of Kafka. */
+export const FOLDER_ROLES = ['current', 'stray', 'future', 'delete'] as const
+
+/** What a folder's name says. The topic of a suffixed name may be shortened. Null: it names no log. */
+export function parseFolder(
+  folder: string,
+): (TopicPartition & { readonly role: (typeof FOLDER_ROLES)[number] }) | null {
+  const [, topic, partition] = /^([\w.-]+)-(\d{1,9})$/.exec(withoutSuffix(folder)) ?? []
+  const role = FOLDER_ROLES.find((suffix) => suffix === SUFFIXED.exec(folder)?.[2]) ?? 'current'
+  return topic === undefined ? null : { topic, partition: Number(partition), role }
 }
 
 /** The names of the folders that may hold a log of this partition. */

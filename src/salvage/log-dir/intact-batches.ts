@@ -31,13 +31,25 @@ const MAX_ATTRIBUTES = 0x7f
 const MAX_VALUE_BYTES = 16 * 1024 * 1024
 const SEARCH_BYTES = 64 * 1024
 
+/** How much of a segment is read. Bytes. */
+export interface Reach {
+  /** Where a batch begins. */
+  readonly from: number
+  /** This many zeros in place of a batch are taken for the unwritten rest of a preallocated file. */
+  readonly zeros: number
+}
+
+export const WHOLE_FILE: Reach = { from: 0, zeros: Number.POSITIVE_INFINITY }
+
 /** The batches with a valid CRC, in file order, resuming after damage. The CRC covers neither base offset nor epoch. */
 export async function* intactBatches(
   file: DiskFile,
   bounds: OffsetBounds,
+  reach = WHOLE_FILE,
 ): AsyncGenerator<BatchHeader, void, undefined> {
-  for (let at = 0; at < file.size; ) {
+  for (let at = reach.from; at < file.size; ) {
     const header = await headerAt(file, at)
+    if (header === null && (await isZeroFrom(file, at, reach))) return
     const batch = header !== null && (await isValid(file, header, bounds)) ? header : await nextIntact(file, at, bounds)
     if (batch === null) return
     yield batch
@@ -58,10 +70,10 @@ export async function headerAt(file: DiskFile, at: number): Promise<BatchHeader 
   return { at, end: at + size, from, to: from + delta, epoch: bytes.readInt32BE(AT.leaderEpoch), records }
 }
 
-export async function tailFrom(file: DiskFile, at: number): Promise<Tail> {
+export async function tailFrom(file: DiskFile, at: number, reach = WHOLE_FILE): Promise<Tail> {
   if (at === file.size) return 'none'
   if (errorWithin(file.errors, at, file.size) !== undefined) return 'damaged'
-  if (await isZeroFrom(file, at)) return 'zeros'
+  if (await isZeroFrom(file, at, reach)) return 'zeros'
   if (file.size - at < AT.records) return 'torn'
   const header = await headerAt(file, at)
   if (header === null || header.end <= file.size) return 'damaged'
@@ -69,9 +81,10 @@ export async function tailFrom(file: DiskFile, at: number): Promise<Tail> {
   return (await crcMatches(file, at, file.size)) ? 'damaged' : 'torn'
 }
 
-async function isZeroFrom(file: DiskFile, at: number): Promise<boolean> {
-  const zeros = Buffer.alloc(Math.min(WINDOW_BYTES, file.size - at))
-  for await (const piece of file.pieces(at, file.size)) if (!piece.equals(zeros.subarray(0, piece.length))) return false
+async function isZeroFrom(file: DiskFile, at: number, reach: Reach): Promise<boolean> {
+  const end = Math.min(file.size, at + reach.zeros)
+  const zeros = Buffer.alloc(Math.min(WINDOW_BYTES, end - at))
+  for await (const piece of file.pieces(at, end)) if (!piece.equals(zeros.subarray(0, piece.length))) return false
   return true
 }
 

@@ -16,6 +16,8 @@ export interface LogFiles {
   readonly ends: readonly EndEvidence[]
   /** Kafka was deleting the segments before the first one, so its checkpoints may still name them. */
   readonly isHeadDeleted: boolean
+  /** The paths of the segments whose file is missing. */
+  readonly absent: readonly string[]
   readonly bytes: number
 }
 
@@ -57,6 +59,7 @@ export async function listLogFiles(folder: string, warn: Warn): Promise<LogFiles
         .map((endOffset) => ({ file: pathOf(endOffset, '.snapshot'), endOffset })),
     ],
     isHeadDeleted: [...deleted].some((base) => base < (bases[0] ?? 0)),
+    absent: segments.filter(({ baseOffset, isSwap }) => !isSwap && !logs.has(baseOffset)).map(({ path }) => path),
     bytes: sizes.reduce((sum, size) => sum + size, 0),
   }
 }

@@ -16,6 +16,10 @@ export interface MountedLogDir {
   /** Null: it was written by a version that notes none. */
   readonly clusterId: string | null
   readonly broker: number
+  /** Null: it was written by a version that notes none. */
+  readonly directoryId: string | null
+  /** Null: the broker did not shut down cleanly. `brokerEpoch` null: this version notes none. */
+  readonly cleanShutdown: { readonly brokerEpoch: number | null } | null
   /** The names of its folders, grouped by their name without a suffix. */
   readonly folders: ReadonlyMap<string, readonly string[]>
   readonly checkpointsOf: (partition: TopicPartition) => LogCheckpoints
@@ -29,6 +33,7 @@ export interface LogCheckpoints {
   /** The log cleaner has compacted the offsets below this one. */
   readonly cleanedTo: number | null
   readonly recoveryPoint: number | null
+  readonly highWatermark: number | null
   readonly ends: readonly EndEvidence[]
   readonly isCleanShutdown: boolean
 }
@@ -37,6 +42,7 @@ export const NO_CHECKPOINTS: LogCheckpoints = {
   logStart: null,
   cleanedTo: null,
   recoveryPoint: null,
+  highWatermark: null,
   ends: [],
   isCleanShutdown: false,
 }
@@ -44,14 +50,18 @@ export const NO_CHECKPOINTS: LogCheckpoints = {
 /**
  * Opens each directory once.
  * @param lists paths, or comma-separated lists of them as in log.dirs
+ * @param ifRunning what the operator can do instead, if a broker uses one
  * @throws InputFileError in one line
  */
-export async function openLogDirs(lists: readonly string[]): Promise<MountedLogDir[]> {
+export async function openLogDirs(
+  lists: readonly string[],
+  ifRunning = 'its records are read over the network, with --plan',
+): Promise<MountedLogDir[]> {
   const dirs = new Map<string, MountedLogDir>()
   for (const list of lists) {
     const paths = await pathsIn(list)
     if (paths.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
-    for (const path of paths) dirs.set(await realPathOf(resolve(path)), await openLogDir(path))
+    for (const path of paths) dirs.set(await realPathOf(resolve(path)), await openLogDir(path, ifRunning))
   }
   return [...dirs.values()]
 }
@@ -71,7 +81,7 @@ async function pathsIn(list: string): Promise<string[]> {
 }
 
 /** @throws InputFileError in one line: it is no log directory, or in use */
-async function openLogDir(path: string): Promise<MountedLogDir> {
+async function openLogDir(path: string, ifRunning: string): Promise<MountedLogDir> {
   const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
     throw new InputFileError(
       `${path}: ${error.code === 'ENOENT' ? 'no such directory' : `cannot be read (${error.code})`}`,
@@ -80,25 +90,41 @@ async function openLogDir(path: string): Promise<MountedLogDir> {
   if (!found.isDirectory())
     throw new InputFileError(`${path}: is no directory, the log directory of a broker is expected`)
   if (await isInUse(path)) {
-    throw new InputFileError(`${path}: a running broker uses it: its records are read over the network, with --plan`)
+    throw new InputFileError(`${path}: a running broker uses it: ${ifRunning}`)
   }
+  const identity = await identityOf(path)
+  const names = await readdir(path).catch((error: unknown) => {
+    throw new InputFileError(`${path}: cannot be read (${errorCode(error)})`)
+  })
+  const warnings: string[] = []
+  const cleanShutdown = names.includes(CLEAN_SHUTDOWN) ? { brokerEpoch: await shutdownEpochIn(path) } : null
+  return {
+    path,
+    ...identity,
+    cleanShutdown,
+    folders: groupBy(names, withoutSuffix),
+    checkpointsOf: await readCheckpoints(path, cleanShutdown !== null, (text) => warnings.push(text)),
+    warnings,
+  }
+}
+
+/** Whose log directory this is, also while its broker runs. @throws InputFileError in one line */
+export async function identityOf(path: string): Promise<Pick<MountedLogDir, 'broker' | 'clusterId' | 'directoryId'>> {
   const meta = propertiesIn(await textOf(join(path, 'meta.properties')))
   const broker = Number(meta.get('node.id') ?? meta.get('broker.id') ?? Number.NaN)
   if (!Number.isSafeInteger(broker) || broker < 0) {
     throw new InputFileError(`${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`)
   }
-  const names = await readdir(path).catch((error: unknown) => {
-    throw new InputFileError(`${path}: cannot be read (${errorCode(error)})`)
-  })
-  const warnings: string[] = []
-  return {
-    path,
-    clusterId: meta.get('cluster.id') ?? null,
-    broker,
-    folders: groupBy(names, withoutSuffix),
-    checkpointsOf: await readCheckpoints(path, names.includes('.kafka_cleanshutdown'), (text) => warnings.push(text)),
-    warnings,
-  }
+  return { broker, clusterId: meta.get('cluster.id') ?? null, directoryId: meta.get('directory.id') ?? null }
+}
+
+const CLEAN_SHUTDOWN = '.kafka_cleanshutdown'
+
+/** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. */
+async function shutdownEpochIn(path: string): Promise<number | null> {
+  const text = await textOf(join(path, CLEAN_SHUTDOWN)).catch(() => '')
+  const epoch = /"brokerEpoch"\s*:\s*(\d{1,15})\b/.exec(text)?.[1]
+  return epoch === undefined ? null : Number(epoch)
 }
 
 async function readCheckpoints(
@@ -120,17 +146,18 @@ async function readCheckpoints(
       logStart: starts.offsets.get(name) ?? null,
       cleanedTo: cleaned.offsets.get(name) ?? null,
       recoveryPoint: flushed.offsets.get(name) ?? null,
+      highWatermark: highWatermarks.offsets.get(name) ?? null,
       ends: [flushed, highWatermarks].map(({ file, offsets }) => ({ file, endOffset: offsets.get(name) ?? 0 })),
       isCleanShutdown,
     }
   }
 }
 
-/** Nothing is written to the disk that is saved from: it may be failing, and a broker may start from it. @throws InputFileError */
+/** Nothing is written to the disk that is read: it may be failing, and a broker may start from it. @throws InputFileError */
 export async function refuseOutputInside(logDir: string, output: string): Promise<void> {
   const [inside, outside] = [await realPathOf(resolve(output)), await realpath(logDir)]
   if (inside !== outside && !inside.startsWith(outside.endsWith(sep) ? outside : outside + sep)) return
-  throw new InputFileError(`${output}: is inside ${logDir}, whose records are saved: name a folder on another disk`)
+  throw new InputFileError(`${output}: is inside ${logDir}, which is only read: name a place on another disk`)
 }
 
 /** Links resolved, also where its last parts do not exist yet. */

@@ -1,4 +1,4 @@
-import { DiskFile } from './disk-file.js'
+import { DiskFile, PAGE_BYTES } from './disk-file.js'
 
 /** A file that shows that a log once reached `endOffset` (exclusive). */
 export interface EndEvidence {
@@ -21,7 +21,7 @@ export async function indexedEnds(
   tail: { readonly at: number; readonly end: number },
 ): Promise<EndEvidence[]> {
   const evidence = async (suffix: string, read: (file: DiskFile) => Promise<number | null>) => {
-    const file = segmentPath.replace(/\.log(?=(\.swap)?$)/, suffix)
+    const file = indexPath(segmentPath, suffix)
     const relative = await DiskFile.use(file, read).catch(() => null)
     return relative === null || relative < 0 ? [] : [{ file, endOffset: baseOffset + relative + 1 }]
   }
@@ -36,6 +36,66 @@ export async function indexedEnds(
   ]
 }
 
+/** An entry of the offset index: a batch that ends with this relative offset begins at this byte, or soon after it. */
+export interface IndexEntry {
+  readonly offset: number
+  readonly position: number
+}
+
+/**
+ * The first result that `read` makes of an index entry, tried from the last one backwards in growing strides: an
+ * active index is padded with zeros, and keeps stale entries after a truncation. Null: no entry gave one.
+ */
+export function fromLastEntry<T>(
+  segmentPath: string,
+  segmentBytes: number,
+  read: (entry: IndexEntry) => Promise<T | null>,
+): Promise<T | null> {
+  const search = async (file: DiskFile): Promise<T | null> => {
+    const last = await lastEntryWithin(file, segmentBytes)
+    for (let back = 0; back <= last; back = 2 * back + 1) {
+      const bytes = await file.bytes((last - back) * OFFSET_ENTRY_BYTES, OFFSET_ENTRY_BYTES)
+      const entry = { offset: bytes.readInt32BE(0), position: bytes.readInt32BE(4) }
+      const found = isWithin(entry.position, segmentBytes) ? await read(entry) : null
+      if (found !== null) return found
+    }
+    return null
+  }
+  return DiskFile.use(indexPath(segmentPath, '.index'), search, PAGE_BYTES).catch(() => null)
+}
+
+/**
+ * The number of the last entry that points into the segment, or -1. Entries are spread evenly over a segment, so
+ * interpolation mostly finds the page at once. Every third probe bisects, which bounds the search where they are not.
+ */
+async function lastEntryWithin(file: DiskFile, segmentBytes: number): Promise<number> {
+  const perPage = PAGE_BYTES / OFFSET_ENTRY_BYTES
+  let [inside, outside] = [-1, Math.floor(file.size / OFFSET_ENTRY_BYTES)]
+  let guess = 0
+  for (let probe = 1; inside + 1 < outside; probe += 1) {
+    const first = Math.max(inside + 1, Math.min(guess - perPage / 2, outside - perPage))
+    const count = Math.min(perPage, outside - first)
+    const page = await file.bytes(first * OFFSET_ENTRY_BYTES, count * OFFSET_ENTRY_BYTES)
+    const positionOf = (index: number): number => page.readInt32BE(index * OFFSET_ENTRY_BYTES + 4)
+    let within = 0
+    while (within < count && isWithin(positionOf(within), segmentBytes)) within += 1
+    if (within < count) outside = first + within
+    if (within > 0) inside = first + within - 1
+    const expected = within === 0 ? outside : Math.floor(((inside + 1) * segmentBytes) / positionOf(within - 1))
+    guess = probe % 3 === 0 || within === 0 ? Math.floor((inside + outside) / 2) : expected
+  }
+  return inside
+}
+
+/** Kafka does not index the first batch, so position 0 is padding. */
+function isWithin(position: number, segmentBytes: number): boolean {
+  return position > 0 && position < segmentBytes
+}
+
+function indexPath(segmentPath: string, suffix: string): string {
+  return segmentPath.replace(/\.log(?=(\.swap)?$)/, suffix)
+}
+
 /** Null for the index of an active segment, which is padded with zeros until Kafka closes it. */
 async function lastEntry(file: DiskFile, entryBytes: number): Promise<Buffer | null> {
   if (file.size === 0 || file.size % entryBytes !== 0) return null
@@ -46,11 +106,13 @@ async function lastEntry(file: DiskFile, entryBytes: number): Promise<Buffer | n
 /** An active index keeps stale entries after a truncation, so only entries that point into existing bytes count. */
 async function lastOffsetWithin(file: DiskFile, from: number, end: number): Promise<number | null> {
   let last: number | null = null
-  for (let at = 0; from < end && at + OFFSET_ENTRY_BYTES <= file.size; at += OFFSET_ENTRY_BYTES) {
-    const entry = await file.bytes(at, OFFSET_ENTRY_BYTES)
-    const position = entry.readInt32BE(4)
-    if (position === 0) break
-    if (position >= from && position < end) last = entry.readInt32BE(0)
+  if (from >= end) return null
+  for await (const piece of file.pieces(0, file.size)) {
+    for (let at = 0; at + OFFSET_ENTRY_BYTES <= piece.length; at += OFFSET_ENTRY_BYTES) {
+      const position = piece.readInt32BE(at + 4)
+      if (position === 0) return last
+      if (position >= from && position < end) last = piece.readInt32BE(at)
+    }
   }
   return last
 }

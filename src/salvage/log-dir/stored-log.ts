@@ -6,7 +6,7 @@ import type { Warn } from './checkpoints.js'
 import { logEndOf } from './log-end.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
-import { type Damage, StoredSegment } from './stored-segment.js'
+import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
 /** What is known about a log from outside its folder. */
 export interface LogContext {
@@ -25,6 +25,7 @@ export type Finding = Gap | { readonly kind: 'run'; readonly segment: StoredSegm
 /** One partition's log in its folder. `log` describes it as it was before any damage, as far as the disk shows that. */
 export class StoredLog {
   private constructor(
+    readonly files: LogFiles,
     private readonly segments: readonly StoredSegment[],
     private readonly swaps: readonly StoredSegment[],
     private readonly context: LogContext,
@@ -35,19 +36,20 @@ export class StoredLog {
 
   /**
    * Reads only the newest segment if that confirms the epoch checkpoint, and otherwise all of them.
+   * @param depth how much of the newest segment is read
    * @throws the system's error if the folder cannot be listed
    */
-  static async open(folder: string, context: LogContext, warn: Warn): Promise<StoredLog> {
+  static async open(folder: string, context: LogContext, warn: Warn, depth: Depth = 'whole'): Promise<StoredLog> {
     const files = await listLogFiles(folder, warn)
     const { broker, checkpoints, isCompacted } = context
     const stored = (names: LogFiles['segments'], epochs: readonly EpochStart[]) =>
-      names.map((name) => new StoredSegment(name, { isCompacted: isCompacted || name.isSwap, epochs }))
+      names.map((name) => new StoredSegment(name, { isCompacted: isCompacted || name.isSwap, epochs }, depth))
     const checked = stored(files.segments, files.epochs)
     const isConfirmed = (await newestRuns(checked)).every((run) => fitsEpochs(run, files.epochs))
     const checkpoint = isConfirmed ? files.epochs : []
     const segments = isConfirmed ? checked : stored(files.segments, checkpoint)
     const swaps = stored(files.swaps, checkpoint)
-    const end = logEndOf(files, await segments.at(-1)?.scan(), checkpoints)
+    const end = logEndOf(files, await segments.at(-1)?.ending(), checkpoints)
     if (end.warning !== null) warn(end.warning)
     const logEndOffset = Math.max(end.offset, ((await newestRuns(swaps)).at(-1)?.to ?? -1) + 1)
     const logStartOffset = Math.min(logEndOffset, logStartOf(files, context))
@@ -57,21 +59,15 @@ export class StoredLog {
         startOffset: index === 0 ? logStartOffset : Math.max(startOffset, logStartOffset),
       }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
-    const last = epochs.at(-1)
-    const log: ReplicaLog = {
-      kind: 'read',
-      broker,
+    const log = diskLog(broker, folder, {
       logStartOffset,
       logEndOffset,
-      lastWrittenEpoch: last === undefined ? { kind: 'none' } : writtenEpoch(last.epoch),
       epochs,
-      epochCoverage: 'whole',
       highWatermark: null,
       sizeBytes: files.bytes,
-      logDir: folder,
-    }
+    })
     const doubt = end.doubt ?? (checkpoint.length === 0 ? await unknownLastEpoch(segments, log) : null)
-    return new StoredLog(segments, swaps, context, log, doubt)
+    return new StoredLog(files, segments, swaps, context, log, doubt)
   }
 
   /** What the segment has at this offset, followed by what a swap file has there. */
@@ -86,6 +82,28 @@ export class StoredLog {
   /** Of the segments that have been read so far. */
   async skippedDamage(): Promise<Damage[]> {
     return (await Promise.all(this.segments.map((segment) => segment.skippedDamage()))).flat()
+  }
+
+  /**
+   * Beside `doubt`, the damage that the ends of the newest segments show; one line each. After a crash Kafka checks
+   * the segments above the recovery point, and cuts the log at the first damage in them.
+   */
+  async damageAtEnds(): Promise<string[]> {
+    const { isCleanShutdown, recoveryPoint } = this.context.checkpoints
+    const flushed = isCleanShutdown ? Number.POSITIVE_INFINITY : (recoveryPoint ?? 0)
+    const found = this.files.absent.map((path) => `${path} is missing`)
+    for (const [index, segment] of this.segments.entries()) {
+      const next = this.segments[index + 1]
+      if (next === undefined ? this.doubt !== null : next.name.baseOffset <= flushed) continue
+      const { runs, tail, damageText } = await segment.ending()
+      const { end, to } = runs.at(-1) ?? { end: 0, to: segment.name.baseOffset - 1 }
+      if (next !== undefined && tail !== 'none') found.push(damageText(end))
+      else if (to + 1 < (next?.name.baseOffset ?? this.log.logEndOffset)) {
+        const gap = (await this.find(to + 1)).at(-1)
+        if (gap?.kind === 'gap' && gap.damage !== null) found.push(gap.damage)
+      }
+    }
+    return [...new Set([...found, ...(await this.skippedDamage()).map(({ text }) => text)])]
   }
 
   private async findInSegments(offset: number): Promise<Finding> {
@@ -134,6 +152,26 @@ export class StoredLog {
   }
 }
 
+type DiskOffsets = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'highWatermark' | 'sizeBytes'>
+
+/** A log on a disk in the form of one that a broker reports. */
+export function diskLog(broker: number, folder: string, offsets: DiskOffsets): ReplicaLog {
+  const { logStartOffset, logEndOffset, epochs, highWatermark, sizeBytes } = offsets
+  const last = epochs.at(-1)
+  return {
+    kind: 'read',
+    broker,
+    logStartOffset,
+    logEndOffset,
+    lastWrittenEpoch: last === undefined ? { kind: 'none' } : writtenEpoch(last.epoch),
+    epochs,
+    epochCoverage: 'whole',
+    highWatermark,
+    sizeBytes,
+    logDir: folder,
+  }
+}
+
 /** Below the first segment if segments are missing: retention would have moved the checkpoints too. */
 function logStartOf({ segments, epochs, isHeadDeleted }: LogFiles, context: LogContext): number {
   const { checkpoints, isTiered, leaderEnd } = context
@@ -147,7 +185,7 @@ function logStartOf({ segments, epochs, isHeadDeleted }: LogFiles, context: LogC
 /** The runs of the last segment that has any. */
 async function newestRuns(segments: readonly StoredSegment[]): Promise<readonly Run[]> {
   for (const segment of [...segments].reverse()) {
-    const { runs } = await segment.scan()
+    const { runs } = await segment.ending()
     if (runs.length > 0) return runs
   }
   return []
@@ -163,7 +201,7 @@ async function historyOf(
   if (first.startOffset <= logStartOffset) return checkpoint
   const runs: Run[] = []
   for (const segment of segments.filter(({ name }) => name.baseOffset < first.startOffset)) {
-    for (const run of (await segment.scan()).runs) {
+    for (const run of await segment.runsBelow(first.startOffset)) {
       if (run.from < first.startOffset && run.epoch <= first.epoch) appendAscending(runs, run)
     }
   }

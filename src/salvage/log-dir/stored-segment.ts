@@ -1,8 +1,16 @@
 import { AT } from '../../records/layout.js'
 import { BatchRuns, type Run, type RunRules } from './batch-runs.js'
 import { DiskFile, errorCode, errorWithin, type ReadError } from './disk-file.js'
-import { headerAt, intactBatches, type OffsetBounds, type Tail, tailFrom } from './intact-batches.js'
-import { type EndEvidence, indexedEnds } from './segment-index.js'
+import {
+  headerAt,
+  intactBatches,
+  type OffsetBounds,
+  type Reach,
+  type Tail,
+  tailFrom,
+  WHOLE_FILE,
+} from './intact-batches.js'
+import { type EndEvidence, fromLastEntry, type IndexEntry, indexedEnds } from './segment-index.js'
 
 export interface SegmentName extends OffsetBounds {
   readonly path: string
@@ -10,8 +18,16 @@ export interface SegmentName extends OffsetBounds {
   readonly isSwap: boolean
 }
 
-/** The result of reading a whole segment once. */
+/** whole: every batch is read. tail: only those from the last usable index entry on. */
+export type Depth = 'whole' | 'tail'
+
+/** Read at once of a tail, and the zeros that end it. Bytes. */
+const TAIL_BYTES = 64 * 1024
+
+/** The result of reading a segment, or its tail, once. */
 export interface SegmentScan {
+  /** The byte at which the reading began. */
+  readonly from: number
   readonly runs: readonly Run[]
   readonly tail: Tail
   readonly showsCompaction: boolean
@@ -31,24 +47,39 @@ export interface Damage {
 /** One segment of a mounted log. It is scanned when first needed: most segments hold no wanted offset. */
 export class StoredSegment {
   private scanned: Promise<SegmentScan> | null = null
+  private tailScanned: Promise<SegmentScan> | null = null
   /** Where the last read ended, so that the next one need not search. */
   private resume = { offset: -1, at: 0 }
 
   constructor(
     readonly name: SegmentName,
     private readonly rules: Pick<RunRules, 'isCompacted' | 'epochs'>,
+    private readonly depth: Depth = 'whole',
   ) {}
 
   /** Never rejects: a file that cannot be opened is damaged as a whole. */
   scan(): Promise<SegmentScan> {
-    this.scanned ??= DiskFile.use(this.name.path, (file) => this.scanFile(file)).catch(async (error: unknown) => ({
-      runs: [],
-      tail: 'damaged',
-      showsCompaction: false,
-      indexed: await this.indexed(0, Number.POSITIVE_INFINITY),
-      damageText: () => this.failureText(error),
-    }))
+    this.scanned ??= DiskFile.use(this.name.path, (file) => this.scanFile(file, WHOLE_FILE)).catch((error: unknown) =>
+      this.unreadable(error),
+    )
     return this.scanned
+  }
+
+  /** A scan that shows how the segment ends, as deep as was asked for. Never rejects. */
+  ending(): Promise<SegmentScan> {
+    if (this.depth === 'whole') return this.scan()
+    this.tailScanned ??= DiskFile.use(this.name.path, (file) => this.scanTail(file), TAIL_BYTES).catch(
+      (error: unknown) => this.unreadable(error),
+    )
+    return this.tailScanned
+  }
+
+  /** At least the runs that begin below this offset. Never rejects. */
+  async runsBelow(offset: number): Promise<readonly Run[]> {
+    if (this.depth === 'whole' || offset >= this.name.endOffset) return (await this.scan()).runs
+    const read = async (file: DiskFile): Promise<readonly Run[]> =>
+      (await this.runsOf(file, WHOLE_FILE, offset)).finish()
+    return DiskFile.use(this.name.path, read, TAIL_BYTES).catch(() => [])
   }
 
   /**
@@ -76,26 +107,57 @@ export class StoredSegment {
 
   /** The damage that reading has resumed after. Does not start a scan. */
   async skippedDamage(): Promise<Damage[]> {
-    if (this.scanned === null) return []
-    const { runs, damageText } = await this.scanned
+    const scanned = this.scanned ?? this.tailScanned
+    if (scanned === null) return []
+    const { from, runs, damageText } = await scanned
     return runs.flatMap((run, index) => {
-      const { end, to } = runs[index - 1] ?? { end: 0, to: this.name.baseOffset - 1 }
+      const { end, to } = runs[index - 1] ?? { end: from, to: this.name.baseOffset - 1 }
       return run.at === end ? [] : { from: to + 1, to: run.from - 1, text: damageText(end, run.at) }
     })
   }
 
-  private async scanFile(file: DiskFile): Promise<SegmentScan> {
-    const oldFormat = oldFormatOf(await file.bytes(0, AT.records))
-    const found = new BatchRuns({ ...this.name, ...this.rules, fileBytes: file.size })
-    for await (const batch of intactBatches(file, this.name)) found.add(batch)
+  private async scanTail(file: DiskFile): Promise<SegmentScan> {
+    const fromEntry = async (entry: IndexEntry): Promise<SegmentScan | null> => {
+      if (!(await confirms(file, entry, this.name.baseOffset))) return null
+      const scan = await this.scanFile(file, { from: entry.position, zeros: TAIL_BYTES })
+      return scan.runs[0]?.at === entry.position ? scan : null
+    }
+    const tail = file.size > TAIL_BYTES ? await fromLastEntry(this.name.path, file.size, fromEntry) : null
+    return tail ?? this.scanFile(file, { from: 0, zeros: TAIL_BYTES })
+  }
+
+  private async scanFile(file: DiskFile, reach: Reach): Promise<SegmentScan> {
+    const oldFormat = reach.from === 0 ? oldFormatOf(await file.bytes(0, AT.records)) : null
+    const found = await this.runsOf(file, reach)
     const runs = found.finish()
-    const intactEnd = runs.at(-1)?.end ?? 0
+    const intactEnd = runs.at(-1)?.end ?? reach.from
     return {
+      from: reach.from,
       runs,
-      tail: await tailFrom(file, intactEnd),
+      tail: await tailFrom(file, intactEnd, reach),
       showsCompaction: found.showsCompaction,
       indexed: await this.indexed(intactEnd, file.size),
       damageText: describeDamage(this.name.path, file.errors, oldFormat),
+    }
+  }
+
+  private async runsOf(file: DiskFile, reach: Reach, belowOffset = Number.POSITIVE_INFINITY): Promise<BatchRuns> {
+    const found = new BatchRuns({ ...this.name, ...this.rules, fileBytes: file.size })
+    for await (const batch of intactBatches(file, this.name, reach)) {
+      found.add(batch)
+      if (batch.from >= belowOffset) break
+    }
+    return found
+  }
+
+  private async unreadable(error: unknown): Promise<SegmentScan> {
+    return {
+      from: 0,
+      runs: [],
+      tail: 'damaged',
+      showsCompaction: false,
+      indexed: await this.indexed(0, Number.POSITIVE_INFINITY),
+      damageText: () => this.failureText(error),
     }
   }
 
@@ -108,6 +170,13 @@ export class StoredSegment {
     const code = errorCode(error)
     return `${this.name.path} ${code === 'ENOENT' ? 'is missing' : `cannot be read (${code})`}`
   }
+}
+
+/** Whether the batches at an index entry reach exactly its offset. That vouches for base offsets, which no CRC covers. */
+async function confirms(file: DiskFile, { offset, position }: IndexEntry, baseOffset: number): Promise<boolean> {
+  let header = await headerAt(file, position)
+  while (header !== null && header.to < baseOffset + offset) header = await headerAt(file, header.end)
+  return header?.to === baseOffset + offset
 }
 
 /** Takes no DiskFile: the returned function outlives the scan, and would keep the file's read window in memory. */

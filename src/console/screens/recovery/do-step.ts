@@ -9,8 +9,10 @@ import {
 } from '../../../guide/perform.js'
 import type { Guide, LiveGuide } from '../../../guide/read-guide.js'
 import { systemClock } from '../../../lib/clock.js'
+import { isFetch } from '../../../recovery/advice/inspect-rules.js'
 import type { Step } from '../../../recovery/advice/step.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../../repair/repair-commands.js'
+import { fetchInspection } from '../../../repair/use-cases/fetch-inspection.js'
 import { runHostStep } from '../../../repair/use-cases/run-host-step.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
 import { counted, readOnlyText } from '../../../text/wording.js'
@@ -50,7 +52,7 @@ export async function doStep(
   if (services.runs.isBusy(control)) return
   if (choicesAgainst(step, control.data).length > 0) return planChoices(control, services, step)
   if (action.kind === 'declare') return declareStep(control, services, { step, action, guide })
-  if (step.args === null) return onHost(control, services, shown, width)
+  if (step.args === null || isFetch(action)) return onHost(control, services, shown, width)
   if (writesToCluster(step) && services.readOnly) return control.notice(readOnlyText('nothing is changed'), 'danger')
   const phrase = phraseOf(step, confirmedIn(control.data))
   const previewed = (): Promise<readonly string[]> => services.stepTools.preview(step, guide, width)
@@ -69,7 +71,7 @@ export function stepHint(data: ConsoleData, services: ConsoleServices, shown: Ad
   const { step } = shown
   if (step.kind === 'wait') return ''
   if (choicesAgainst(step, data).length > 0) return 'plan your choice'
-  const isOnHost = step.kind !== 'declare' && step.args === null
+  const isOnHost = (step.kind !== 'declare' && step.args === null) || isFetch(step.action)
   if (isOnHost && typeof hostWork(services, shown) === 'string') return 'how to do this step'
   const asks = isOnHost || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
   return asks ? 'do this step, asks first' : 'do this step at once'
@@ -143,7 +145,9 @@ async function onHost(control: Control, services: ConsoleServices, shown: Advise
     return control.notice(`Do this yourself now. ${stepTools.hostAdvice(step, guide)} ${work}`.trim(), 'warning')
   }
   if (!(await confirm(control, step, work.phrase, work.body(effects)))) return
-  await runStep(control, services, step, (running) => ifStillAdvised(services, shown, running, () => work.run(running)))
+  await runStep(control, services, step, (running) =>
+    ifStillAdvised(services, shown, running, (fresh) => work.run(running, fresh)),
+  )
 }
 
 interface HostWork {
@@ -151,11 +155,12 @@ interface HostWork {
   readonly phrase: string
   /** The confirmation's text around the step's effects. */
   body(effects: Question['body']): Question['body']
-  run(running: RunningStep): Promise<StepResult>
+  run(running: RunningStep, fresh: Advised): Promise<StepResult>
 }
 
 /** A string: the operator has to do the step, and this says why if the profile has a command for it. */
-function hostWork({ stepTools, guidePorts }: ConsoleServices, { step, guide }: Advised): HostWork | string {
+function hostWork(services: ConsoleServices, { step, guide }: Advised): HostWork | string {
+  const { stepTools, guidePorts, requestTimeoutMs } = services
   const { demo } = stepTools
   const isBrokerStep = step.kind === 'stop' || step.kind === 'start'
   if (demo !== null && (isBrokerStep || step.kind === 'restoreQuorum')) {
@@ -180,9 +185,16 @@ function hostWork({ stepTools, guidePorts }: ConsoleServices, { step, guide }: A
       { sentence: 'This command runs on this machine, without a shell.', token: 'muted' },
       ...effects,
     ],
-    async run({ stop, show }) {
+    async run({ stop, show }, fresh) {
       const onLine = (text: string): void => show(({ lines }) => ({ lines: [...lines, text].slice(-OUTPUT_LINES) }))
       const options = { timeLimitMs: COMMAND_TIME_LIMIT_MS, signal: stop, onLine }
+      if (command.name === 'inspect') {
+        const cluster = fresh.guide.view.isLive ? services.cluster : null
+        const ports = { ...guidePorts, cluster, clock: systemClock, requestTimeoutMs }
+        const { notes, ...fetched } = await fetchInspection(fresh, command, ports, options)
+        // After a failure, the lines that the command printed stay on the screen.
+        return fetched.isDone ? { ...fetched, notes } : fetched
+      }
       const ran = await runHostStep({ step, guide }, command, guidePorts, options)
       return ran.isDone ? { ...ran, text: `${ran.text} The step is done when the cluster shows it.` } : ran
     },

@@ -1,0 +1,32 @@
+import { STANDARD_STREAM } from '../../lib/standard-input.js'
+import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
+import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
+import { inspectionDocument } from '../../salvage/inspection/inspection-file.js'
+import { openLogDirs, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
+import type { JsonOption } from '../options/connection.js'
+import type { CommandHandler } from '../process/context.js'
+import { EXIT } from '../process/exit.js'
+import { inspectionHeadline, inspectionText } from '../text/inspection-text.js'
+
+interface InspectOptions extends JsonOption {
+  readonly logDir: readonly string[]
+  readonly output?: string
+  readonly all?: boolean
+}
+
+/** Damage is a finding and no failure: with exit 0 the inspection is complete. */
+export const inspect: CommandHandler<InspectOptions> = async ({ output, interruption }, options) => {
+  const isPiped = options.output === STANDARD_STREAM
+  const file = isPiped ? null : (options.output ?? null)
+  const dirs = await openLogDirs(options.logDir, 'stop the broker first, or read it over the network with replicas')
+  if (file !== null) {
+    for (const { path } of dirs) await refuseOutputInside(path, file)
+    await checkNewFile(file)
+  }
+  const inspection = await interruption.whileReading(inspectDirs(dirs, { now: new Date(), stop: interruption.signal }))
+  if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)
+  if (isPiped) output.note(inspectionHeadline(inspection))
+  if (isPiped || output.json) output.document(inspectionDocument(inspection))
+  else output.text(inspectionText(inspection, { file, all: options.all === true, width: output.columns }))
+  return EXIT.done
+}

@@ -1,0 +1,45 @@
+import { type JoinPorts, joinInspection } from '../../guide/join-inspection.js'
+import { systemClock } from '../../lib/clock.js'
+import type { Inspection } from '../../salvage/inspection/inspection.js'
+import { counted } from '../../text/wording.js'
+import { stepsToJson } from '../json/steps-json.js'
+import type { CommandContext } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { EXAMPLES, listsEach } from '../text/grouping.js'
+import { nextStepLines } from '../text/steps-text.js'
+import { type GuideSession, type Reading, withGuide } from './guide-session.js'
+import type { IncidentOptions } from './incident-cluster.js'
+
+/** What an inspection is joined with: this reading's cluster, if a broker answers. */
+export function joinPortsOf({ ports }: GuideSession, { connected }: Reading): JoinPorts {
+  const { memory, progress } = ports
+  const requestTimeoutMs = connected?.requestTimeoutMs ?? 0
+  return { memory, progress, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }
+}
+
+/** `incident import` of a file from `inspect`. */
+export function importInspection(
+  context: CommandContext,
+  options: IncidentOptions,
+  inspection: Inspection,
+  file: string,
+): Promise<number> {
+  return withGuide(context, options, async (session) => {
+    const { output } = context
+    const { broker, host, inspectedAt } = inspection
+    const reading = await session.read()
+    const { clusterId } = reading.guide.view.snapshot
+    if (options.cluster !== undefined && options.cluster !== clusterId) {
+      throw new CliError(EXIT.refused, `--cluster is ${options.cluster}, but these servers are of cluster ${clusterId}`)
+    }
+    const { logs, text, notes } = await joinInspection(reading.guide, inspection, joinPortsOf(session, reading), file)
+    const { guide, connection } = await session.read()
+    const shown = listsEach(notes.length, false) ? notes : notes.slice(0, EXAMPLES)
+    for (const note of shown) output.note(`warning: ${note}`)
+    if (shown.length < notes.length) output.note(`--json lists ${counted(notes.length - shown.length, 'more warning')}`)
+    if (output.json) {
+      output.document({ clusterId, broker, host, inspectedAt, logs, warnings: notes, steps: stepsToJson(guide) })
+    } else output.text([text, ...nextStepLines(guide, connection, output.columns)])
+    return EXIT.done
+  })
+}

@@ -1,0 +1,129 @@
+import { hostname } from 'node:os'
+import { join, resolve } from 'node:path'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { count } from '../../text/wording.js'
+import { errorCode } from '../log-dir/disk-file.js'
+import { parseFolder } from '../log-dir/folder-names.js'
+import { topicIdIn } from '../log-dir/log-copies.js'
+import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from '../log-dir/mounted-log-dir.js'
+import { type LogContext, StoredLog } from '../log-dir/stored-log.js'
+import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS } from './inspection.js'
+
+const METADATA_TOPIC = '__cluster_metadata'
+/** Logs that are read at once: enough to keep a disk's queue busy, and far below any limit on open files. */
+const AT_ONCE = 16
+
+export interface InspectOptions {
+  readonly now: Date
+  /** What the cluster knows of a topic. Without it, only the cleaner's checkpoint and the batches show compaction. */
+  readonly isCompacted?: (topic: string) => boolean
+  readonly stop?: AbortSignal
+}
+
+/**
+ * Reads the checkpoints and tails of every log. It writes nothing.
+ * @throws InputFileError in one line unless the directories are of one broker
+ */
+export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
+  const identity = commonOwnerOf(dirs)
+  const directories: InspectedDirectory[] = []
+  for (const dir of dirs) directories.push(await inspectDir({ ...dir, path: resolve(dir.path) }, options))
+  return { ...identity, host: hostname(), inspectedAt: options.now.toISOString(), directories }
+}
+
+function commonOwnerOf(dirs: readonly MountedLogDir[]): Pick<Inspection, 'clusterId' | 'broker'> {
+  const first = dirs.find(({ clusterId }) => clusterId !== null) ?? dirs[0]
+  if (first === undefined) throw new InputFileError('no log directory is named')
+  const { clusterId, broker } = first
+  const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
+  if (other === undefined) return { clusterId, broker }
+  const ownerOf = (dir: MountedLogDir): string =>
+    other.broker === broker ? `cluster ${dir.clusterId}` : `broker ${dir.broker}`
+  throw new InputFileError(
+    `${other.path}: belongs to ${ownerOf(other)}, and ${first.path} to ${ownerOf(first)}: inspect one broker at a time`,
+  )
+}
+
+type NamedFolder = Pick<InspectedLog, 'folder' | 'role' | 'topic' | 'partition'>
+
+async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<InspectedDirectory> {
+  const { path, directoryId, cleanShutdown, warnings } = dir
+  const named = [...dir.folders.values()]
+    .flat()
+    .sort()
+    .flatMap((folder): NamedFolder[] => {
+      const name = parseFolder(folder)
+      return name === null ? [] : [{ folder, ...name }]
+    })
+  if (named.length > MOST_LOGS) throw new InputFileError(`${path}: has more than ${count(MOST_LOGS)} logs`)
+  const read: (InspectedLog | null)[] = []
+  const queue = named.entries()
+  const work = async (): Promise<void> => {
+    for (const [index, name] of queue) {
+      options.stop?.throwIfAborted()
+      read[index] = await inspectLog(dir, name, options)
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  const found = read.filter((log) => log !== null)
+  const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
+  return {
+    path,
+    directoryId,
+    cleanShutdown,
+    metadataEndOffset: metadata?.damage.length === 0 ? (metadata.offsets?.logEndOffset ?? null) : null,
+    warnings: [...warnings],
+    logs: found.filter(({ topic }) => topic !== METADATA_TOPIC),
+  }
+}
+
+/** Null: it is a file with the name of a log, which Kafka ignores too. */
+async function inspectLog(
+  dir: MountedLogDir,
+  name: NamedFolder,
+  options: InspectOptions,
+): Promise<InspectedLog | null> {
+  const path = join(dir.path, name.folder)
+  const context = contextOf(dir, name, options)
+  const warnings: string[] = []
+  const identity = { ...name, topicId: await topicIdIn(path) }
+  try {
+    const stored = await StoredLog.open(path, context, (text) => warnings.push(text), 'tail')
+    const damage = [...(stored.doubt === null ? [] : [stored.doubt]), ...(await stored.damageAtEnds())]
+    return { ...identity, offsets: offsetsOf(stored, context.checkpoints), damage, warnings }
+  } catch (error) {
+    const code = errorCode(error)
+    return code === 'ENOTDIR'
+      ? null
+      : { ...identity, offsets: null, damage: [`${path} cannot be read (${code})`], warnings }
+  }
+}
+
+function contextOf(dir: MountedLogDir, name: NamedFolder, { isCompacted }: InspectOptions): LogContext {
+  const recorded = dir.checkpointsOf(name)
+  return {
+    broker: dir.broker,
+    checkpoints: name.role === 'current' ? recorded : NO_CHECKPOINTS,
+    isCompacted: recorded.cleanedTo !== null || isCompacted?.(name.topic) === true,
+    isTiered: false,
+    // No leader says where the log should begin, so without a checkpoint it begins with its first segment.
+    leaderEnd: Number.POSITIVE_INFINITY,
+  }
+}
+
+function offsetsOf({ log, files }: StoredLog, { highWatermark }: LogCheckpoints): InspectedLog['offsets'] {
+  const { logStartOffset, logEndOffset, epochs } = log
+  return {
+    logStartOffset,
+    logEndOffset,
+    firstSegmentOffset: files.segments[0]?.baseOffset ?? logStartOffset,
+    highWatermark: highWatermark === null ? null : Math.max(highWatermark, logStartOffset),
+    epochs: [...epochs],
+    latestEpoch: files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastOf)),
+    sizeBytes: files.bytes,
+  }
+}
+
+function lastOf(epochs: readonly { readonly epoch: number }[]): number {
+  return epochs.at(-1)?.epoch ?? 0
+}
