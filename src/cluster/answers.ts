@@ -15,6 +15,8 @@ export interface Permissions {
   readonly topics: ReadonlyMap<string, AllowedOperations>
   /** On a topic that no one has: what is allowed on every topic, and not just on some by name. */
   readonly everyTopic: AllowedOperations
+  /** On the cluster, for the controllers' login. Absent: no controller was named. */
+  readonly controllers?: AllowedOperations
 }
 
 /** What of a broker's own configuration a repair depends on. */

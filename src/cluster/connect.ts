@@ -50,7 +50,7 @@ export async function connectCluster(options: SessionOptions): Promise<Connected
   }
 }
 
-function recordsOf(session: ClusterSession): ClusterRecords {
+export function recordsOf(session: ClusterSession): ClusterRecords {
   const links = new RecordLinks(session)
   return {
     fetch: async (broker, wanted, limits) => fetchRecords(await links.to(broker), wanted, limits),
@@ -61,7 +61,7 @@ function recordsOf(session: ClusterSession): ClusterRecords {
   }
 }
 
-function clusterOf(session: ClusterSession): Cluster {
+export function clusterOf(session: ClusterSession): Cluster {
   return {
     snapshot: async (snapshotOptions) => withMixture(session, await readSnapshot(session, snapshotOptions)),
     refresh: (previous) => refreshSnapshot(session, previous),

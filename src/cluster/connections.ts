@@ -1,4 +1,6 @@
 import { AlterPartitionReassignments } from '../protocol/rpc/alter-partition-reassignments.js'
+import { DescribeQuorum } from '../protocol/rpc/describe-quorum.js'
+import { Metadata } from '../protocol/rpc/metadata.js'
 import { type BrokerAddress, formatAddress } from '../protocol/transport/address.js'
 import type { TransportSettings } from '../protocol/transport/settings.js'
 import { NotAdmittedError, TransportError } from '../protocol/transport/transport-error.js'
@@ -22,9 +24,15 @@ interface ConnectAttempt {
 /** No broker could be reached: which were tried, and why each failed. */
 export class NoBrokerReachableError extends Error {
   override readonly name = 'NoBrokerReachableError'
-  constructor(readonly attempts: readonly ConnectAttempt[]) {
+  /** @param advice ends the message */
+  constructor(
+    readonly attempts: readonly ConnectAttempt[],
+    advice?: string,
+  ) {
     const what = attempts.some(({ answered }) => !answered) || attempts.length === 0 ? 'reached' : 'read'
-    super(`no broker could be ${what}: ${attempts.map(({ reason }) => reason).join('; ')}`)
+    super(
+      `no broker could be ${what}: ${[...attempts.map(({ reason }) => reason), ...(advice === undefined ? [] : [advice])].join('; ')}`,
+    )
   }
 
   /** False if some broker runs and refused the connection, so that no advice to start one applies. */
@@ -33,11 +41,19 @@ export class NoBrokerReachableError extends Error {
   }
 }
 
+/** @throws the error itself, unless it says that every broker is down */
+export function onlyIfAllDown(error: unknown): NoBrokerReachableError {
+  if (error instanceof NoBrokerReachableError && error.isEveryBrokerDown) return error
+  throw error
+}
+
 /** Every broker of the cluster by id. Addresses come from the metadata, unless an endpoint was given for the broker. */
 export class BrokerConnections {
   readonly #settings: TransportSettings
   readonly #bootstrap: readonly BrokerAddress[]
   readonly #endpoints: ReadonlyMap<number, BrokerAddress>
+  readonly #whenAllDown: string | undefined
+  #registered: readonly BrokerAddress[] = []
   readonly #links = new Map<number, BrokerLink>()
   /** Links beside the brokers' own, for one purpose each (which cluster answers there, GetReplicaLogInfo); closed with the rest. */
   readonly #heard = new Set<BrokerLink>()
@@ -52,7 +68,9 @@ export class BrokerConnections {
     settings: TransportSettings,
     bootstrap: readonly BrokerAddress[],
     endpoints: ReadonlyMap<number, BrokerAddress>,
+    whenAllDown?: string,
   ) {
+    this.#whenAllDown = whenAllDown
     this.#settings = settings
     this.#bootstrap = bootstrap
     this.#endpoints = endpoints
@@ -86,17 +104,24 @@ export class BrokerConnections {
       }
     }
     const advertised = [...this.#links].flatMap(([id, link]) => (this.#endpoints.has(id) ? [] : [link.address]))
-    const servers = uniqueAddresses([...this.#bootstrap, ...advertised])
+    const servers = uniqueAddresses([...this.#bootstrap, ...advertised, ...this.#registered])
     const tried = new Set(servers.map(formatAddress))
     const endpoints = uniqueAddresses([...this.#endpoints.values()]).filter((one) => !tried.has(formatAddress(one)))
     const attempts: ConnectAttempt[] = []
     const first =
       (await this.#firstToAnswer(servers, timeoutMs, attempts)) ??
       (await this.#firstToAnswer(endpoints, timeoutMs, attempts))
-    if (first === null) throw new NoBrokerReachableError(attempts)
+    if (first === null) {
+      throw new NoBrokerReachableError(attempts, attempts.every(({ isDown }) => isDown) ? this.#whenAllDown : undefined)
+    }
     this.#bootstrapLink = first.link
     this.#greeting = first.greeting
     return first.link
+  }
+
+  /** Addresses that brokers have registered with the controllers: from now on they are tried with the bootstrap servers. */
+  alsoTry(registered: readonly BrokerAddress[]): void {
+    this.#registered = registered
   }
 
   /** What the present bootstrap server reported when it was chosen: its cluster and brokers, no topics. */
@@ -119,7 +144,7 @@ export class BrokerConnections {
     const links = addresses.map((address) => this.#linkToHear(address))
     const answered = links.map(async (link) => {
       try {
-        const reading = readMetadata(link, [], timeoutMs)
+        const reading = greet(link, timeoutMs)
         void this.servers.asked(link.address, async () => (await reading).clusterId)
         const greeting = await reading
         await refuseTooOld(link, timeoutMs)
@@ -239,6 +264,19 @@ export class BrokerConnections {
 function showsNoBroker(error: unknown): boolean {
   if (!(error instanceof TransportError) || error instanceof NotAdmittedError) return false
   return error.failure === 'connection' || error.failure === 'timeout'
+}
+
+/** The cluster and its brokers. A controller offers DescribeQuorum and no Metadata. @throws TransportError */
+async function greet(link: BrokerLink, timeoutMs: number): Promise<MetadataRead> {
+  try {
+    return await readMetadata(link, [], timeoutMs)
+  } catch (error) {
+    if (!(error instanceof TransportError) || error.failure !== 'unsupported') throw error
+    const { apis } = (await link.connection(timeoutMs)).versions
+    if (apis.has(Metadata.apiKey) || !apis.has(DescribeQuorum.apiKey)) throw error
+    const text = `${formatAddress(link.address)} is a controller, not a broker: give it as --bootstrap-controller`
+    throw new TransportError('unsupported', text, false)
+  }
 }
 
 /** Kafka 2.4 brought what elects a chosen leader (KIP-455). Seen by what the broker offers. @throws TransportError */

@@ -36,6 +36,19 @@ export async function readPartitions(
   ])
   if (!offersElr) take(metadata.topics)
   else await findHiddenLeaders(session, topics)
+  return {
+    ...pickPartitions(byTopic, topics, session.notOnListener),
+    clusterId: metadata.clusterId,
+    brokersUp: new Set([...metadata.brokers.map(({ id }) => id), ...session.notOnListener]),
+  }
+}
+
+/** The wanted partitions among the topics that were read, and why the others are missing. */
+export function pickPartitions(
+  byTopic: ReadonlyMap<string, readonly TopicPartition[]>,
+  topics: ReadonlyMap<string, TopicRead>,
+  notOnListener: ReadonlySet<number>,
+): Pick<PartitionsRead, 'found' | 'missing'> {
   const found: PartitionState[] = []
   const missing: PartitionsRead['missing'][number][] = []
   for (const [name, wanted] of byTopic) {
@@ -43,16 +56,11 @@ export async function readPartitions(
     const states = new Map(topic?.partitions.map((state) => [state.partition, state]))
     for (const { partition } of wanted) {
       const state = states.get(partition)
-      if (state !== undefined) found.push(servedReplicas(state, session.notOnListener))
+      if (state !== undefined) found.push(servedReplicas(state, notOnListener))
       else missing.push({ topic: name, partition, ...whyMissing(topic, name, partition) })
     }
   }
-  return {
-    found,
-    missing,
-    clusterId: metadata.clusterId,
-    brokersUp: new Set([...metadata.brokers.map(({ id }) => id), ...session.notOnListener]),
-  }
+  return { found, missing }
 }
 
 /**

@@ -108,7 +108,7 @@ async function answerOrNull<R extends AnyRpc>(asked: Promise<Answer<R>>): Promis
   }
 }
 
-function operationsOf(bits: number): AllowedOperations {
+export function operationsOf(bits: number): AllowedOperations {
   if (bits === NOT_REPORTED) return NOTHING_REPORTED
   return new Map(OPERATIONS.map((name) => [name, (bits & (1 << OPERATION_CODES[name])) !== 0]))
 }

@@ -50,9 +50,9 @@ export class ServersByCluster {
 /** The servers that were named belong to more than one cluster: nothing is written. Never sent anything. */
 export class MixedClustersError extends RequestFailedError {
   override readonly name = 'MixedClustersError'
-  constructor(mixture: string) {
+  constructor(mixture: string, option = '--broker-endpoint') {
     super(
-      `${mixture}; nothing was sent: name servers of one cluster in --bootstrap-server and --broker-endpoint`,
+      `${mixture}; nothing was sent: name servers of one cluster in --bootstrap-server and ${option}`,
       false,
       'mixedClusters',
       false,

@@ -18,6 +18,10 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
     endpoints: settings.brokerEndpoints,
     requestTimeoutMs: settings.requestTimeoutMs,
     replicaLogInfoApiKey: settings.replicaLogInfoApiKey,
+    whenAllDown:
+      settings.controllers === undefined
+        ? 'with KRaft, --bootstrap-controller shows the state'
+        : 'this needs a broker, and status shows which to start',
     transport: {
       clientId: settings.clientId,
       tls: 'tls' in security ? tlsConnectionOptions(security.tls) : null,

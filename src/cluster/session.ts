@@ -19,6 +19,8 @@ export interface SessionOptions {
   readonly requestTimeoutMs: number
   /** GetReplicaLogInfo's api key (`unstable.getReplicaLogInfoApiKey`); null: it is not used, since no release defines a key. */
   readonly replicaLogInfoApiKey: number | null
+  /** The advice that ends the message when every broker is down. */
+  readonly whenAllDown?: string
 }
 
 /** So many others are asked then, at most: some of them may be cut off or down, too. */
@@ -310,7 +312,12 @@ export class ClusterSession {
 }
 
 function connectionsOf(options: SessionOptions): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'quorum'> {
-  const connections = new BrokerConnections(options.transport, options.bootstrapServers, options.endpoints)
+  const connections = new BrokerConnections(
+    options.transport,
+    options.bootstrapServers,
+    options.endpoints,
+    options.whenAllDown,
+  )
   const replicaLogInfo = new ReplicaLogInfo(options.replicaLogInfoApiKey, (id) => connections.furtherLink(id))
   return { connections, replicaLogInfo, quorum: new ClusterQuorum(connections) }
 }

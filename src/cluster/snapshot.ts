@@ -138,6 +138,8 @@ export interface ReadProblem {
     | 'mixedClusters'
     | 'unreadable'
     | 'unsupported'
+    | 'controllers'
+    | 'fromControllers'
   readonly broker: number | null
   /** One line: what, where, what to do. */
   readonly text: string
@@ -170,6 +172,11 @@ export interface ClusterSnapshot {
   /** Absent: no controller was named, or none answered. */
   readonly controllers?: ControllerFacts
   readonly problems: readonly ReadProblem[]
+}
+
+/** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata. Null: one did. */
+export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problems'>): string | null {
+  return problems.find(({ code }) => code === 'fromControllers')?.text ?? null
 }
 
 /**

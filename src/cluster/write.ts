@@ -188,7 +188,7 @@ export async function write<R extends AnyRpc>(
   }
 }
 
-function requestFailure(error: TransportError): RequestFailedError {
+export function requestFailure(error: TransportError): RequestFailedError {
   switch (error.failure) {
     case 'readOnly':
       return new RequestFailedError(error.message, false, 'refusedReadOnly', false)

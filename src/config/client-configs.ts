@@ -43,10 +43,7 @@ const JAVA_ONLY = refused(
  * (test/config/fixtures/admin-client-configs.json), types and ranges from there.
  */
 const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
-  'bootstrap.controllers': {
-    type: 'list',
-    use: refused('connecting to controllers is not supported; give brokers (bootstrap.servers, --bootstrap-server)'),
-  },
+  'bootstrap.controllers': { type: 'list', use: HONOURED },
   'bootstrap.resolve.timeout.ms': { type: 'long', min: 0, use: IGNORED },
   'bootstrap.servers': { type: 'list', use: HONOURED },
   'client.dns.lookup': {

@@ -4,7 +4,7 @@ import { readLimitedSync } from '../lib/read-limited.js'
 import { standardInput } from '../lib/standard-input.js'
 import { protocolWarning, readServerList } from './bootstrap-servers.js'
 import { clientConfig, invalidValue, refusalOf } from './client-configs.js'
-import { ClientProperties, type Setting } from './client-properties.js'
+import { ClientProperties } from './client-properties.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { isProviderSetting, type ProviderEnvironment, resolvePlaceholders } from './config-providers.js'
 import type { Endpoint } from './endpoint.js'
@@ -25,7 +25,10 @@ type SecuritySettings =
 
 /** All that is needed to connect to a cluster. Plain data; whatever is secret in it is a Secret. */
 export interface ConnectionSettings {
+  /** Empty: the controllers report where the brokers are. */
   readonly bootstrapServers: readonly Endpoint[]
+  /** Absent: no controller was named. */
+  readonly controllers?: Pick<ConnectionSettings, 'bootstrapServers' | 'clientId' | 'security'>
   readonly clientId: string
   /** Deadline of each request. ms */
   readonly requestTimeoutMs: number
@@ -41,6 +44,7 @@ export interface ConnectionSettings {
 /** What a command config says; what it does not say is null. */
 export interface CommandConfig {
   readonly bootstrapServers: readonly Endpoint[] | null
+  readonly bootstrapControllers: readonly Endpoint[] | null
   readonly clientId: string | null
   /** ms */
   readonly requestTimeoutMs: number | null
@@ -58,20 +62,22 @@ export interface CommandConfig {
  * gathered, one line each, so that an operator fixes them in one go.
  *
  * @param serversGiven bootstrap servers are given otherwise: those of the file are not looked at
+ * @param option the option that named the file, for messages
  * @throws ConfigError if the file cannot be read at all
  */
 export async function readCommandConfig(
   file: string,
   environment: ProviderEnvironment,
   serversGiven = false,
+  option = '--command-config',
 ): Promise<CommandConfig> {
   // Mostly a variable of the shell that is not set.
-  if (file === '') throw new ConfigError('--command-config: it is empty: leave it out, or name a file')
+  if (file === '') throw new ConfigError(`${option}: it is empty: leave it out, or name a file`)
   let bytes: Buffer
   try {
     bytes = standardInput(file) ?? readLimitedSync(resolve(environment.workingDirectory, file), LIMITS.propertiesBytes)
   } catch (error) {
-    throw new ConfigError(`${printable(file)} ${fileFailure(error)} (--command-config)`)
+    throw new ConfigError(`${printable(file)} ${fileFailure(error)} (${option})`)
   }
   const whole = readJavaProperties(bytes, file)
   const content = serversGiven ? without(whole, SERVER_LISTS) : whole
@@ -84,11 +90,11 @@ export async function readCommandConfig(
   const ignored = checkKnown(properties)
   // Also where a placeholder is left: everything that is wrong is to be named at once. The result is then thrown away.
   const security = await readSecurity(properties, environment)
-  const bootstrap = properties.get('bootstrap.servers')
   const timeout = properties.get('request.timeout.ms')
   const timeoutMs = timeout === null ? Number.NaN : Number(timeout.value)
   return {
-    bootstrapServers: bootstrap === null || bootstrap.value === '' ? null : readServers(properties, bootstrap),
+    bootstrapServers: readServers(properties, 'bootstrap.servers'),
+    bootstrapControllers: readServers(properties, 'bootstrap.controllers'),
     clientId: properties.text('client.id'),
     requestTimeoutMs: Number.isInteger(timeoutMs) && timeoutMs > 0 ? timeoutMs : null,
     replicaLogInfoApiKey: readApiKey(properties),
@@ -172,7 +178,9 @@ function readApiKey(properties: ClientProperties): number | null {
 
 const TEXT_TYPES = new Set(['string', 'password', 'list', 'class'])
 
-function readServers(properties: ClientProperties, { key, value }: Setting): readonly Endpoint[] | null {
+function readServers(properties: ClientProperties, key: string): readonly Endpoint[] | null {
+  const value = properties.get(key)?.value ?? ''
+  if (value === '') return null
   const { endpoints, problems } = readServerList(value)
   if (problems.length === 0) {
     const warning = protocolWarning(value, securityProtocol(properties))

@@ -85,6 +85,10 @@ const storedProfile = fields({
   bootstrapServers: servers.exactOptional(),
   /** Path of the Java client properties. */
   commandConfig: text.exactOptional(),
+  /** `h:p,h:p` of KRaft controllers. */
+  bootstrapControllers: servers.exactOptional(),
+  /** Path of the properties for the controllers, where their login differs. */
+  controllerConfig: text.exactOptional(),
   /** What the cluster is called on screens. */
   label: label.exactOptional(),
   colour: z.enum(PROFILE_COLOURS, `one of ${PROFILE_COLOURS.join(', ')} is expected`).exactOptional(),

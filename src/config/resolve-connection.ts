@@ -3,6 +3,7 @@ import { parseBrokerEndpoints } from './broker-endpoint.js'
 import { ConfigError } from './config-error.js'
 import type { ProviderEnvironment } from './config-providers.js'
 import { type CommandConfig, type ConnectionSettings, readCommandConfig } from './connection-settings.js'
+import type { Endpoint } from './endpoint.js'
 import { printable } from './printable.js'
 import { endpointOptions, type Profile, Profiles } from './profiles.js'
 import { stateFolders } from './state-folder.js'
@@ -15,6 +16,8 @@ const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
 export interface ConnectionOptions {
   readonly bootstrapServer?: string
   readonly commandConfigFile?: string
+  readonly bootstrapController?: string
+  readonly controllerConfigFile?: string
   readonly profile?: string
   /** `ID=host:port` */
   readonly brokerEndpoints: readonly string[]
@@ -69,18 +72,31 @@ export async function resolveConnection(
   const fromProfile = await attempt(() => parseBrokerEndpoints(endpointOptions(profile?.brokerEndpoints ?? {})))
   const fromOptions = await attempt(() => parseBrokerEndpoints(options.brokerEndpoints))
   const { bootstrapServer } = options
+  const parsed = async (text: string | undefined, from: string): Promise<readonly Endpoint[] | null> =>
+    text === undefined ? null : attempt(() => parseBootstrapServers(text, from))
   const bootstrapServers =
-    bootstrapServer !== undefined
-      ? await attempt(() => parseBootstrapServers(bootstrapServer, '--bootstrap-server'))
-      : (config?.bootstrapServers ??
-        (profile?.bootstrapServers === undefined
-          ? null
-          : await attempt(() => parseBootstrapServers(profile.bootstrapServers ?? '', `profile ${profile.name}`))))
+    (await parsed(bootstrapServer, '--bootstrap-server')) ??
+    config?.bootstrapServers ??
+    (await parsed(profile?.bootstrapServers, `profile ${profile?.name}`))
+  const controllerConfigFile = options.controllerConfigFile ?? profile?.controllerConfig
+  const ownConfig =
+    controllerConfigFile === undefined
+      ? null
+      : await attempt(() => readCommandConfig(controllerConfigFile, environment, true, '--controller-config'))
+  problems.push(...(ownConfig?.problems ?? []))
+  const controllers =
+    (await parsed(options.bootstrapController, '--bootstrap-controller')) ??
+    ownConfig?.bootstrapControllers ??
+    config?.bootstrapControllers ??
+    (await parsed(profile?.bootstrapControllers, `profile ${profile?.name}`))
+  if (controllers === null && controllerConfigFile !== undefined && problems.length === 0) {
+    problems.push('--controller-config is the login for controllers, and none is named: give --bootstrap-controller')
+  }
   const { requestTimeoutMs } = options
   if (requestTimeoutMs !== undefined && !isTimeout(requestTimeoutMs)) {
     problems.push('--request-timeout-ms: a whole number of milliseconds is expected, from 1 to 2147483647')
   }
-  if (bootstrapServers === null && problems.length === 0) {
+  if (bootstrapServers === null && controllers === null && problems.length === 0) {
     problems.push(
       profile === null
         ? 'no servers to connect to: give --bootstrap-server, bootstrap.servers in --command-config, or --profile'
@@ -88,20 +104,39 @@ export async function resolveConnection(
     )
   }
   const security = commandConfigFile === undefined ? ({ protocol: 'PLAINTEXT' } as const) : (config?.security ?? null)
-  if (problems.length > 0 || bootstrapServers === null || security === null) throw new ConfigError(problems)
+  const ownSecurity = ownConfig === null ? security : ownConfig.security
+  if (problems.length > 0 || security === null || ownSecurity === null) throw new ConfigError([...new Set(problems)])
+  const clientId = config?.clientId ?? DEFAULT_CLIENT_ID
+  const ownPrefix =
+    options.bootstrapController === undefined
+      ? null
+      : protocolWarning(options.bootstrapController, ownSecurity.protocol)
   const prefix = bootstrapServer === undefined ? null : protocolWarning(bootstrapServer, security.protocol)
   return {
     settings: {
-      bootstrapServers,
-      clientId: config?.clientId ?? DEFAULT_CLIENT_ID,
+      bootstrapServers: bootstrapServers ?? [],
+      ...(controllers === null
+        ? {}
+        : {
+            controllers: {
+              bootstrapServers: controllers,
+              clientId: ownConfig?.clientId ?? clientId,
+              security: ownSecurity,
+            },
+          }),
+      clientId,
       requestTimeoutMs: requestTimeoutMs ?? config?.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS,
       security,
       brokerEndpoints: new Map([...(fromProfile ?? []), ...(fromOptions ?? [])]),
       readOnly: options.readOnly || profile?.readOnly === true,
       replicaLogInfoApiKey: config?.replicaLogInfoApiKey ?? null,
     },
-    warnings: [...(prefix === null ? [] : [`--bootstrap-server: ${prefix}`]), ...(config?.warnings ?? [])],
-    ignored: config?.ignored ?? [],
+    warnings: [
+      ...(prefix === null ? [] : [`--bootstrap-server: ${prefix}`]),
+      ...(ownPrefix === null ? [] : [`--bootstrap-controller: ${ownPrefix}`]),
+      ...new Set([...(config?.warnings ?? []), ...(ownConfig?.warnings ?? [])]),
+    ],
+    ignored: [...new Set([...(config?.ignored ?? []), ...(ownConfig?.ignored ?? [])])],
     ...(profile === null ? {} : { profile }),
   }
 }

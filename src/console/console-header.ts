@@ -71,7 +71,9 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
  * stands on the Brokers screen.
  */
 function unsure({ watched }: ConsoleData): string[] {
-  const stale = (watched.snapshot?.problems ?? []).filter(({ code }) => code === 'hiddenTopics').map(({ text }) => text)
+  const stale = (watched.snapshot?.problems ?? [])
+    .filter(({ code }) => code === 'hiddenTopics' || code === 'fromControllers')
+    .map(({ text }) => text)
   const old = watched.snapshot === null ? null : viewIsOld(watched.snapshot)
   return [...lostText(watched), ...(old === null ? [] : [`${old}.`]), ...stale]
 }

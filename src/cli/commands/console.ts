@@ -4,11 +4,11 @@ import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import type { Place } from '../../console/model/console-data.js'
 import type { DemoHands } from '../../console/model/services.js'
 import { commandLines } from '../../text/command-text.js'
-import type { ConnectionOptions } from '../options/connection.js'
+import { type ConnectionOptions, namesCluster } from '../options/connection.js'
 import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
-import { type Connected, withCluster } from '../tasks/connected.js'
+import { type Connected, whileConnected } from '../tasks/connected.js'
 import { stepToolsFor } from '../tasks/console-steps.js'
 import { guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
@@ -37,10 +37,10 @@ const REFRESH_MS = 2_000
 
 /** The console, on a terminal. Without a cluster it offers the saved ones. */
 export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context, options) => {
-  const { bootstrapServer, commandConfig, profile: name } = options
-  if (bootstrapServer === undefined && commandConfig === undefined && name === undefined) return pick(context, options)
+  if (!namesCluster(options)) return pick(context, options)
+  const name = options.profile
   const profile = name === undefined ? null : await new Profiles(stateFolders().profiles).get(name, '--profile')
-  return withCluster(context, options, (connected) =>
+  return whileConnected(context, options, (connected) =>
     consoleOn(context, connected, options, placeOf(connected, options, profile)),
   )
 }
@@ -100,7 +100,7 @@ function placeOf(
   profile: Profile | null,
 ): Place {
   return {
-    name: name ?? options.bootstrapServer?.split(',')[0] ?? 'cluster',
+    name: name ?? (options.bootstrapServer ?? options.bootstrapController)?.split(',')[0] ?? 'cluster',
     savedAs: name,
     readOnly,
     colour: profile?.colour ?? null,
@@ -167,7 +167,7 @@ function startOpening(context: CommandContext, options: ConsoleOptions, profile:
   const reached = new Promise<string | null>((resolve) => {
     tell = resolve
   })
-  const ended = withCluster(context, options, async (connected) => {
+  const ended = whileConnected(context, options, async (connected) => {
     tell(null)
     await screenIsFree
     return consoleOn(context, connected, options, placeOf(connected, options, profile))

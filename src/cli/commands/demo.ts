@@ -10,7 +10,7 @@ import { type RunningSimulator, startSimulator } from '../../simulator/simulator
 import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { withCluster } from '../tasks/connected.js'
+import { whileConnected } from '../tasks/connected.js'
 import { demoHands } from '../tasks/demo-operator.js'
 import { scenarioNamed } from '../tasks/scenario-file.js'
 import { columns } from '../text/columns.js'
@@ -46,7 +46,7 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
       ...(hasSilence ? { requestTimeoutMs: SILENT_TIMEOUT_MS } : {}),
     }
     if (isPlayed) return await playRecovery(context, connection, stage)
-    return await withCluster(
+    return await whileConnected(
       context,
       connection,
       async (connected) => {

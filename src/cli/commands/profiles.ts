@@ -15,6 +15,8 @@ import { columns } from '../text/columns.js'
 export interface AddProfileOptions extends JsonOption {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
+  readonly bootstrapController?: string
+  readonly controllerConfig?: string
   readonly label?: string
   readonly color?: string
   readonly readOnly?: boolean
@@ -48,7 +50,8 @@ export const listProfiles: CommandHandler<JsonOption> = async ({ output }) => {
         all.map((profile) => [
           profile.name,
           profile.label ?? '-',
-          profile.bootstrapServers ?? '-',
+          profile.bootstrapServers ??
+            (profile.bootstrapControllers === undefined ? '-' : `controllers ${profile.bootstrapControllers}`),
           profile.commandConfig ?? '-',
           profile.readOnly === true ? 'yes' : 'no',
         ]),
@@ -78,18 +81,21 @@ function profileLines({ repair, ...profile }: Profile): string[] {
 
 export const addProfile: CommandHandler<AddProfileOptions> = async ({ output }, options, [name = '']) => {
   const profile = profileOf(name, options)
-  if (profile.bootstrapServers === undefined && profile.commandConfig === undefined) {
+  const { bootstrapServers, bootstrapControllers, commandConfig, controllerConfig } = profile
+  if ((bootstrapServers ?? commandConfig ?? bootstrapControllers) === undefined) {
     throw new CliError(EXIT.usage, 'give --bootstrap-server, or --command-config of a file with bootstrap.servers')
   }
   const profiles = saved()
   await profiles.add(profile)
-  const { commandConfig } = profile
-  if (commandConfig !== undefined && isOneTimeFile(commandConfig)) {
-    output.note(
-      `warning: ${commandConfig} exists only while this command runs, and a profile keeps only the path. Save the properties to a file, then remove this profile and add it again`,
-    )
-  } else if (commandConfig !== undefined && !existsSync(commandConfig)) {
-    output.note(`warning: ${commandConfig} does not exist yet (--command-config)`)
+  for (const [option, file] of Object.entries({
+    '--command-config': commandConfig,
+    '--controller-config': controllerConfig,
+  })) {
+    if (file !== undefined && isOneTimeFile(file)) {
+      output.note(
+        `warning: ${file} exists only while this command runs, and a profile keeps only the path. Save the properties to a file, then remove this profile and add it again`,
+      )
+    } else if (file !== undefined && !existsSync(file)) output.note(`warning: ${file} does not exist yet (${option})`)
   }
   if (output.json) output.document({ profile: maskedProfile(profile) })
   else output.note(`saved: ${name} in ${profiles.file}`)
@@ -105,6 +111,7 @@ export const removeProfile: CommandHandler<JsonOption> = async ({ output }, _opt
 
 function profileOf(name: string, options: AddProfileOptions): Profile {
   const { bootstrapServer, commandConfig, label, color, readOnly, brokerEndpoint } = options
+  const { bootstrapController, controllerConfig } = options
   const colour = PROFILE_COLOURS.find((known) => known === color)
   if (color !== undefined && colour === undefined) {
     throw new CliError(EXIT.usage, `--color: ${color} is none of ${PROFILE_COLOURS.join(', ')}`)
@@ -112,16 +119,20 @@ function profileOf(name: string, options: AddProfileOptions): Profile {
   return {
     name,
     ...(bootstrapServer === undefined ? {} : { bootstrapServers: bootstrapServer }),
-    // A profile is used from any folder.
-    ...(commandConfig === undefined
-      ? {}
-      : { commandConfig: isAbsolute(commandConfig) ? commandConfig : resolve(commandConfig) }),
+    ...(commandConfig === undefined ? {} : { commandConfig: absolute(commandConfig) }),
+    ...(bootstrapController === undefined ? {} : { bootstrapControllers: bootstrapController }),
+    ...(controllerConfig === undefined ? {} : { controllerConfig: absolute(controllerConfig) }),
     ...(label === undefined ? {} : { label }),
     ...(colour === undefined ? {} : { colour }),
     ...(readOnly === true ? { readOnly } : {}),
     ...(brokerEndpoint === undefined ? {} : { brokerEndpoints: endpointsById(brokerEndpoint) }),
     ...repairOf(options),
   }
+}
+
+/** A profile is used from any folder. */
+function absolute(path: string): string {
+  return isAbsolute(path) ? path : resolve(path)
 }
 
 function repairOf(options: AddProfileOptions): Pick<Profile, 'repair'> {

@@ -1,3 +1,4 @@
+import { fromControllersText } from '../../cluster/snapshot.js'
 import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import { writesToCluster } from '../../guide/perform.js'
 import type { Step, StepCode } from '../../recovery/advice/step.js'
@@ -7,7 +8,7 @@ import type { AllOption, ConnectionOptions, JsonOption } from '../options/connec
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import type { TextLine } from '../process/lines.js'
-import { type GuideSession, type Reading, withGuide } from '../tasks/guide-session.js'
+import { type GuideSession, hasBroker, type Reading, withGuide } from '../tasks/guide-session.js'
 import { atTerminal, unattended } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
@@ -45,6 +46,8 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     const first = await session.read()
     walk.say(...headingOf(first.guide.view.snapshot, session.target, screenWidth(output.columns)))
     if (first.connected === null) walk.say('No broker answers. These steps come from the incident record.')
+    const source = fromControllersText(first.guide.view.snapshot)
+    if (source !== null) walk.say(source)
     const walking =
       options.dryRun === true
         ? dryRun(context, walk, first)
@@ -114,9 +117,10 @@ function recoverToJson({ performed }: Walk, { reading: { guide }, turn }: Ended)
   }
 }
 
-function exitOf({ reading: { guide, connected }, turn }: Ended, options: RecoverOptions): number {
+function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
+  const { guide } = reading
   if (turn === 'next' && options.step !== undefined) return EXIT.done
-  if (connected === null) return EXIT.unreachable
+  if (!hasBroker(reading)) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && guide.steps[0]?.kind !== 'declare') return EXIT.refused
   return turn === 'next' && (options.dryRun === true || offlineIn(guide) === 0) ? EXIT.done : EXIT.failed
 }

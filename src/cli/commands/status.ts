@@ -1,4 +1,4 @@
-import { partitionName, type ReadProblem } from '../../cluster/snapshot.js'
+import { fromControllersText, partitionName, type ReadProblem } from '../../cluster/snapshot.js'
 import { record } from '../../guide/incident-stores.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import { acknowledgeWiped } from '../../recovery/missing-brokers/remembered.js'
@@ -12,7 +12,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
 import { plainText, type TextLine } from '../process/lines.js'
 import { watch } from '../process/watch.js'
-import { type GuideSession, liveGuideOf, type Reading, withGuide } from '../tasks/guide-session.js'
+import { type GuideSession, hasBroker, liveGuideOf, type Reading, withGuide } from '../tasks/guide-session.js'
 import { clusterHeading } from '../text/cluster-heading.js'
 import { statusScreen } from '../text/status-screen.js'
 import { statusText } from '../text/status-text.js'
@@ -40,7 +40,7 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
       if (current !== null) shown = show(context, session, current, shown, options)
       const healthy = current?.status?.healthy === true
       if (watching && !context.output.closed && !(options.untilHealthy === true && healthy)) return null
-      if (current?.reading.connected === null) return EXIT.unreachable
+      if (current !== null && !hasBroker(current.reading)) return EXIT.unreachable
       return options.exitCode === true && !healthy ? EXIT.failed : EXIT.done
     })
   })
@@ -84,7 +84,12 @@ interface Current {
 }
 
 /** What the lines about the brokers say already. */
-const SHOWN_ABOVE: ReadonlySet<ReadProblem['code']> = new Set(['brokerDown', 'unreachable', 'notOnListener'])
+const SHOWN_ABOVE: ReadonlySet<ReadProblem['code']> = new Set([
+  'brokerDown',
+  'unreachable',
+  'notOnListener',
+  'fromControllers',
+])
 
 /** Null: not read this time, which `tolerant` allows. */
 async function readOnce(context: CommandContext, session: GuideSession, tolerant: boolean): Promise<Current | null> {
@@ -118,8 +123,11 @@ function show(
     const steps = stepsToJson(guide)
     if (reading.connected === null)
       output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, steps })
-    else if (current !== null)
-      output.document({ ...statusToJson(current, target.name, seen, guide.steps), ordersLeft, steps })
+    else if (current !== null) {
+      const message = fromControllersText(snapshot)
+      const failure = message === null ? {} : { error: { exit: EXIT.unreachable, message } }
+      output.document({ ...failure, ...statusToJson(current, target.name, seen, guide.steps), ordersLeft, steps })
+    }
     return ''
   }
   const { name, readOnly } = target

@@ -1,6 +1,7 @@
-import type { ClusterSnapshot, LogDir, TopicPartition } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, fromControllersText, type LogDir, type TopicPartition } from '../../cluster/snapshot.js'
 import type { Step } from '../../recovery/advice/step.js'
 import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
+import { replacedDisks } from '../../recovery/missing-brokers/replaced-disks.js'
 import { electableBeforeStarts } from '../../recovery/missing-brokers/seen-empty-advice.js'
 import type { StartAdvice } from '../../recovery/missing-brokers/start-advice.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
@@ -49,6 +50,8 @@ export function statusToJson(
     uncleanElectionsByController: status.situation.uncleanByController,
     unsureLeaders: status.situation.unsureLeaders,
     wiped: status.situation.remembered.wiped,
+    fromControllers: fromControllersText(snapshot) !== null,
+    controllers: controllersToJson(snapshot),
     problems: snapshot.problems,
     readAt: snapshot.readAt.toISOString(),
   }
@@ -94,6 +97,13 @@ function startToJson(
     emptiedWipes: emptiedWipes.length,
     saveFirst: unreadDisks.some(({ broker }) => broker === start.broker),
   }
+}
+
+/** Null: no controller was named, or none answered. */
+function controllersToJson(snapshot: ClusterSnapshot) {
+  if (snapshot.controllers === undefined) return null
+  const { uncleanLeaderElection, history } = snapshot.controllers
+  return { uncleanLeaderElection, historySince: history?.since ?? null, replacedDisks: replacedDisks(snapshot) }
 }
 
 function clusterToJson(snapshot: ClusterSnapshot, name: string | null) {

@@ -5,11 +5,19 @@ import { formerName, integer, option, repeatable } from './values.js'
 export interface ConnectionOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
+  readonly bootstrapController?: string
+  readonly controllerConfig?: string
   readonly profile?: string
   readonly brokerEndpoint?: readonly string[]
   readonly verbose?: boolean
   readonly readOnly?: boolean
   readonly requestTimeoutMs?: number
+}
+
+/** Whether the options say where some cluster is. */
+export function namesCluster(options: ConnectionOptions): boolean {
+  const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile } = options
+  return (bootstrapServer ?? commandConfig ?? bootstrapController ?? controllerConfig ?? profile) !== undefined
 }
 
 export interface JsonOption {
@@ -30,6 +38,13 @@ export function adminConfigOption(commandConfig: Option): Option {
   return formerName('--admin.config <file>', commandConfig)
 }
 
+export function bootstrapControllerOption(): Option {
+  return option(
+    '--bootstrap-controller <host:port,...>',
+    'also read these KRaft controllers; works with every broker down',
+  )
+}
+
 export function withConnection(command: Command): Command {
   const commandConfig = option(
     '--command-config <file>',
@@ -39,6 +54,13 @@ export function withConnection(command: Command): Command {
     .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers; write IPv6 as [::1]:9092'))
     .addOption(commandConfig)
     .addOption(adminConfigOption(commandConfig))
+    .addOption(bootstrapControllerOption())
+    .addOption(
+      option(
+        '--controller-config <file>',
+        'log in to the controllers with these properties (default: as to the brokers)',
+      ),
+    )
     .addOption(option('--profile <profile>', 'connect to this saved cluster (see kafka-recovery profiles)'))
     .addOption(
       option(

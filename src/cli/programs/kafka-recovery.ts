@@ -3,7 +3,13 @@ import { packageVersion } from '../../folders/package-version.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
 import type { ConsoleOptions } from '../commands/console.js'
-import { adminConfigOption, withAll, withConnection, withJson } from '../options/connection.js'
+import {
+  adminConfigOption,
+  bootstrapControllerOption,
+  withAll,
+  withConnection,
+  withJson,
+} from '../options/connection.js'
 import {
   acceptOption,
   consumersOption,
@@ -293,6 +299,10 @@ function profiles(group: Command, run: Run): void {
       .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers'))
       .addOption(commandConfig)
       .addOption(adminConfigOption(commandConfig))
+      .addOption(bootstrapControllerOption())
+      .addOption(
+        option('--controller-config <file>', 'use these properties for the controllers; only the path is saved'),
+      )
       .addOption(option('--label <text>', 'show this text instead of the name'))
       .addOption(option('--color <color>', 'show the name in this color'))
       .addOption(option('--read-only', 'refuse every write to this cluster'))

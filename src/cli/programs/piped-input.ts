@@ -10,6 +10,7 @@ const READING_OPTIONS: Readonly<Record<string, number>> = {
   '--path-to-json-file': LIMITS.documentBytes,
   '--plan': LIMITS.documentBytes,
   '--command-config': LIMITS.propertiesBytes,
+  '--controller-config': LIMITS.propertiesBytes,
 }
 
 /** Options that write to stdout for `-`. */

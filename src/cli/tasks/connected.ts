@@ -1,8 +1,9 @@
 import type { Cluster } from '../../cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../cluster/connect.js'
 import { NoBrokerReachableError } from '../../cluster/connections.js'
-import { sessionOptions } from '../../cluster/session-options.js'
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
+import { type ConnectOptions, sessionOptions } from '../../cluster/session-options.js'
+import { type ClusterSnapshot, fromControllersText } from '../../cluster/snapshot.js'
+import type { ConnectionSettings } from '../../config/connection-settings.js'
 import { type Endpoint, endpointText } from '../../config/endpoint.js'
 import type { RepairCommands } from '../../config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../config/resolve-connection.js'
@@ -11,6 +12,7 @@ import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered
 import { serversToAdd, type ToolConnection } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
+import { EXIT } from '../process/exit.js'
 import {
   type Journals,
   journalsIn,
@@ -37,7 +39,7 @@ export interface Connected {
   readonly memory: SeenEmptyStorage
   /** The folder of the incident record. */
   readonly recordFolder: string
-  /** `host:port` of the bootstrap servers. */
+  /** `host:port` of the bootstrap servers and controllers: the record is found by them while nothing answers. */
   readonly servers: readonly string[]
   /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
@@ -48,12 +50,26 @@ export interface Connected {
    * outlast the advised stops. Servers from a profile or a properties file stay there.
    */
   readonly connection: ConnectionOptions
-  /** What reports call the cluster: the profile's name, else --bootstrap-server as given. Null: neither was given. */
+  /** What reports call the cluster: the profile's name, else the servers as given. Null: neither was given. */
   readonly reportName: string | null
+  /** Whether the last snapshot came from the controllers, because no broker answered. */
+  isFromControllers(): boolean
+}
+
+/** Runs a command on the cluster. One that saw only the controllers' state exits as it would without them. */
+export function withCluster(
+  context: CommandContext,
+  options: ConnectionOptions,
+  run: (connected: Connected) => Promise<number>,
+): Promise<number> {
+  return whileConnected(context, options, async (connected) => {
+    const exit = await run(connected)
+    return connected.isFromControllers() && (exit === EXIT.done || exit === EXIT.failed) ? EXIT.unreachable : exit
+  })
 }
 
 /** Connects as the options say, hands the cluster over, and disconnects whatever happens. */
-export async function withCluster<T>(
+export async function whileConnected<T>(
   context: CommandContext,
   options: ConnectionOptions,
   use: (connected: Connected) => Promise<T>,
@@ -79,6 +95,26 @@ export interface Target
   connect(others?: readonly Endpoint[]): Promise<Connected>
 }
 
+/** What the options, the profile and the properties say together. Connects to nothing. */
+export function resolveOptions(options: ConnectionOptions): Promise<ResolvedConnection> {
+  const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile, requestTimeoutMs } = options
+  return resolveConnection({
+    brokerEndpoints: options.brokerEndpoint ?? [],
+    readOnly: options.readOnly === true,
+    ...(bootstrapServer === undefined ? {} : { bootstrapServer }),
+    ...(commandConfig === undefined ? {} : { commandConfigFile: commandConfig }),
+    ...(bootstrapController === undefined ? {} : { bootstrapController }),
+    ...(controllerConfig === undefined ? {} : { controllerConfigFile: controllerConfig }),
+    ...(profile === undefined ? {} : { profile }),
+    ...(requestTimeoutMs === undefined ? {} : { requestTimeoutMs }),
+  })
+}
+
+/** As `Connected.servers` has them. */
+export function serversOf({ bootstrapServers, controllers }: ConnectionSettings): string[] {
+  return [...bootstrapServers, ...(controllers?.bootstrapServers ?? [])].map(({ host, port }) => `${host}:${port}`)
+}
+
 /** Reads the profile and the properties, and says what is wrong with them. */
 export async function resolveTarget(
   context: CommandContext,
@@ -86,21 +122,14 @@ export async function resolveTarget(
   journalFolder?: string,
 ): Promise<Target> {
   const { output } = context
-  const { settings, warnings, ignored, profile } = await resolveConnection({
-    brokerEndpoints: options.brokerEndpoint ?? [],
-    readOnly: options.readOnly === true,
-    ...(options.bootstrapServer === undefined ? {} : { bootstrapServer: options.bootstrapServer }),
-    ...(options.commandConfig === undefined ? {} : { commandConfigFile: options.commandConfig }),
-    ...(options.profile === undefined ? {} : { profile: options.profile }),
-    ...(options.requestTimeoutMs === undefined ? {} : { requestTimeoutMs: options.requestTimeoutMs }),
-  })
+  const { settings, warnings, ignored, profile } = await resolveOptions(options)
   for (const warning of warnings) output.note(`warning: ${warning}`)
   const verbose = options.verbose === true
   if (verbose && ignored.length > 0) output.note(`settings without effect here: ${ignored.join(', ')}`)
   const commandConfig = options.commandConfig ?? profile?.commandConfig
   const journals = journalsIn(journalFolder)
   await noteUnfinishedJournals(context, journals, options)
-  const servers = settings.bootstrapServers.map(({ host, port }) => `${host}:${port}`)
+  const servers = serversOf(settings)
   const name = profile?.label ?? profile?.name ?? null
   const repairCommands = profile?.repair?.commands ?? null
   const local = {
@@ -121,6 +150,13 @@ export async function resolveTarget(
   }
 }
 
+async function open(settings: ConnectionSettings, options: ConnectOptions): Promise<ConnectedCluster> {
+  const brokers = sessionOptions(settings, options)
+  if (settings.controllers === undefined) return connectCluster(brokers)
+  const { connectWithControllers } = await import('../../cluster/with-controllers/connect.js')
+  return connectWithControllers(brokers, sessionOptions({ ...settings, ...settings.controllers }, options))
+}
+
 async function connect(
   { output, interruption }: CommandContext,
   options: ConnectionOptions,
@@ -131,20 +167,18 @@ async function connect(
 ): Promise<Connected> {
   const verbose = options.verbose === true
   const startedAt = performance.now()
-  const connecting = connectCluster(
-    sessionOptions(
-      { ...settings, bootstrapServers },
-      {
-        ...(verbose
-          ? {
-              onExchange: ({ address, api, version, durationMs, error }) =>
-                output.note(
-                  `${address} ${api} ${version} ${durationMs.toFixed(0)} ms${error === null ? '' : ` ${error}`}`,
-                ),
-            }
-          : {}),
-      },
-    ),
+  const connecting = open(
+    { ...settings, bootstrapServers },
+    {
+      ...(verbose
+        ? {
+            onExchange: ({ address, api, version, durationMs, error }) =>
+              output.note(
+                `${address} ${api} ${version} ${durationMs.toFixed(0)} ms${error === null ? '' : ` ${error}`}`,
+              ),
+          }
+        : {}),
+    },
   )
   const cluster = await interruption.whileReading(connecting)
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs
@@ -152,11 +186,13 @@ async function connect(
   const given = settings.bootstrapServers.map(endpointText)
   const redirected = new Set(settings.brokerEndpoints.keys())
   let added: readonly string[] = []
+  let isFromControllers = false
   const noting = <Reader extends Cluster>(reader: Reader): Reader => ({
     ...reader,
     async snapshot(parts): Promise<ClusterSnapshot> {
       const snapshot = await reader.snapshot(parts)
       added = serversToAdd(given, snapshot, redirected)
+      isFromControllers = fromControllersText(snapshot) !== null
       return snapshot
     },
   })
@@ -169,12 +205,13 @@ async function connect(
       withinMs = wholeReadMs
       return bounded
     },
-    reportName: local.name ?? bootstrapServer ?? null,
+    reportName: local.name ?? bootstrapServer ?? options.bootstrapController ?? null,
+    isFromControllers: () => isFromControllers,
     requestTimeoutMs: settings.requestTimeoutMs,
     // Getters, because commands take these two objects before they read their snapshot.
     tools: {
       get servers(): string {
-        return [...given, ...added].join(',')
+        return [...given, ...added].join(',') || 'HOST:PORT'
       },
       commandConfig: commandConfig === undefined ? null : absoluteInput(commandConfig),
     },

@@ -1,4 +1,5 @@
-import { NoBrokerReachableError } from '../../cluster/connections.js'
+import { NoBrokerReachableError, onlyIfAllDown } from '../../cluster/connections.js'
+import { fromControllersText } from '../../cluster/snapshot.js'
 import { type Endpoint, endpointText } from '../../config/endpoint.js'
 import type { DeclarePorts } from '../../guide/declare.js'
 import { nodeGuidePorts } from '../../guide/node-ports.js'
@@ -24,6 +25,11 @@ export type Reading = { readonly connection: ConnectionOptions } & (
 export function liveGuideOf(reading: Reading): LiveGuide {
   if (reading.connected === null) throw reading.error
   return reading.guide
+}
+
+/** False: the steps come from the controllers or from the record, since no broker answers. */
+export function hasBroker({ connected, guide }: Reading): boolean {
+  return connected !== null && fromControllersText(guide.view.snapshot) === null
 }
 
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
@@ -92,11 +98,6 @@ export async function withGuide<T>(
   } finally {
     await disconnect()
   }
-}
-
-function onlyIfAllDown(error: unknown): NoBrokerReachableError {
-  if (error instanceof NoBrokerReachableError && error.isEveryBrokerDown) return error
-  throw error
 }
 
 /** Printed commands then reach whichever broker starts first, also from a machine without the record. */

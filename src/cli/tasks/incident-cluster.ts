@@ -1,12 +1,11 @@
 import { NoBrokerReachableError } from '../../cluster/connections.js'
-import { resolveConnection } from '../../config/resolve-connection.js'
 import { storedClusterIds } from '../../recovery/files/node-cluster-store.js'
 import { progressAt } from '../../recovery/incident/store.js'
 import { rememberedAt } from '../../recovery/missing-brokers/node-seen-empty-storage.js'
-import type { ConnectionOptions, JsonOption } from '../options/connection.js'
+import { type ConnectionOptions, type JsonOption, namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
-import { withCluster } from './connected.js'
+import { resolveOptions, serversOf, whileConnected } from './connected.js'
 import { seenFolder } from './journals.js'
 
 export interface IncidentOptions extends ConnectionOptions, JsonOption {
@@ -22,12 +21,12 @@ export interface Candidates {
 
 /** The cluster that answers; else that of --cluster; else those recorded at the given servers; else all recorded. */
 export async function candidateClusters(context: CommandContext, options: IncidentOptions): Promise<Candidates> {
-  const { cluster: named, bootstrapServer, commandConfig, profile } = options
-  if ((bootstrapServer ?? commandConfig ?? profile) === undefined) {
+  const named = options.cluster
+  if (!namesCluster(options)) {
     return { clusterIds: named === undefined ? await storedClusterIds(seenFolder()) : [named], servers: [] }
   }
-  const servers = await serversOf(options)
-  const answering = await withCluster(context, options, async ({ cluster }) => {
+  const servers = serversOf((await resolveOptions(options)).settings)
+  const answering = await whileConnected(context, options, async ({ cluster }) => {
     const read = cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false })
     return (await context.interruption.whileReading(read)).clusterId
   }).catch((error: unknown) => {
@@ -42,17 +41,6 @@ export async function candidateClusters(context: CommandContext, options: Incide
   if (known !== undefined) return { clusterIds: [known], servers }
   const recorded = [...(await progressAt(seenFolder(), servers)), ...(await rememberedAt(seenFolder(), servers))]
   return { clusterIds: [...new Set(recorded.map(({ clusterId }) => clusterId))], servers }
-}
-
-async function serversOf({ bootstrapServer, commandConfig, profile }: ConnectionOptions): Promise<string[]> {
-  const { settings } = await resolveConnection({
-    brokerEndpoints: [],
-    readOnly: true,
-    ...(bootstrapServer === undefined ? {} : { bootstrapServer }),
-    ...(commandConfig === undefined ? {} : { commandConfigFile: commandConfig }),
-    ...(profile === undefined ? {} : { profile }),
-  })
-  return settings.bootstrapServers.map(({ host, port }) => `${host}:${port}`)
 }
 
 /** @throws CliError unless the options mean exactly one cluster */

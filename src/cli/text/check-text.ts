@@ -35,7 +35,7 @@ function replicaLogInfoText(capabilities: Capabilities): string[] {
 export function checkText({ capabilities, permissions, problems }: ClusterCheck, width: number | null): string[] {
   const missing = permissions.filter(({ granted }) => granted === false)
   return [
-    `mode ${capabilities.mode}, ELR ${capabilities.elr ? 'on' : 'off'}, answered by brokers ${ids(capabilities.brokers.map(({ id }) => id))}`,
+    `mode ${capabilities.mode}, ELR ${capabilities.elr ? 'on' : 'off'}, answered by ${capabilities.brokers.length === 0 ? 'no broker' : `brokers ${ids(capabilities.brokers.map(({ id }) => id))}`}`,
     `election method: ${capabilities.method ?? 'none by itself (not known to be KRaft mode): name one with --election-method'}`,
     ...replicaLogInfoText(capabilities),
     '',
@@ -61,6 +61,6 @@ function unknownLines(permissions: readonly PermissionCheck[]): string[] {
   const why =
     unknown.length === permissions.length
       ? 'The brokers reported no permissions (no authorizer, or an old version of Kafka)'
-      : `The brokers reported the others, but not ${unknown.length === 1 ? 'this one' : 'these'}`
+      : `The cluster reported the others, but not ${unknown.length === 1 ? 'this one' : 'these'}`
   return [`unknown: ${why}. This is not a refusal: everything may work.`]
 }

@@ -32,10 +32,13 @@ function shortPath(path: string, cwd: string): string {
 /** The options that connect as this command did. Without --read-only, under which the next step may be refused. */
 export function connectionWords(options: ConnectionOptions): string[] {
   const { bootstrapServer, commandConfig, profile, brokerEndpoint = [], requestTimeoutMs } = options
+  const { bootstrapController, controllerConfig } = options
   return [
     ...(profile === undefined ? [] : ['--profile', profile]),
     ...(bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer]),
     ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
+    ...(bootstrapController === undefined ? [] : ['--bootstrap-controller', bootstrapController]),
+    ...(controllerConfig === undefined ? [] : ['--controller-config', controllerConfig]),
     ...brokerEndpoint.flatMap((endpoint) => ['--broker-endpoint', endpoint]),
     ...(requestTimeoutMs === undefined ? [] : ['--request-timeout-ms', String(requestTimeoutMs)]),
   ]

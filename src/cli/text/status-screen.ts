@@ -1,9 +1,10 @@
-import type { ClusterSnapshot, TopicPartition } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, fromControllersText, type TopicPartition } from '../../cluster/snapshot.js'
 import { leftBrokersText } from '../../guide/left-brokers.js'
 import type { Guide } from '../../guide/read-guide.js'
 import { partitionsText } from '../../recovery/advice/text.js'
 import { alarmSubject } from '../../recovery/missing-brokers/alarm.js'
 import { declaredBrokers } from '../../recovery/missing-brokers/declarations.js'
+import { replacedDisks, replacedWhen } from '../../recovery/missing-brokers/replaced-disks.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import { displayWidth } from '../../text/display-width.js'
 import { brokerList, count, counted, utcText } from '../../text/wording.js'
@@ -104,12 +105,14 @@ export function factLines(status: ClusterStatus, { incident, steps }: Guide, wid
     ...(withoutRecords.size === 0
       ? []
       : [`${someBrokers([...withoutRecords].sort((a, b) => a - b))} will not return with data`]),
+    ...replacedText(snapshot),
   ]
   const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
   const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
   const rows = [
     ['Partitions', partitions.join('; ')],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
+    ['Source', fromControllersText(snapshot) ?? ''],
     ['Disks', disks.join('; ')],
     [
       'Consumers',
@@ -119,6 +122,16 @@ export function factLines(status: ClusterStatus, { incident, steps }: Guide, wid
     ['Unsure', reachability.viewIsOld ?? ''],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
+}
+
+/** One phrase however many there are, since --all lists them. */
+function replacedText(snapshot: ClusterSnapshot): string[] {
+  const disks = replacedDisks(snapshot) ?? []
+  const [newest] = disks
+  if (newest === undefined) return []
+  const brokers = someBrokers([...new Set(disks.map(({ broker }) => broker))].sort((a, b) => a - b))
+  const isOneStart = disks.every(({ at }) => at?.getTime() === newest.at?.getTime())
+  return [`${count(disks.length)} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`]
 }
 
 function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus, guide: Guide): string {

@@ -1,5 +1,12 @@
-import { type ClusterSnapshot, controllerRole, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  controllerRole,
+  fromControllersText,
+  type PartitionState,
+  partitionName,
+} from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
+import { replacedDisks, replacedDiskText } from '../../recovery/missing-brokers/replaced-disks.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import type { SeenFailure } from '../../repair/use-cases/note-failures.js'
 import { brokerList, utcText } from '../../text/wording.js'
@@ -24,8 +31,10 @@ export function statusText(
   heading: string,
   { width, seen, ordersLeft = 0 }: StatusTextOptions,
 ): TextLine[] {
+  const source = fromControllersText(status.snapshot)
   return [
     heading,
+    ...(source === null ? [] : [source]),
     ...alarmText(status.alarms),
     '',
     ...brokerLines(status.snapshot, width),
@@ -69,6 +78,7 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): string[] 
       width,
     ),
     ...[...errors].map(([text, of]) => `${brokerList(of)}: ${text}`),
+    ...(replacedDisks(snapshot) ?? []).map(replacedDiskText),
   ]
 }
 

@@ -107,8 +107,8 @@ function labelOf({ label, name }: Profile): string {
   return label ?? name
 }
 
-function serversOf({ bootstrapServers, commandConfig }: Profile): string {
-  return bootstrapServers ?? commandConfig ?? ''
+function serversOf({ bootstrapServers, bootstrapControllers, commandConfig }: Profile): string {
+  return bootstrapServers ?? bootstrapControllers ?? commandConfig ?? ''
 }
 
 function readOnlyOf({ readOnly }: Profile): string {

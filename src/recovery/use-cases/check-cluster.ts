@@ -60,6 +60,14 @@ const REPLICA_LOG_INFO: Need = {
   needed: 'to ask for replica logs by KIP-1275 (GetReplicaLogInfo)',
 }
 
+/** What the controllers' login needs on the cluster. */
+const CONTROLLER_NEEDS: readonly Omit<Need, 'resource'>[] = [
+  { operation: 'CLUSTER_ACTION', needed: 'to read the metadata log (Fetch, FetchSnapshot)' },
+  { operation: 'DESCRIBE', needed: 'to see the quorum (DescribeQuorum)' },
+  { operation: 'DESCRIBE_CONFIGS', needed: 'to read their unclean election setting (DescribeConfigs)' },
+  { operation: 'ALTER', needed: 'to read the cluster id and their addresses (DescribeCluster)' },
+]
+
 /** As kafka-acls writes them. */
 const ACL_WORDS: Readonly<Record<AclOperation, string>> = {
   READ: 'Read',
@@ -81,9 +89,17 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   return {
     snapshot,
     capabilities,
-    permissions: needs.map((need) => permissionCheck(need, operations, hidden)),
+    permissions: [...needs.map((need) => permissionCheck(need, operations, hidden)), ...controllerChecks(operations)],
     problems: snapshot.problems,
   }
+}
+
+function controllerChecks({ controllers, ...others }: Permissions): PermissionCheck[] {
+  if (controllers === undefined) return []
+  return CONTROLLER_NEEDS.map((need) => {
+    const check = permissionCheck({ ...need, resource: 'Cluster' }, { ...others, cluster: controllers }, false)
+    return { ...check, name: `${check.name} (controllers)` }
+  })
 }
 
 function permissionCheck(

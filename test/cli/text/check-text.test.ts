@@ -26,7 +26,7 @@ describe('permissions that are unknown', () => {
       [null, false, true, null],
     ]) {
       const lines = linesFor(...some)
-      expect(lines).toContainEqual(expect.stringMatching(/^unknown: The brokers reported the others, but not th/))
+      expect(lines).toContainEqual(expect.stringMatching(/^unknown: The cluster reported the others, but not th/))
       expect(lines.join()).not.toContain('no authorizer')
     }
     expect(linesFor(true, false).join()).not.toContain('unknown:')

@@ -1,6 +1,7 @@
 import { type Broker, controllerRole, type LogDir, type ReadProblem } from '../../../cluster/snapshot.js'
 import { countUp } from '../../../lib/groups.js'
 import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
+import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../recovery/missing-brokers/replaced-disks.js'
 
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
@@ -57,6 +58,15 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
       left: rows.every(({ dirs }) => dirs.text === '-'),
       cell: ({ dirs }) => span(dirs.failed ? 'danger' : 'plain', dirs.text),
     },
+    {
+      title: 'new disk',
+      min: 8,
+      want: 8,
+      drop: 5,
+      left: rows.every(({ replaced }) => replaced.length === 0),
+      cell: ({ replaced: [newest] }) =>
+        span('warning', newest === undefined ? '' : newest.at === null ? 'earlier' : clockText(newest.at)),
+    },
     { title: 'leads', min: 5, want: 7, align: 'right', drop: 4, cell: ({ leading }) => leading },
     { title: 'offline', min: 7, want: 7, align: 'right', cell: ({ on }) => on },
 
@@ -92,6 +102,8 @@ interface BrokerRow {
   readonly leading: string
   /** "1 of 2"; `-`: none; `?`: it reported none of its directories. */
   readonly dirs: { readonly failed: boolean; readonly text: string }
+  /** The newest first. */
+  readonly replaced: readonly ReplacedDisk[]
   readonly since: string
   readonly on: string
 
@@ -106,6 +118,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
   const { watched, diagnosis, steps } = data
   const on = offlineOn(diagnosis)
   const leading = watched.snapshot === null ? new Map<number, number>() : countsOf(watched.snapshot).ledBy
+  const replaced = replacedDisks(watched.snapshot ?? {}) ?? []
   const starts = steps.guide?.steps.filter(({ kind }) => kind === 'start') ?? []
   const startOf = (id: number): number | null => {
     const step = starts.find(({ broker }) => broker === id)
@@ -116,6 +129,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
       (broker): BrokerRow => ({
         broker,
         role: watched.snapshot === null ? null : controllerRole(broker.id, watched.snapshot),
+        replaced: replaced.filter((disk) => disk.broker === broker.id),
         since: sinceOf(broker, data),
         leading: wholeNumber(leading.get(broker.id) ?? 0),
         dirs: failedDirsOf(watched.snapshot?.logDirs ?? null, broker),
@@ -166,7 +180,13 @@ export function brokersScreen(): Screen<ConsoleData> {
     columns: columnsFor,
     head: mapLines,
     empty: ({ list }) => (list.filter === '' ? 'reading' : 'no row matches the filter'),
-    details: (row, { data, body }) => (row === null ? [] : sentenceLines(detailText(row, data), body.columns)),
+    details: (row, { data, body }) =>
+      row === null
+        ? []
+        : sentenceLines(
+            [...row.replaced.slice(0, 1).map(replacedDiskText), detailText(row, data)].join(' '),
+            body.columns,
+          ),
     detailRows: () => 4,
     notes: ({ data, body }) => [
       ...controllerLines(data, body.columns),
@@ -230,7 +250,12 @@ function detailText({ broker, leading, dirs }: BrokerRow, { steps }: ConsoleData
   return `Broker ${broker.id} ${state}. ${advice}${said}`
 }
 
-const TOLD_BY_ROWS: ReadonlySet<ReadProblem['code']> = new Set(['brokerDown', 'unreachable', 'notOnListener'])
+const TOLD_BY_ROWS: ReadonlySet<ReadProblem['code']> = new Set([
+  'brokerDown',
+  'unreachable',
+  'notOnListener',
+  'fromControllers',
+])
 
 /** What could not be read, one sentence each. */
 function problemLines({ diagnosis, watched }: ConsoleData, width: number): Line[] {

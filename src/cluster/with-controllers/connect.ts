@@ -1,0 +1,160 @@
+import type { AclOperation, AllowedOperations, Permissions, RefreshedSnapshot } from '../answers.js'
+import type { Capabilities, Cluster, PartitionsRead, PendingMove } from '../cluster.js'
+import { type ConnectedCluster, clusterOf, recordsOf } from '../connect.js'
+import type { Controllers, ControllersRead } from '../controllers/reader/controllers.js'
+import { pickPartitions } from '../read-partitions.js'
+import { operationsOf } from '../read-permissions.js'
+import { ClusterSession, type SessionOptions } from '../session.js'
+import {
+  type ClusterSnapshot,
+  fromControllersText,
+  groupByTopic,
+  partitionName,
+  type TopicPartition,
+} from '../snapshot.js'
+import { ControllerReads, type ControllersAnswer } from './controller-reads.js'
+import { factsOf, snapshotOf, withFacts, withOwnUnclean } from './snapshots.js'
+import { type Outage, Sources } from './sources.js'
+
+/**
+ * Connects to a cluster whose controllers are named. `brokers` may have no bootstrap server.
+ * @throws NoBrokerReachableError if neither a broker nor the metadata log answers, MixedClustersError
+ */
+export async function connectWithControllers(
+  brokers: SessionOptions,
+  controllers: SessionOptions,
+): Promise<ConnectedCluster> {
+  const session = new ClusterSession(brokers)
+  const reads = new ControllerReads(controllers)
+  const sources = new Sources(reads)
+  const cluster = decorated(session, sources, reads.controllers)
+  // The metadata log is fetched while the brokers are being connected.
+  void reads.read()
+  try {
+    await sources.either<unknown>(
+      session,
+      () => sources.besideBrokers(session),
+      () => null,
+    )
+  } catch (error) {
+    await cluster.close()
+    throw error
+  }
+  return {
+    ...cluster,
+    within: (timeMs) => decorated(session.within(timeMs), sources, reads.controllers),
+    records: recordsOf(session),
+  }
+}
+
+/** What is not listed here needs a broker, and fails as it does without controllers. */
+function decorated(session: ClusterSession, sources: Sources, controllers: Controllers): Cluster {
+  const brokers = clusterOf(session)
+  const either = <T>(fromBrokers: () => Promise<T>, fromControllers: (outage: Outage) => T | Promise<T>): Promise<T> =>
+    sources.either(session, fromBrokers, fromControllers)
+  // Always asked after the brokers: facts that are older than the snapshot would miss a broker that has just returned emptied.
+  const beside = (): Promise<ControllersAnswer> => sources.besideBrokers(session)
+  const snapshot: Cluster['snapshot'] = (options) =>
+    either(
+      async () => withFacts(await brokers.snapshot(options), await beside()),
+      (outage) => snapshotOf(outage, options),
+    )
+  const pendingMoves: Cluster['pendingMoves'] = (partitions) =>
+    either(
+      () => brokers.pendingMoves(partitions),
+      (outage) => movesOf(outage, partitions),
+    )
+  return {
+    ...brokers,
+    snapshot,
+    async refresh(previous): Promise<RefreshedSnapshot> {
+      const whole = { logDirs: previous.logDirs !== null, elr: true, configs: true, quorum: true, previous }
+      if (fromControllersText(previous) !== null) return { snapshot: await snapshot(whole), fullReadNeeded: false }
+      return either(
+        async () => refreshedWith(await brokers.refresh(previous), await beside()),
+        async (outage) => ({ snapshot: await snapshotOf(outage, whole), fullReadNeeded: false }),
+      )
+    },
+    readPartitions: (partitions, options) =>
+      either(
+        () => brokers.readPartitions(partitions, options),
+        (outage) => partitionsOf(outage, partitions),
+      ),
+    pendingMoves,
+    reassignments: async (partitions) => new Set((await pendingMoves(partitions)).keys()),
+    capabilities: () => either(brokers.capabilities, (outage) => capabilitiesOf(outage, session.options)),
+    permissions: (topics) =>
+      either(
+        async () => withPermissions(await brokers.permissions(topics), await beside()),
+        ({ read }) => withPermissions({ cluster: new Map(), topics: new Map(), everyTopic: new Map() }, read),
+      ),
+    topicConfigs: (topics) =>
+      either(
+        async () => withOwnUnclean(await brokers.topicConfigs(topics), factsOf(await beside())),
+        ({ image }) => only(image.topicConfigs, topics),
+      ),
+    uncleanOverrides: (topics) =>
+      either(
+        () => brokers.uncleanOverrides(topics),
+        () => controllers.uncleanOverrides(topics),
+      ),
+    alterUncleanOverrides: (values, timeoutMs) =>
+      either(
+        () => brokers.alterUncleanOverrides(values, timeoutMs),
+        () => controllers.alterUncleanOverrides(values, timeoutMs),
+      ),
+    refuseMixedClusters: () => either(brokers.refuseMixedClusters, () => undefined),
+    async close(): Promise<void> {
+      await Promise.all([brokers.close(), controllers.close()])
+    },
+  }
+}
+
+/** A refresh keeps the topics' settings, so those that came from the controllers are read again when theirs changes. */
+function refreshedWith({ snapshot, fullReadNeeded }: RefreshedSnapshot, answer: ControllersAnswer): RefreshedSnapshot {
+  const unclean = ({ controllers }: ClusterSnapshot): boolean | null => controllers?.uncleanLeaderElection ?? null
+  const now = withFacts(snapshot, answer)
+  return { snapshot: now, fullReadNeeded: fullReadNeeded || unclean(now) !== unclean(snapshot) }
+}
+
+function partitionsOf({ clusterId, image }: Outage, wanted: readonly TopicPartition[]): PartitionsRead {
+  const topics = [...groupByTopic(image.partitions)].map(
+    ([name, partitions]) => [name, { name, errorCode: 0, partitions }] as const,
+  )
+  const brokersUp = new Set(image.brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])))
+  return { ...pickPartitions(groupByTopic(wanted), new Map(topics), new Set()), brokersUp, clusterId }
+}
+
+function movesOf({ image }: Outage, partitions: readonly TopicPartition[]): ReadonlyMap<string, PendingMove> {
+  return only(image.pendingMoves, partitions.map(partitionName))
+}
+
+function capabilitiesOf({ image }: Outage, { replicaLogInfoApiKey }: SessionOptions): Capabilities {
+  return { mode: 'kraft', brokers: [], replicaLogInfoApiKey, method: 'reorder', mayElect: null, elr: image.elr }
+}
+
+function withPermissions(permissions: Permissions, answer: ControllersAnswer): Permissions {
+  return { ...permissions, controllers: typeof answer === 'string' ? new Map() : allowedBy(answer) }
+}
+
+/** A controller reports the authorized operations only to a login with Alter. Without it, what was read shows them. */
+function allowedBy({ authorizedOperations, problems, image, quorum, facts }: ControllersRead): AllowedOperations {
+  if (authorizedOperations !== null) return operationsOf(authorizedOperations)
+  if (!problems.some(({ code }) => code === 'permission')) return new Map()
+  const isComplete = problems.every(({ code }) => code === 'permission')
+  const read = [
+    ['CLUSTER_ACTION', image !== null],
+    ['DESCRIBE', quorum !== null],
+    ['DESCRIBE_CONFIGS', facts.uncleanLeaderElection !== null],
+  ] as const
+  // Without Describe the controllers' ids are unknown, so their settings were not asked for.
+  const known = read.filter(
+    ([operation, isRead]) => isRead || (isComplete && (operation !== 'DESCRIBE_CONFIGS' || quorum !== null)),
+  )
+  return new Map<AclOperation, boolean>([['ALTER', false], ...known])
+}
+
+function only<Value>(all: ReadonlyMap<string, Value>, keys: readonly string[]): ReadonlyMap<string, Value> {
+  const wanted = new Set(keys)
+  return new Map([...all].filter(([key]) => wanted.has(key)))
+}

@@ -1,0 +1,133 @@
+import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
+import type { ControllersRead } from '../controllers/reader/controllers.js'
+import type { MetadataImage } from '../controllers/replay/image.js'
+import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
+import { MixedClustersError } from '../servers-by-cluster.js'
+import type { ClusterSession } from '../session.js'
+import type { Broker } from '../snapshot.js'
+import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
+import { addressesOn, chooseListeners, type Listeners, noListenerText } from './listeners.js'
+
+/** One reading makes several calls, and hosts without power would cost each a timeout. ms */
+const ASK_BROKERS_AGAIN_MS = 1_000
+
+/** What the controllers show while no broker answers. */
+export interface Outage {
+  readonly clusterId: string
+  readonly read: ControllersRead
+  readonly image: MetadataImage
+  readonly brokers: readonly Broker[]
+  /** False: nothing shows that the given servers belong to this cluster. */
+  readonly isConfirmed: boolean
+}
+
+/** The last attempt to reach a broker, which failed. */
+interface Silence {
+  readonly error: NoBrokerReachableError
+  /** Monotonic. ms */
+  readonly at: number
+  /** The brokers that were unfenced then. Null: the registered addresses were not tried. */
+  readonly unfenced: string | null
+}
+
+/** Decides whether the brokers or the controllers answer a question, and keeps them from being two clusters. */
+export class Sources {
+  #silence: Silence | null = null
+  #brokersId: string | undefined
+  #controllersId: string | undefined
+
+  constructor(private readonly reads: ControllerReads) {}
+
+  /** @throws NoBrokerReachableError if neither answers, MixedClustersError */
+  async either<T>(
+    session: ClusterSession,
+    fromBrokers: () => Promise<T>,
+    fromControllers: (outage: Outage) => T | Promise<T>,
+  ): Promise<T> {
+    for (let isLastTry = false; ; isLastTry = true) {
+      const outage = this.#silence === null ? null : await this.#outage(session, this.#silence)
+      if (outage !== null) return fromControllers(outage)
+      try {
+        this.#brokersId = await session.clusterId()
+        this.#refuseTwoClusters()
+        return await fromBrokers()
+      } catch (error) {
+        this.#silence = { error: onlyIfAllDown(error), at: performance.now(), unfenced: null }
+        if (isLastTry) throw error
+      }
+    }
+  }
+
+  /** The controllers' answer beside brokers that answer. @throws MixedClustersError */
+  async besideBrokers(session: ClusterSession): Promise<ControllersAnswer> {
+    return this.#checked(await this.reads.readPromptly(await session.clusterId(), session.timeLeftMs))
+  }
+
+  /** Null: a broker answers again. */
+  async #outage(session: ClusterSession, before: Silence): Promise<Outage | null> {
+    const answer = this.#checked(await this.reads.read(this.#brokersId))
+    const image = typeof answer === 'string' ? null : answer.image
+    const listeners = image === null ? null : introduce(session, image)
+    this.#silence = await askBrokers(session, image, before)
+    if (this.#silence === null) return null
+    const { attempts } = this.#silence.error
+    if (typeof answer === 'string' || answer.clusterId === null || image === null || listeners === null) {
+      throw new NoBrokerReachableError(attempts, troubleOf(answer) ?? undefined)
+    }
+    if (attempts.length === 0) {
+      const reason = noListenerText(image.brokers, session.options.transport)
+      throw new NoBrokerReachableError([{ address: '', reason, answered: false, isDown: false }])
+    }
+    const brokers = image.brokers.map((broker): Broker => {
+      const { id, rack, fenced } = broker
+      const [{ host = null, port = null } = {}] = [...addressesOn(listeners, broker), ...broker.listeners]
+      const state = fenced ? 'down' : 'unreachable'
+      session.setBrokerState(id, session.connections.link(id) === null ? 'down' : state)
+      return { id, host, port, rack, state, error: null }
+    })
+    const isConfirmed = listeners.isTrusted || this.#brokersId !== undefined
+    return { clusterId: answer.clusterId, read: answer, image, brokers, isConfirmed }
+  }
+
+  #checked(answer: ControllersAnswer): ControllersAnswer {
+    if (typeof answer === 'string') return answer
+    const isOther = answer.problems.some(({ code }) => code === 'mixedClusters')
+    this.#controllersId = answer.clusterId ?? (isOther ? 'another cluster' : this.#controllersId)
+    this.#refuseTwoClusters()
+    return answer
+  }
+
+  #refuseTwoClusters(): void {
+    const [brokers, controllers] = [this.#brokersId, this.#controllersId]
+    if (brokers === undefined || controllers === undefined || brokers === controllers) return
+    const mixture = `the brokers belong to cluster ${brokers}, and the controllers to ${controllers}`
+    throw new MixedClustersError(mixture, '--bootstrap-controller')
+  }
+}
+
+/** Tells the session where the brokers have registered, so that it finds whichever starts first. */
+function introduce({ connections, options }: ClusterSession, image: MetadataImage): Listeners {
+  const known = [...options.bootstrapServers, ...(connections.greeting?.brokers ?? [])]
+  const listeners = chooseListeners(image.brokers, known, options.transport)
+  if (!listeners.isTrusted) return listeners
+  const addresses = image.brokers.map((broker) => ({ id: broker.id, all: addressesOn(listeners, broker) }))
+  connections.learn(addresses.flatMap(({ id, all: [first] }) => (first === undefined ? [] : [{ id, ...first }])))
+  connections.alsoTry(addresses.flatMap(({ id, all }) => (connections.hasEndpoint(id) ? [] : all)))
+  return listeners
+}
+
+/** Null: one answers. A fenced broker is asked too, since it may run and only be cut off from the controllers. */
+async function askBrokers(
+  { connections, requestTimeoutMs }: ClusterSession,
+  image: MetadataImage | null,
+  before: Silence,
+): Promise<Silence | null> {
+  const unfenced = image?.brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])).join() ?? null
+  if (unfenced === before.unfenced && performance.now() - before.at < ASK_BROKERS_AGAIN_MS) return before
+  try {
+    await connections.bootstrap(unfenced === '' ? Math.min(PROBE_TIMEOUT_MS, requestTimeoutMs) : requestTimeoutMs)
+    return null
+  } catch (error) {
+    return { error: onlyIfAllDown(error), at: performance.now(), unfenced }
+  }
+}

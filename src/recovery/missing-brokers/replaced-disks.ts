@@ -1,0 +1,30 @@
+import type { ClusterSnapshot } from '../../cluster/snapshot.js'
+import { utcText } from '../../text/wording.js'
+
+/** A log directory that its broker registered earlier, and then started without. */
+export interface ReplacedDisk {
+  readonly broker: number
+  /** Its id, as in its meta.properties. The controllers do not know its path. */
+  readonly directory: string
+  /** The start without it. Null: before the oldest change in the metadata log. */
+  readonly at: Date | null
+}
+
+/** The newest first. Null: the controllers' metadata log was not read. */
+export function replacedDisks({ controllers }: Pick<ClusterSnapshot, 'controllers'>): ReplacedDisk[] | null {
+  const history = controllers?.history ?? null
+  if (history === null) return null
+  return [...history.brokers]
+    .flatMap(([broker, { replaced }]) => replaced.map(({ directory, at }) => ({ broker, directory, at })))
+    .sort((a, b) => (b.at?.getTime() ?? 0) - (a.at?.getTime() ?? 0) || a.broker - b.broker)
+}
+
+/** "at 2026-01-31 02:15:00 UTC" */
+export function replacedWhen({ at }: ReplacedDisk): string {
+  return at === null ? 'at an unknown time' : `at ${utcText(at)}`
+}
+
+/** A sentence that names the disk. */
+export function replacedDiskText(disk: ReplacedDisk): string {
+  return `Broker ${disk.broker} started without its disk ${disk.directory} ${replacedWhen(disk)}.`
+}
