@@ -5,7 +5,7 @@ export type DecidedPartition = PlannedPartition | SkippedPartition
 
 /**
  * By what can be decided of a partition:
- * A can be elected: no missing replica led last or is in ISR or ELR. B should wait: a missing one did. C needs a decision.
+ * A can be elected: no missing replica may hold more (missingWithMore). B should wait: one may. C needs a decision.
  * D blocked: Kafka would take another. waits-N: comes back with broker N, which was stopped for a repair. reading: its logs
  * were not read yet.
  */

@@ -150,6 +150,7 @@ function replicaTable(
   emptied: readonly { readonly broker: number }[],
 ): Line[] {
   const narrow = width < 76
+  const hasDisk = replicas.some(({ onDisk }) => onDisk !== null)
   const racks = replicas.some(({ rack }) => rack !== null)
   const cells = replicas.map((replica) => {
     const { log, epoch } = replica
@@ -159,7 +160,9 @@ function replicaTable(
       epoch: epoch === null || epoch.kind === 'unknown' ? '?' : epoch.kind === 'none' ? '-' : String(epoch.epoch),
       start: log === null ? '' : wholeNumber(log.logStartOffset),
       end: log === null ? 'not read' : wholeNumber(log.logEndOffset),
-      versus: emptied.some(({ broker }) => broker === replica.broker) ? 'SEEN EMPTY' : versusText(replica.versusBest),
+      versus: emptied.some(({ broker }) => broker === replica.broker)
+        ? 'SEEN EMPTY'
+        : versusText(replica.versusBest, hasDisk),
       rack: replica.rack ?? '',
     }
   })
@@ -229,10 +232,10 @@ function notReadText(read: ComparedReplica['read']): string {
   }
 }
 
-function versusText(versus: VersusBest): string {
+function versusText(versus: VersusBest, hasDisk: boolean): string {
   switch (versus.kind) {
     case 'best':
-      return 'best read'
+      return hasDisk ? 'best live' : 'best read'
     case 'mayHaveMore':
       return 'MAY HAVE MORE'
     case 'unknown':

@@ -3,6 +3,7 @@ import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-p
 import { plannedInSituation } from '../../../recovery/diagnosis/situation-warnings.js'
 import { plannedByHand } from '../../../recovery/drafts/loss-with-choices.js'
 import { codeWords } from '../../../recovery/planning/code-words.js'
+import { diskLogsOf } from '../../../recovery/planning/loss.js'
 import { ACCEPTABLE_CODES, type PlannedPartition } from '../../../recovery/planning/plan.js'
 import { isPlanned } from '../../../recovery/planning/plan-partition.js'
 import { capitalized } from '../../../text/wording.js'
@@ -33,7 +34,7 @@ function planningNotes(partition: DiagnosedPartition, { draft, diagnosis }: Cons
     return [
       ...chosen,
       ...old,
-      `Broker ${decided.designatedLeader} has the best log that was read.`,
+      `Broker ${decided.designatedLeader} has the best log that ${diskLogsOf(decided.evidence).length === 0 ? 'was read' : 'can be elected'}.`,
       ...warnings(byHand ?? decided),
     ]
   }

@@ -54,9 +54,9 @@ export function groupLabel(
 export function groupExplanation(id: GroupId | 'all'): string {
   switch (id) {
     case 'A':
-      return 'Ready to elect: no missing replica led last or is in ISR, ELR or last known ELR, so no better copy is expected back.'
+      return 'Ready to elect: no missing replica led last or is in ISR, ELR or last known ELR, or its disk holds no more. No better copy is expected back.'
     case 'B':
-      return 'Follow the steps (!) to bring the missing brokers back: they led last or are in ISR or ELR, and probably hold more. Elect (b) only if they will not return.'
+      return 'Follow the steps (!) to bring the missing brokers back: their roles or their disks show that they probably hold more. Elect (b) only if they will not return.'
     case 'C':
       return 'Choose each leader by hand: enter compares the logs, and c there chooses. A plan does not choose for these partitions.'
     case 'D':
