@@ -1,6 +1,7 @@
 import { byTopicPartition, partitionName } from '../cluster/snapshot.js'
 import { unionBy } from '../lib/groups.js'
-import type { Progress, SeenLog, TimelineEntry, WatchedPartition } from '../recovery/incident/record.js'
+import { latestRuns } from '../recovery/incident/outdated-reads.js'
+import type { HandledDisk, Progress, SeenLog, TimelineEntry, WatchedPartition } from '../recovery/incident/record.js'
 import { mergeRanges } from '../recovery/planning/ranges.js'
 
 /** Whether the first incident had finished before the second began. */
@@ -21,6 +22,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   // An earlier copy of the local record still lists the settings that were restored since.
   const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
   const truncatedBrokers = unite(local.truncatedBrokers ?? [], imported.truncatedBrokers ?? []).sort((a, b) => a - b)
+  const ranAfter = latestRuns([...(local.ranAfter ?? []), ...(imported.ranAfter ?? [])])
   const isReadBy = (reader: Progress, broker: number): boolean =>
     hasReadDisk(reader, broker) && !truncatedBrokers.includes(broker)
   const stillUnread = (ours: readonly number[], theirs: readonly number[]): number[] =>
@@ -49,13 +51,14 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       imported.disks,
       ({ broker }) => broker,
       (ours, theirs) => ({
-        ...ours,
+        ...(readTime(theirs) > readTime(ours) ? theirs : ours),
         read: unite(ours.read, theirs.read),
         isGivenUp: ours.isGivenUp || theirs.isGivenUp,
       }),
     ),
     unreadBrokers: stillUnread(local.unreadBrokers, imported.unreadBrokers).sort((a, b) => a - b),
     ...(truncatedBrokers.length === 0 ? {} : { truncatedBrokers }),
+    ...(ranAfter.length === 0 ? {} : { ranAfter }),
     settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
     timeline,
   }
@@ -73,8 +76,12 @@ function lastActivity({ timeline, finishedAt }: Progress): number {
   return timeline.reduce((last, { at }) => Math.max(last, at.getTime()), finishedAt?.getTime() ?? 0)
 }
 
+function readTime({ readAt }: HandledDisk): number {
+  return readAt?.getTime() ?? 0
+}
+
 function hasReadDisk({ disks }: Progress, broker: number): boolean {
-  return disks.some((disk) => disk.broker === broker && disk.read.length > 0)
+  return disks.some((disk) => disk.broker === broker && (disk.readAt !== undefined || disk.read.length > 0))
 }
 
 function mergeWatched(local: WatchedPartition, imported: WatchedPartition): WatchedPartition {

@@ -80,6 +80,8 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
     code: 'betterMissing',
     text: 'broker 1 cannot be elected now and holds more: read from disk',
   })
+  // The high watermark on the disk is 100, and the leader's log ends at 80.
+  expect(more.committedAtLeast).toBe(20)
   expect(same.warnings).toEqual([])
   expect((await run('plan', ALL)).stdout).not.toContain('?')
   expect((await json('replicas', 't-0')).partitions[0].replicas[0]).toMatchObject({
@@ -122,6 +124,18 @@ test('a plan with disk logs applies without the record, and that machine remembe
   expect((await results(...ACCEPT_LOSS))[0]).toMatchObject({ result: 'elected', loss: { predicted: 25, measured: 25 } })
   const ofElections = (await json('status')).unreadDisks.filter(({ report }: { report: unknown }) => report !== null)
   expect(ofElections).toMatchObject([{ broker: 1, partitions: [{ topic: 't', partition: 0 }] }])
+})
+
+test('an inspection that was made on the broker gives the same loss', async () => {
+  const { run, losses } = await outage()
+  rmSync(folder.path('home'), { recursive: true })
+  const file = folder.path('inspection.json')
+  expect(await recovery('inspect', '--log-dir', folder.path('disk'), '--output', file)).toMatchObject({ exit: 0 })
+  expect(await run('incident', 'import', file)).toMatchObject({ exit: 0 })
+  expect(await losses()).toEqual([
+    [25, 25],
+    [0, 0],
+  ])
 })
 
 test('a damaged log gives a lower bound', async () => {

@@ -3,7 +3,6 @@ import type { LogOnDisk, PartitionEvidence, ReplicaNotRead, ReplicaRead } from '
 import { type ClusterSnapshot, hasRole, lastLeader, type PartitionState, sameTopic } from '../../cluster/snapshot.js'
 import { type BrokerDisks, disksIn } from '../incident/disks.js'
 import type { HandledDisk, Incident, Progress, SeenLog, WatchedPartition } from '../incident/record.js'
-import { isPending } from '../missing-brokers/declarations.js'
 
 /** Gives the unavailable replicas of freshly read evidence the logs from their disks. The same object if none has one. */
 export type DiskLogs = (evidence: PartitionEvidence) => PartitionEvidence
@@ -15,9 +14,8 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
   const { progress } = incident
   if (progress.disks.length === 0) return NO_DISK_LOGS
   const disks = disksIn(incident)
-  // The record drops a broker's entry as soon as it sees that broker up.
   const brokers = new Set(
-    progress.disks.filter((disk) => isAsRead(disk, disks(disk.broker), incident, snapshot)).map(({ broker }) => broker),
+    progress.disks.filter((disk) => isAsRead(disk, disks(disk.broker), progress, snapshot)).map(({ broker }) => broker),
   )
   const watched = new PartitionMap<WatchedPartition>()
   const withRecords = new Set<number>()
@@ -56,32 +54,25 @@ function isStopped(replica: ReplicaRead): replica is ReplicaNotRead {
   return replica.kind === 'notRead' && (replica.cause === 'down' || replica.cause === 'offlineLogDir')
 }
 
-/** Whether the broker has not run since its disk was read, and no later declaration is about another disk. */
+/**
+ * Whether the broker has not run since its disk was read, and no later declaration is about another disk. The record
+ * drops outdated reads too, but a plan is made before its reading is in the record, and an import can bring them back.
+ */
 function isAsRead(
-  { broker, inspectedAt, brokerEpoch }: HandledDisk,
+  { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
   { pending, unreadMounts }: BrokerDisks,
-  { remembered, progress }: Incident,
+  { ranAfter = [] }: Progress,
   { controllers }: Pick<ClusterSnapshot, 'controllers'>,
 ): boolean {
-  const readAt = lastReadAt(progress, broker) ?? inspectedAt ?? null
-  const isLater = (at: Date | null | undefined): boolean => at != null && readAt !== null && at > readAt
-  // Mounts are read under a declaration, which expires once the broker has run. An inspection needs none.
-  const hasExpired =
-    inspectedAt === undefined &&
-    pending.length === 0 &&
-    (remembered.declarations ?? []).some((fact) => fact.broker === broker && !isPending(fact))
+  const isLater = (at: Date | null): boolean => at !== null && readAt !== undefined && at > readAt
   const isLostSince = pending.some(({ disks, at }) => (disks === 'emptied' || disks === 'gone') && isLater(at))
   const now = controllers?.history?.brokers.get(broker)
   const hasStarted =
-    now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch !== brokerEpoch)
-  return unreadMounts.length === 0 && !hasExpired && !isLostSince && !hasStarted
-}
-
-function lastReadAt({ timeline }: Progress, broker: number): Date | null {
-  return (
-    timeline.findLast(({ step }) => step?.kind === 'inspect' && step.broker === broker && step.result === 'done')?.at ??
-    null
+    now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch > brokerEpoch)
+  const hasRun = ranAfter.some(
+    (run) => run.broker === broker && (inspectedAt === undefined ? isLater(run.at) : run.at >= inspectedAt),
   )
+  return unreadMounts.length === 0 && !isLostSince && !hasStarted && !hasRun
 }
 
 /**

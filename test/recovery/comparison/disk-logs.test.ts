@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { BrokerHistory } from '../../../src/cluster/controllers/facts.js'
 import { diskLog, type PartitionEvidence, reportedLog } from '../../../src/cluster/replica-log.js'
+import { mergeProgress } from '../../../src/history/merge-progress.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../../src/recovery/comparison/disk-logs.js'
 import type { DiskLog, IncidentEvent } from '../../../src/recovery/incident/event.js'
-import { type Incident, NO_PROGRESS } from '../../../src/recovery/incident/record.js'
+import { type Incident, NO_PROGRESS, type Progress } from '../../../src/recovery/incident/record.js'
 import { update } from '../../../src/recovery/incident/update.js'
 import type { Declaration } from '../../../src/recovery/missing-brokers/declarations.js'
 import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
@@ -24,11 +25,10 @@ function declared(changes: Partial<Declaration> = {}): IncidentEvent {
 
 function recorded(later: readonly IncidentEvent[] = [], read: Partial<DiskLog> = {}): Incident {
   const logs = [{ state: outage().state, log: logTo(1, 100), matters: true, ...read }]
-  const step = { id: 'inspect-1', kind: 'inspect', title: '', reason: '', broker: 1, partitions: [] }
+
   const events: IncidentEvent[] = [
     declared({ at: BEFORE }),
     { type: 'diskRead', broker: 1, mounts: ['/mnt'], logs, at: READ_AT },
-    { type: 'step', step, result: 'done', text: '', at: READ_AT },
   ]
   return [...events, ...later].reduce(update, NONE)
 }
@@ -62,13 +62,25 @@ describe("the log on a stopped broker's disk", () => {
     ['the broker has led since', [recorded(), outage({ leaderEpoch: 6 })]],
     ['the broker may have caught up since', [recorded(), outage({ leaderEpoch: 5, lastKnownElr: [2] })]],
     ['the broker has registered since', [recorded(), outage(), AFTER]],
-    ['its declaration has expired', [recorded([declared({ phase: 'past' })])]],
+
     ['the disk is declared emptied', [recorded([declared({ disks: 'emptied', mounts: [] })])]],
     ['the disk is declared gone', [recorded([declared({ disks: 'gone', mounts: [] })])]],
     ['one directory is declared emptied', [recorded([declared({ disks: 'emptied', logDir: '/a' })])]],
     ['another disk is named', [recorded([declared({ mounts: ['/other'] })])]],
   ])('is left out once %s', (_, given) => {
     expect(attached(...given)).toBeUndefined()
+  })
+
+  it('comes with an imported record, unless this machine has seen the broker run since', () => {
+    const { remembered, progress } = recorded()
+    const id = BEFORE.toISOString()
+    const importedBy = (local: Partial<Progress>) =>
+      attached({ remembered, progress: mergeProgress({ ...NO_PROGRESS, id, ...local }, { ...progress, id }) })
+    expect(importedBy({ ranAfter: [{ broker: 1, at: BEFORE }] })).toBeDefined()
+    expect(importedBy({ ranAfter: [{ broker: 1, at: AFTER }] })).toBeUndefined()
+    expect(
+      importedBy({ disks: [{ broker: 1, read: [], isGivenUp: false }], ranAfter: [{ broker: 1, at: AFTER }] }),
+    ).toBeUndefined()
   })
 
   it('is not whole if it is damaged, or its disk has no record at all', () => {
