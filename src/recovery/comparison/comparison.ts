@@ -99,7 +99,7 @@ export interface Comparison {
   readonly parting: Parting | null
   /** Null: nothing parts, the logs that were read are the same to their ends. */
   readonly ruler: Ruler | null
-  /** The brokers that serve records from where their logs part, ascending. Empty: those logs are the same to their ends. */
+  /** The brokers that serve records from where their logs part, ascending. Empty: those logs are the same. */
   readonly differing: readonly number[]
   /** Best first. */
   readonly candidates: readonly Candidate[]

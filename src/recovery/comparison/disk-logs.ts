@@ -4,7 +4,7 @@ import { type ClusterSnapshot, hasRole, lastLeader, type PartitionState, sameTop
 import { type BrokerDisks, disksIn } from '../incident/disks.js'
 import type { HandledDisk, Incident, Progress, SeenLog, WatchedPartition } from '../incident/record.js'
 
-/** Gives the unavailable replicas of freshly read evidence the logs from their disks. The same object if none has one. */
+/** Adds the logs on unavailable replicas' disks to freshly read evidence. The same object if there are none. */
 export type DiskLogs = (evidence: PartitionEvidence) => PartitionEvidence
 
 export const NO_DISK_LOGS: DiskLogs = (evidence) => evidence

@@ -34,7 +34,7 @@ interface ReplicaJson extends LogJson {
   readonly inLastKnownElr: boolean | null
   /** Null: it was read. A fenced broker's offsets may stand above anyway; they never count. */
   readonly notRead: { readonly cause: string; readonly reason: string } | null
-  /** Its log as it was read from its stopped broker's disk. `whole` false: it may have held more. Absent: not read there. */
+  /** Its log on its stopped broker's disk. `whole` false: it may have held more. Absent: not read there. */
   readonly onDisk?: LogJson & { readonly whole: boolean }
   /** For each field above that is null: why. */
   readonly unknown: Readonly<Record<string, string>>

@@ -74,14 +74,17 @@ export interface LostRange {
 
 export interface ReplicaLoss {
   readonly broker: number
-  /** Offsets that this replica would lose: up to so many records. Null: it or the leader has records whose epochs are unknown, or its log on a disk is not whole. */
+  /**
+   * Offsets that this replica would lose: up to so many records. Null: it or the leader has records whose epochs are
+   * unknown, or its log on a disk is not whole.
+   */
   readonly offsets: number | null
   /** All that is lost; where `offsets` is null, what is lost at least. */
   readonly ranges: readonly LostRange[]
 }
 
 export interface Loss {
-  /** Distinct (epoch, offset) lost over all replicas; null unless every replica of the assignment was read, from its broker or its disk. */
+  /** Distinct (epoch, offset) lost over all replicas; null unless each was read, from its broker or its disk. */
   readonly known: number | null
   readonly atLeast: number
   /** The partition keeps no record, and had or may have had some. Absent otherwise. */
