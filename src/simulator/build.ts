@@ -45,15 +45,54 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
     brokers,
     groups: scenario.groups ?? [],
     transactions: scenario.transactions ?? [],
+    controllerNodes: personality === 'zookeeper' ? [] : voters.map(controllerNode),
     quorum: {
       voters,
+      uncleanElection: scenario.quorum?.uncleanElection ?? false,
       leader: scenario.quorum?.leader ?? voters[0] ?? DEFAULT_CONTROLLER,
       leaderEpoch: 1,
       requestTimeoutMs: scenario.quorum?.requestTimeoutMs ?? CONTROLLER_TIMEOUT_MS,
     },
   })
   for (const topic of scenario.topics) cluster.addTopic(buildTopic(cluster, topic))
+  cluster.metadataLog.takeSnapshot()
+  for (const { id, disks, state, failedLogDirs = [] } of scenario.brokers) {
+    const broker = cluster.brokers.get(id)
+    if (broker !== undefined && disks === 'emptied' && state !== 'down' && failedLogDirs.length === 0) {
+      recordEmptiedStart(cluster, broker)
+    }
+  }
   return cluster
+}
+
+function controllerNode(id: number): SimulatedBroker {
+  return new SimulatedBroker({
+    id,
+    rack: null,
+    logDirs: [],
+    failedLogDirs: [],
+    metadataLogDir: METADATA_LOG_DIR,
+    responseDelayMs: 0,
+    metadataDelayMs: 0,
+    state: 'up',
+    stoppedCleanly: true,
+    notOnListener: false,
+  })
+}
+
+/** The broker has returned emptied before the scenario begins: each directory with an empty log is a new one. */
+function recordEmptiedStart(cluster: SimulatedCluster, broker: SimulatedBroker): void {
+  const { metadataLog } = cluster
+  const hosted = cluster.partitionsOn(broker.id)
+  const replaced = new Set(
+    hosted.map((each) => each.log(broker.id)).flatMap((log) => (log?.logEndOffset === 0 ? log.logDir : [])),
+  )
+  for (const partition of hosted) metadataLog.remember(partition)
+  for (const path of replaced) broker.formatLogDir(path)
+  broker.brokerEpoch = metadataLog.end
+  metadataLog.brokerRegistered(broker)
+  for (const partition of hosted) metadataLog.directoryReported(partition, broker.id)
+  metadataLog.fencingChanged(broker)
 }
 
 function buildTopic(cluster: SimulatedCluster, spec: ScenarioTopic): SimulatedTopic {

@@ -21,6 +21,9 @@ export class Events {
   /** Replicas in a new directory of a broker that has not started since: the controller does not know where they are now. */
   readonly #unknown = new Map<number, Set<SimulatedPartition>>()
 
+  /** Replicas in a new directory that their broker has not reported to the controller yet. */
+  readonly #unreported = new Map<number, SimulatedPartition[]>()
+
   constructor(controller: Controller, ports: BrokerPorts) {
     this.#controller = controller
     this.#ports = ports
@@ -100,10 +103,7 @@ export class Events {
     if (controllerUp !== undefined) {
       this.#controller.setLeader(typeof controllerUp === 'number' ? controllerUp : firstVoter(quorum))
     }
-    if (deleteTopic !== undefined) {
-      this.#cluster.removeTopic(deleteTopic)
-      this.#cluster.recordMetadata()
-    }
+    if (deleteTopic !== undefined) this.#cluster.removeTopic(deleteTopic)
     if (recreateTopic !== undefined) this.#recreate(recreateTopic)
   }
 
@@ -142,17 +142,30 @@ export class Events {
     await this.#ports.open(broker)
     this.#controller.whenLed(() => {
       if (state !== 'fenced') this.#register(broker)
-      this.#cluster.setBrokerState(broker, 'up')
       const unknown = this.#unknown.get(broker.id)
+      if (unknown === undefined) this.#reportDirectories(broker)
+      this.#cluster.setBrokerState(broker, 'up')
       this.#unknown.delete(broker.id)
       const unknownDirectory: UnknownDirectory = (partition, id) => id === broker.id && unknown?.has(partition) === true
       this.#controller.brokerUnfenced(broker, unknownDirectory)
+      this.#reportDirectories(broker)
     })
+  }
+
+  #reportDirectories({ id }: SimulatedBroker): void {
+    for (const partition of this.#unreported.get(id) ?? []) {
+      const isDeleted = this.#cluster.topics.get(partition.topic.name) !== partition.topic
+      if (!isDeleted) this.#cluster.metadataLog.directoryReported(partition, id)
+    }
+    this.#unreported.delete(id)
   }
 
   #register(broker: SimulatedBroker): void {
     broker.stoppedAt = null
     this.#controller.brokerRegistered(broker, broker.stoppedCleanly && broker.failedLogDirs.size === 0)
+    // As in Kafka, the registration follows the records that end the broker's earlier roles.
+    broker.brokerEpoch = this.#cluster.metadataLog.end
+    this.#cluster.metadataLog.brokerRegistered(broker)
     broker.stoppedCleanly = true
   }
 
@@ -164,6 +177,7 @@ export class Events {
       if (state === 'down') this.#register(broker)
       this.#cluster.setBrokerState(broker, 'fenced')
       this.#controller.brokerFenced(broker)
+      this.#reportDirectories(broker)
     })
   }
 
@@ -189,7 +203,7 @@ export class Events {
       return
     }
     this.#controller.whenLed(() => {
-      this.#cluster.recordMetadata()
+      this.#cluster.metadataLog.directoryFailed(broker)
       this.#controller.directoryFailed(broker, path)
     })
   }
@@ -225,9 +239,12 @@ export class Events {
     for (const partition of this.#cluster.partitions()) {
       if (partition.log(broker.id)?.logDir !== path) continue
       const home = removed ? broker.logDirs[renewed.size % broker.logDirs.length] : path
+      this.#cluster.metadataLog.remember(partition)
       partition.setLog(broker.id, emptyLog(home ?? path))
       renewed.add(partition)
     }
+    broker.formatLogDir(path)
+    this.#unreported.set(broker.id, [...(this.#unreported.get(broker.id) ?? []), ...renewed])
     if (!electedAtOnce) this.#unknown.set(broker.id, new Set([...(this.#unknown.get(broker.id) ?? []), ...renewed]))
     if (state === 'up') await this.#start(broker)
     else if (state === 'fenced') await this.#fence(broker)
@@ -297,8 +314,9 @@ export class Events {
       })
       return new SimulatedPartition(topic, partition.index, registration, contentsOf(logs, this.#cluster.clock.now()))
     })
+    this.#cluster.metadataLog.topicRemoved(old)
     this.#cluster.addTopic(topic)
-    this.#cluster.recordMetadata()
+    this.#cluster.metadataLog.topicCreated(topic)
   }
 }
 

@@ -3,12 +3,12 @@ import { buildCluster } from './build.js'
 import { Controller } from './controller/controller.js'
 import { Events } from './events.js'
 import { type Inspection, inspect } from './inspect.js'
+import { HOST } from './model/broker.js'
 import { checkEvent, SIMULATED_PREFIX } from './scenario/scenario-checks.js'
 import { eventSchema, type Scenario, type ScenarioEvent, type ScenarioFault } from './scenario/scenario-schema.js'
 import { replicaLogInfoKey } from './server/api-table.js'
 import { BrokerServer } from './server/broker-server.js'
 import { Faults } from './server/faults.js'
-import { HOST } from './server/handlers/metadata.js'
 import { type OnRequest, RequestLog } from './server/request-log.js'
 import { writeDisk } from './write-disk.js'
 
@@ -30,6 +30,8 @@ export interface RunningSimulator {
   readonly clusterId: string
   /** `127.0.0.1:P,...`: the brokers that were up when it started. */
   readonly bootstrapServers: string
+  /** `127.0.0.1:P,...`: every controller, on free ports. They answer with all brokers down. Null: ZooKeeper mode. */
+  readonly bootstrapControllers: string | null
   /** The key to configure for GetReplicaLogInfo (`unstable.getReplicaLogInfoApiKey`); null: its brokers do not have it. */
   readonly replicaLogInfoApiKey: number | null
   /** The port of each broker by id, also of those that are down. */
@@ -43,7 +45,11 @@ export interface RunningSimulator {
   writeDisk(broker: number, logDir: string, into: string): Promise<void>
   /** One more fault from now on. */
   addFault(fault: ScenarioFault): void
+  /** The same for the controllers, which no other fault reaches. Its `broker` is a controller's id. */
+  addControllerFault(fault: ScenarioFault): void
   clearFaults(): void
+  /** The controllers replace their metadata log with a snapshot of the present. */
+  trimMetadataLog(): void
   /** What the cluster really is, whatever its brokers say. */
   inspect(): Inspection
   /** Closes every port and connection; nothing is left behind. */
@@ -74,12 +80,16 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       new BrokerServer({ broker, controller, faults, onRequest }),
     ]),
   )
+  const controllerFaults = new Faults([], () => clock.now() - startedAt)
+  const controllerServers = cluster.controllerNodes.map(
+    (broker) => new BrokerServer({ broker, controller, faults: controllerFaults, onRequest }),
+  )
   const timers = new Set<() => void>()
   const stop = async (): Promise<void> => {
     for (const cancel of timers) cancel()
     timers.clear()
     controller.replication.stop()
-    await Promise.all([...servers.values()].map((server) => server.close()))
+    await Promise.all([...servers.values(), ...controllerServers].map((server) => server.close()))
     log?.close()
   }
   try {
@@ -90,6 +100,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       // Brokers that are down take their port too, for when they return, and let it go.
       await servers.get(broker.id)?.listen()
     }
+    for (const server of controllerServers) await server.listen()
     for (const broker of cluster.brokers.values()) {
       if (broker.state.current === 'down') await servers.get(broker.id)?.close()
     }
@@ -136,6 +147,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       .filter((broker) => broker.isUp && !broker.notOnListener)
       .map((broker) => `${HOST}:${broker.port}`)
       .join(','),
+    bootstrapControllers: cluster.controllerNodes.map(({ port }) => `${HOST}:${port}`).join(',') || null,
     replicaLogInfoApiKey: replicaLogInfoKey(cluster.personality),
     ports: new Map([...cluster.brokers.values()].map(({ id, port }) => [id, port])),
     apply(event) {
@@ -150,7 +162,12 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
     },
     writeDisk: (broker, logDir, into) => last.then(() => writeDisk(cluster, broker, logDir, into)),
     addFault: (fault) => faults.add(fault),
-    clearFaults: () => faults.clear(),
+    addControllerFault: (fault) => controllerFaults.add(fault),
+    clearFaults() {
+      faults.clear()
+      controllerFaults.clear()
+    },
+    trimMetadataLog: () => cluster.metadataLog.takeSnapshot(),
     inspect: () => inspect(cluster),
     async stop() {
       if (stopped) return

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net'
-import { HOST } from '../server/handlers/metadata.js'
+import { HOST } from '../model/broker.js'
 import type { RunningSimulator } from '../simulator.js'
 import { type ControlAnswer, controlRequest, MAX_LINE_BYTES } from './control-protocol.js'
 import { eventOfWords } from './control-words.js'

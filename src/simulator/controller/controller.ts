@@ -108,7 +108,6 @@ export class Controller {
 
   /** Registers again. After an unclean stop it is in no ISR and no ELR any more (only where ELR is kept). */
   brokerRegistered(broker: SimulatedBroker, clean: boolean): void {
-    broker.brokerEpoch = this.cluster.metadataEnd.current
     if (this.cluster.usesZookeeper) return
     if (clean || !this.cluster.elrEnabled) {
       this.brokerFenced(broker)

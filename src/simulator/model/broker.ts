@@ -1,4 +1,8 @@
+import { createHash } from 'node:crypto'
 import { History } from './history.js'
+
+/** Where every simulated node listens. */
+export const HOST = '127.0.0.1'
 
 /** up: unfenced. fenced: its port answers, but it is in no Metadata answer. down: its port is closed. */
 export type BrokerState = 'up' | 'fenced' | 'down'
@@ -34,6 +38,8 @@ export class SimulatedBroker {
   readonly notOnListener: boolean
   /** Its registration's epoch, a metadata offset. */
   brokerEpoch: number
+  /** By path. */
+  readonly #directoryIds = new Map<string, string>()
 
   constructor(init: {
     readonly id: number
@@ -69,8 +75,24 @@ export class SimulatedBroker {
     return !this.failedLogDirs.has(logDir)
   }
 
+  /** directory.id of the directory's meta.properties (KIP-858). The same in every run. */
+  directoryId(logDir: string): string {
+    const id = this.#directoryIds.get(logDir) ?? idFrom(`${this.id}:${logDir}`)
+    this.#directoryIds.set(logDir, id)
+    return id
+  }
+
+  /** Formats an empty disk at this path: it gets another id. */
+  formatLogDir(logDir: string): void {
+    this.#directoryIds.set(logDir, idFrom(this.directoryId(logDir)))
+  }
+
   /** Without any good log directory, or without the one of its metadata, a broker exits (4.4.0: LogManager, ReplicaManager). */
   get canRun(): boolean {
     return this.isOnline(this.metadataLogDir) && this.logDirs.some((dir) => this.isOnline(dir))
   }
+}
+
+function idFrom(text: string): string {
+  return createHash('sha256').update(text).digest().subarray(0, 16).toString('base64url')
 }

@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto'
 import type { Timers } from '../../lib/clock.js'
+import type { DecodedMetadataLog } from '../../protocol/metadata-log/record-schemas.js'
 import type { Authorizer } from './authorizer.js'
 import type { SimulatedBroker } from './broker.js'
 import type { SimulatedGroup, SimulatedTransaction } from './coordinated.js'
 import { History } from './history.js'
+import { MetadataLog } from './metadata-log.js'
 import type { SimulatedPartition, SimulatedTopic } from './partition.js'
 import type { Registration } from './registration.js'
 
@@ -20,6 +22,8 @@ export interface SimulatedQuorum {
   leader: number
   leaderEpoch: number
   readonly requestTimeoutMs: number
+  /** unclean.leader.election.enable in the controllers' own files, which no broker reports. */
+  readonly uncleanElection: boolean
 }
 
 /** Everything that a cluster is at one moment. Only the controller, the replicas and the events change it. */
@@ -37,6 +41,9 @@ export class SimulatedCluster {
   /** Dynamic settings of brokers, by broker id; '' holds those of all brokers. */
   readonly brokerConfigs = new Map<string, Map<string, string>>()
   readonly quorum: SimulatedQuorum
+  /** The listener of each voter. They answer whatever becomes of the brokers. Empty in ZooKeeper mode. */
+  readonly controllerNodes: readonly SimulatedBroker[]
+  readonly metadataLog: MetadataLog
   /** In ZooKeeper mode the broker that is the controller; null: KRaft, or no broker is up. */
   controllerBroker: number | null = null
   /** End of the metadata log; every change of a registration is one record. */
@@ -55,6 +62,7 @@ export class SimulatedCluster {
     readonly clock: Timers
     readonly brokers: readonly SimulatedBroker[]
     readonly quorum: SimulatedQuorum
+    readonly controllerNodes: readonly SimulatedBroker[]
     readonly groups: readonly SimulatedGroup[]
     readonly transactions: readonly SimulatedTransaction[]
   }) {
@@ -68,7 +76,9 @@ export class SimulatedCluster {
     this.groups = new Map(init.groups.map((group) => [group.id, group]))
     this.transactions = init.transactions
     this.#keepMs = Math.max(0, ...init.brokers.map((broker) => broker.metadataDelayMs))
-    this.metadataEnd = new History(1000)
+    this.controllerNodes = init.controllerNodes
+    this.metadataLog = new MetadataLog(this, (end) => this.metadataEnd.set(end, this.clock.now(), this.#keptMs))
+    this.metadataEnd = new History(this.metadataLog.end)
   }
 
   get usesZookeeper(): boolean {
@@ -94,6 +104,8 @@ export class SimulatedCluster {
   }
 
   removeTopic(name: string): void {
+    const topic = this.topics.get(name)
+    if (topic !== undefined) this.metadataLog.topicRemoved(topic)
     this.topics.delete(name)
     this.#sortedNames = null
     this.#hosted = null
@@ -127,17 +139,19 @@ export class SimulatedCluster {
   /** Records a change of what the controller knows; lagging views see it later. */
   register(partition: SimulatedPartition, next: Registration): void {
     if (next.replicas !== partition.registration.current.replicas) this.#hosted = null
+    this.metadataLog.partitionChanging(partition, next)
     partition.registration.set(next, this.clock.now(), this.#keptMs)
-    this.recordMetadata()
   }
 
   setBrokerState(broker: SimulatedBroker, state: 'up' | 'fenced' | 'down'): void {
     broker.state.set(state, this.clock.now(), this.#keptMs)
-    this.recordMetadata()
+    this.metadataLog.fencingChanged(broker)
   }
 
-  recordMetadata(): void {
-    this.metadataEnd.set(this.metadataEnd.current + 1, this.clock.now(), this.#keptMs)
+  /** The controllers' log without a socket, up to date also with settings that were changed in place. Null: ZooKeeper mode. */
+  decodedMetadataLog(): DecodedMetadataLog | null {
+    this.metadataLog.settingsChanged()
+    return this.usesZookeeper ? null : this.metadataLog.read()
   }
 
   /** The time of which that broker's view of the metadata is. */
@@ -178,7 +192,8 @@ export class SimulatedCluster {
   }
 
   uncleanElectionEnabled(topic: SimulatedTopic): boolean {
-    return this.topicConfig(topic, 'unclean.leader.election.enable') === 'true'
+    const set = this.topicConfig(topic, 'unclean.leader.election.enable')
+    return set === null ? this.quorum.uncleanElection : set === 'true'
   }
 
   /** A topic's own setting, else that of all brokers; null: Kafka's default. */

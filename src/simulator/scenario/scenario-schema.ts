@@ -80,7 +80,10 @@ const broker = z.strictObject({
    * answered with error 72 (LISTENER_NOT_FOUND).
    */
   notOnListener: z.boolean().optional(),
-  /** What the operator of `demo` declares about the broker, or about its failed directories. The simulator ignores it. */
+  /**
+   * What the operator of `demo` declares about the broker, or about its failed directories. The metadata log shows a
+   * running broker that is `emptied` as started with new directories, in place of those that hold an empty log.
+   */
   disks: z.enum(['intact', 'emptied', 'readable', 'gone']).optional(),
 })
 
@@ -208,6 +211,8 @@ export const scenarioSchema = z.strictObject({
   personality: z.enum(PERSONALITIES).optional(),
   /** What it teaches, in one line; shown in `demo --list`. */
   teaches: z.string().optional(),
+  /** `demo` also connects with --bootstrap-controller. The simulator serves its controllers either way. */
+  bootstrapController: z.boolean().optional(),
   brokers: z.array(broker).min(1),
   topics: z.array(topic),
   groups: z.array(group).optional(),
@@ -232,6 +237,8 @@ export const scenarioSchema = z.strictObject({
       leader: z.int().min(-1).optional(),
       /** How long a broker tries to reach a controller before it answers 7. Default 60000, as real ones. */
       requestTimeoutMs: milliseconds.optional(),
+      /** unclean.leader.election.enable in the controllers' own files. They elect by it, and no broker reports it. */
+      uncleanElection: z.boolean().optional(),
     })
     .optional(),
 })

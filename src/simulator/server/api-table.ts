@@ -1,12 +1,14 @@
-import type { Personality, SimulatedCluster } from '../model/cluster.js'
+import type { Personality } from '../model/cluster.js'
 import type { Api } from './handlers/api.js'
 import { type AdvertisedVersion, apiVersions, describeCluster, describeQuorum } from './handlers/cluster.js'
 import { describeConfigs, incrementalAlterConfigs } from './handlers/configs.js'
 import { listGroups, offsetFetch } from './handlers/consumer-groups.js'
+import { alterConfigsIfActive, describeControllers, describeOwnQuorum } from './handlers/controller.js'
 import { fetch } from './handlers/fetch.js'
 import { listOffsets } from './handlers/list-offsets.js'
 import { describeLogDirs } from './handlers/log-dirs.js'
 import { metadata } from './handlers/metadata.js'
+import { fetchMetadataLog, fetchSnapshot } from './handlers/metadata-log.js'
 import { initProducerId, produce } from './handlers/produce.js'
 import { getReplicaLogInfo } from './handlers/replica-log-info.js'
 import { describeShareGroupOffsets } from './handlers/share-groups.js'
@@ -99,6 +101,20 @@ const TABLES: Readonly<Record<Personality, ApiTable>> = {
   ),
 }
 
+/** What a controller's listener serves. */
+export const CONTROLLER_APIS: ApiTable = tableOf(
+  [
+    apiVersions(() => CONTROLLER_APIS.advertised),
+    describeControllers,
+    describeOwnQuorum,
+    describeConfigs,
+    alterConfigsIfActive,
+    fetchMetadataLog,
+    fetchSnapshot,
+  ],
+  new Map(),
+)
+
 export function apisOf(personality: Personality): ApiTable {
   return TABLES[personality]
 }
@@ -110,8 +126,7 @@ export function replicaLogInfoKey(personality: Personality): number | null {
 }
 
 /** The name in the request log; brokers are asked for anything. */
-export function apiName(cluster: SimulatedCluster, apiKey: number): string {
-  const { served, unserved } = apisOf(cluster.personality)
+export function apiName({ served, unserved }: ApiTable, apiKey: number): string {
   return served.get(apiKey)?.rpc.name ?? unserved.get(apiKey) ?? `api key ${apiKey}`
 }
 

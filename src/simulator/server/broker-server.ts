@@ -5,13 +5,12 @@ import { IncrementalAlterConfigs } from '../../protocol/rpc/incremental-alter-co
 import { decodeRequest, encodeResponse, isFlexible } from '../../protocol/schema/rpc.js'
 import type { Controller } from '../controller/controller.js'
 import type { SimulatedBroker } from '../model/broker.js'
-import type { Personality } from '../model/cluster.js'
+import { HOST } from '../model/broker.js'
 import { apiError } from '../model/errors.js'
-import { apiName, apisOf } from './api-table.js'
+import { type ApiTable, apiName, apisOf, CONTROLLER_APIS } from './api-table.js'
 import { Connection, type Reply } from './connection.js'
 import type { FaultEffect, Faults } from './faults.js'
 import type { AnyResponse, Api, RequestContext } from './handlers/api.js'
-import { HOST } from './handlers/metadata.js'
 import { frameResponse, type RequestHeader, readRequestHeader } from './request-header.js'
 import type { OnRequest } from './request-log.js'
 import { reshapeAnswer } from './reshape-answer.js'
@@ -27,7 +26,7 @@ export interface BrokerServerOptions {
   readonly onRequest: OnRequest
 }
 
-/** One broker's listener on loopback. */
+/** The listener of one broker or controller, on loopback. */
 export class BrokerServer {
   readonly #options: BrokerServerOptions
   readonly #connections = new Map<Socket, Connection>()
@@ -84,7 +83,8 @@ export class BrokerServer {
   async #answer(frame: Buffer): Promise<Reply> {
     const { broker, controller, onRequest } = this.#options
     const { cluster } = controller
-    const { served } = apisOf(cluster.personality)
+    const apis = cluster.controllerNodes.includes(broker) ? CONTROLLER_APIS : apisOf(cluster.personality)
+    const { served } = apis
     let header: RequestHeader
     try {
       header = readRequestHeader(frame, (apiKey, version) => {
@@ -96,11 +96,11 @@ export class BrokerServer {
     }
     const { apiKey, version, correlationId, clientId } = header
     const logged = { at: new Date(cluster.clock.now()).toISOString(), broker: broker.id, apiKey, version, clientId }
-    const name = apiName(cluster, apiKey)
+    const name = apiName(apis, apiKey)
     const one = served.get(apiKey)
     if (one === undefined || version < one.versions[0] || version > one.versions[1]) {
       onRequest({ ...logged, api: name, partitions: null }, null)
-      return apiKey === ApiVersions.apiKey ? unsupportedApiVersions(correlationId, cluster.personality) : CLOSE
+      return apiKey === ApiVersions.apiKey ? unsupportedApiVersions(correlationId, apis) : CLOSE
     }
     let request: unknown
     try {
@@ -190,10 +190,10 @@ function isSetByBrokers({ rpc }: Api): boolean {
   return rpc.apiKey === IncrementalAlterConfigs.apiKey
 }
 
-function unsupportedApiVersions(correlationId: number, personality: Personality): Reply {
+function unsupportedApiVersions(correlationId: number, { advertised }: ApiTable): Reply {
   const body = encodeResponse(ApiVersions, API_VERSIONS_FALLBACK_VERSION, {
     errorCode: ErrorCode.UNSUPPORTED_VERSION,
-    apiKeys: [...apisOf(personality).advertised],
+    apiKeys: [...advertised],
   })
   return { kind: 'answer', bytes: frameResponse(correlationId, false, body), throttleMs: 0 }
 }

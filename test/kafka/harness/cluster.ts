@@ -26,6 +26,10 @@ export interface ClusterOptions {
   /** Ids are 1 to this number. */
   readonly brokers?: number
   readonly logDirsPerBroker?: number
+  /** Default 1. Ids are 100, 101 and so on. */
+  readonly controllers?: number
+  /** Put on top of `config` on one controller: controllerLogins of controller-logins.ts, say. */
+  readonly controllerConfig?: (controller: { readonly id: number; readonly port: number }) => Settings
   /** Put on top of the harness's own server.properties, on brokers and controller. */
   readonly config?: Settings
   /** Put on top of that on one broker: its further listeners, say. */
@@ -47,6 +51,13 @@ export interface TopicToCreate {
   readonly config?: Settings
 }
 
+export interface TestController {
+  readonly id: number
+  readonly port: number
+  /** `launch('start')` starts it again. */
+  readonly process: KafkaProcess
+}
+
 const CONTROLLER_ID = 100
 const ELR_FEATURE = 'eligible.leader.replicas.version'
 // Answers that a moment later may be others: leadership is known to the controller before the brokers have heard of it.
@@ -59,7 +70,8 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   const jars = await kafkaJars(version)
   const folder = temporaryFolder()
   const clusterId = newClusterId()
-  const [freePort, ...ports] = await freePorts(count + 1)
+  const [freePort, ...ports] = await freePorts(count + (options.controllers ?? 1))
+  const otherControllers = ports.splice(count).map((port, index) => ({ id: CONTROLLER_ID + 1 + index, port }))
   const controllerPort = options.controllerAt?.port ?? freePort
   if (controllerPort === undefined) throw new Error('no port for the controller')
   const controllerAt = { id: CONTROLLER_ID, host: options.controllerAt?.host ?? '127.0.0.1', port: controllerPort }
@@ -79,8 +91,8 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const home = join(folder, name)
     const logDirs = dirs.map((dir) => join(home, dir))
     for (const dir of logDirs) await mkdir(dir, { recursive: true })
-    const own = kind === 'broker' ? options.brokerConfig?.({ id, port }) : undefined
-    const layout = { id, port, logDirs, controller: controllerAt, config: { ...config, ...own } }
+    const own = (kind === 'broker' ? options.brokerConfig : options.controllerConfig)?.({ id, port })
+    const layout = { id, port, logDirs, controller: controllerAt, otherControllers, config: { ...config, ...own } }
     const properties = join(home, 'server.properties')
     await writeFile(properties, kind === 'broker' ? brokerProperties(layout) : controllerProperties(layout))
     return {
@@ -97,6 +109,14 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   }
 
   const controller = await layOut('controller', CONTROLLER_ID, controllerPort, ['metadata'], 'controller')
+  const controllers: TestController[] = [{ id: CONTROLLER_ID, port: controllerPort, process: controller.process }]
+  for (const { id, port } of otherControllers) {
+    controllers.push({
+      id,
+      port,
+      process: (await layOut(`controller${id}`, id, port, ['metadata'], 'controller')).process,
+    })
+  }
   const brokers: TestBroker[] = []
   for (const [index, port] of ports.entries()) {
     const id = index + 1
@@ -104,11 +124,11 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const { logDirs, process } = await layOut(`broker${id}`, id, port, dirs, 'broker')
     brokers.push(new TestBroker(id, port, logDirs, process, formatArguments))
   }
-  const cluster = new TestCluster(version, clusterId, folder, controller.process, brokers)
+  const cluster = new TestCluster(version, clusterId, folder, controller.process, brokers, controllers)
   try {
-    await controller.process.launch('format-and-start', formatArguments)
+    for (const { process } of controllers) await process.launch('format-and-start', formatArguments)
     for (const broker of brokers) await broker.launch({ format: true })
-    await controller.process.untilAnswering()
+    for (const { process } of controllers) await process.untilAnswering()
     for (const broker of brokers) await broker.untilStarted()
     await cluster.untilAlive(brokers.map(({ id }) => id))
     return cluster
@@ -134,7 +154,13 @@ export class TestCluster {
     /** In ZooKeeper mode the ZooKeeper server. */
     readonly controller: KafkaProcess,
     readonly brokers: readonly TestBroker[],
+    /** The first is `controller`. Empty in ZooKeeper mode. */
+    readonly controllers: readonly TestController[] = [],
   ) {}
+
+  get bootstrapControllers(): string {
+    return this.controllers.map(({ port }) => `127.0.0.1:${port}`).join(',')
+  }
 
   get bootstrapServers(): string {
     return this.brokers.map(({ port }) => `127.0.0.1:${port}`).join(',')
@@ -322,7 +348,11 @@ export class TestCluster {
 
   /** Ends every process and removes the folder. May be called more than once, and in any state. */
   async dispose(): Promise<void> {
-    await Promise.all([...this.brokers.map((broker) => broker.dispose()), this.controller.end('SIGKILL')])
+    const others = [this.controller, ...this.controllers.map(({ process }) => process)]
+    await Promise.all([
+      ...this.brokers.map((broker) => broker.dispose()),
+      ...others.map((other) => other.end('SIGKILL')),
+    ])
     removeFolder(this.folder)
   }
 

@@ -37,6 +37,8 @@ export interface NodeLayout {
   readonly port: number
   readonly logDirs: readonly string[]
   readonly controller: { readonly id: number; readonly host: string; readonly port: number }
+  /** The other voters, on loopback. */
+  readonly otherControllers?: readonly { readonly id: number; readonly port: number }[]
   readonly config: Settings
 }
 
@@ -94,12 +96,13 @@ export function zookeeperProperties(port: number, dataDir: string): string {
   })
 }
 
-function shared({ id, logDirs, controller }: NodeLayout): Settings {
+function shared({ id, logDirs, controller, otherControllers = [] }: NodeLayout): Settings {
+  const voters = [controller, ...otherControllers.map((other) => ({ ...other, host: '127.0.0.1' }))]
   return {
     ...COMMON,
     'node.id': String(id),
     'log.dirs': logDirs.join(','),
-    'controller.quorum.voters': `${controller.id}@${controller.host}:${controller.port}`,
+    'controller.quorum.voters': voters.map((voter) => `${voter.id}@${voter.host}:${voter.port}`).join(','),
   }
 }
 

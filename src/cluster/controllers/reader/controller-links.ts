@@ -15,6 +15,7 @@ import { LogRefusedError, LogRequests } from './log-requests.js'
 const CONTROLLER_ENDPOINTS = 2
 /** Addresses taken from the controllers' answers, at most. A quorum has three to seven members. */
 const MAX_LEARNED = 32
+const IS_BROKER = "is a broker's listener, not a controller's: give it as --bootstrap-server"
 /** A controller that is silent for this long is not waited for alone. ms */
 const SILENT_AFTER_MS = 1_000
 
@@ -39,6 +40,8 @@ export interface ControllerLink {
   readonly log: LogRequests
   /** Null: not known yet. */
   id: number | null
+  /** It left its last request for settings unanswered. */
+  isSilent: boolean
 }
 
 /** What one controller reported about itself and its quorum. */
@@ -128,7 +131,7 @@ export class ControllerLinks {
     const known = this.#links.get(key)
     if (known !== undefined) return known
     const link = new BrokerLink(address, this.#settings.transport)
-    const added = { link, log: new LogRequests(link, this.#settings.requestTimeoutMs), id: null }
+    const added = { link, log: new LogRequests(link, this.#settings.requestTimeoutMs), id: null, isSilent: false }
     this.#links.set(key, added)
     return added
   }
@@ -148,7 +151,7 @@ export class ControllerLinks {
     const refuse = (why: string): TransportError =>
       new TransportError('unsupported', `${formatAddress(link.address)} ${why}`, false)
     if (connection.versionFor(FetchSnapshot) === null && connection.versionFor(Metadata) !== null) {
-      throw refuse("is a broker's listener, not a controller's")
+      throw refuse(IS_BROKER)
     }
     if ((connection.versionFor(DescribeCluster) ?? 0) < 1) throw refuse('is no controller of Kafka 3.7 or newer')
     const [{ body }, quorum] = await Promise.all([
@@ -159,8 +162,7 @@ export class ControllerLinks {
       ),
       readQuorum(link, timeoutMs),
     ])
-    if (body.errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE)
-      throw refuse("is a broker's listener, not a controller's")
+    if (body.errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE) throw refuse(IS_BROKER)
     for (const { brokerId, host, port } of body.brokers) {
       if (this.#isClosed || this.#links.size >= this.#settings.endpoints.length + MAX_LEARNED) break
       this.#add({ host, port }).id = brokerId

@@ -23,6 +23,8 @@ export async function readOwnUnclean(
   timeoutMs: number,
 ): Promise<OwnUncleanRead> {
   const values = new Map<number, boolean>()
+  const startedAt = performance.now()
+  const waitMs = Math.min(timeoutMs, ANSWER_WITHIN_MS)
   let isRefused = false
   let allReported = (): void => undefined
   const complete = new Promise<void>((resolve) => {
@@ -33,7 +35,14 @@ export async function readOwnUnclean(
       .filter((id) => controller.id === null || controller.id === id)
       .map((id) => ({ resourceType: BROKER_RESOURCE, resourceName: String(id), configurationKeys: [UNCLEAN_SETTING] }))
     if (resources.length === 0) return
-    const { body } = await controller.link.request(DescribeConfigs, { resources }, { timeoutMs })
+    controller.isSilent = true
+    const { body } = await controller.link
+      .request(DescribeConfigs, { resources }, { timeoutMs })
+      .catch((error: unknown) => {
+        controller.isSilent = performance.now() - startedAt >= waitMs
+        throw error
+      })
+    controller.isSilent = false
     for (const { errorCode, resourceName, configs } of body.results) {
       isRefused ||= isNotAllowed(errorCode)
       const value = booleanSetting(configs.find(({ name }) => name === UNCLEAN_SETTING)?.value)
@@ -43,7 +52,12 @@ export async function readOwnUnclean(
     }
     if (ids.every((id) => values.has(id))) allReported()
   }
-  const answers = Promise.race([complete, Promise.allSettled(controllers.map(ask))])
-  await answeredWithin(Math.min(timeoutMs, ANSWER_WITHIN_MS), answers)
+  // One that was silent is asked too, and waited for only once it has answered again.
+  const [silent, others] = [
+    controllers.filter(({ isSilent }) => isSilent),
+    controllers.filter(({ isSilent }) => !isSilent),
+  ]
+  void Promise.allSettled(silent.map(ask))
+  await answeredWithin(waitMs, Promise.race([complete, Promise.allSettled(others.map(ask))]))
   return { values: new Map(values), isRefused }
 }

@@ -4,12 +4,13 @@ import { DescribeCluster } from '../../../protocol/rpc/describe-cluster.js'
 import { DescribeQuorum, METADATA_TOPIC } from '../../../protocol/rpc/describe-quorum.js'
 import { ZERO_UUID } from '../../../protocol/schema/types.js'
 import type { SimulatedBroker } from '../../model/broker.js'
+import { HOST } from '../../model/broker.js'
 import type { SimulatedCluster } from '../../model/cluster.js'
 import { apiError } from '../../model/errors.js'
 import { api } from './api.js'
-import { aliveBrokers, controllerId, HOST } from './metadata.js'
+import { aliveBrokers, controllerId } from './metadata.js'
 
-const CONTROLLER_ENDPOINTS = 2
+export const CONTROLLER_ENDPOINTS = 2
 const MISMATCHED_ENDPOINT_TYPE = 114
 /** The leader forgets an observer that has not fetched for so long (Kafka: LeaderState). */
 const OBSERVER_SESSION_MS = 300_000
@@ -49,9 +50,7 @@ export const describeCluster = api({
   rpc: DescribeCluster,
   handle(request, context) {
     const { cluster } = context
-    if (request.endpointType === CONTROLLER_ENDPOINTS) {
-      return refusedCluster(MISMATCHED_ENDPOINT_TYPE, 'The request was sent to an endpoint of the wrong type.')
-    }
+    if (request.endpointType === CONTROLLER_ENDPOINTS) return wrongEndpoint()
     const alive = new Set(aliveBrokers(context))
     // With fenced ones: every registered broker, stopped ones included (measured on 4.4.0).
     const listed = request.includeFencedBrokers
@@ -77,7 +76,11 @@ export const describeCluster = api({
   refuse: (_request, { code, message }) => refusedCluster(code, message),
 })
 
-function refusedCluster(errorCode: number, errorMessage: string | null) {
+export function wrongEndpoint(): ReturnType<typeof refusedCluster> {
+  return refusedCluster(MISMATCHED_ENDPOINT_TYPE, 'The request was sent to an endpoint of the wrong type.')
+}
+
+export function refusedCluster(errorCode: number, errorMessage: string | null) {
   return { throttleTimeMs: 0, errorCode, errorMessage, clusterId: '', brokers: [] }
 }
 
@@ -92,23 +95,23 @@ export const describeQuorum = api({
       partitions: partitions.map(({ partitionIndex }) =>
         topicName === METADATA_TOPIC && partitionIndex === 0
           ? quorumPartition(cluster)
-          : unknownPartition(partitionIndex),
+          : refusedQuorumPartition(partitionIndex, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
       ),
     }))
     return {
       errorCode: ErrorCode.NONE,
       topics,
-      nodes: cluster.quorum.voters.map((nodeId) => ({
-        nodeId,
-        listeners: [{ name: 'CONTROLLER', host: HOST, port: 0 }],
+      nodes: cluster.controllerNodes.map(({ id, port }) => ({
+        nodeId: id,
+        listeners: [{ name: 'CONTROLLER', host: HOST, port }],
       })),
     }
   },
   refuse: (_request, { code, message }) => ({ errorCode: code, errorMessage: message, topics: [] }),
 })
 
-function unknownPartition(partitionIndex: number) {
-  const { code, message } = apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+export function refusedQuorumPartition(partitionIndex: number, errorCode: number) {
+  const { code, message } = apiError(errorCode)
   return {
     partitionIndex,
     errorCode: code,

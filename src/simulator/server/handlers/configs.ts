@@ -2,11 +2,11 @@ import { ErrorCode } from '../../../protocol/error-codes.js'
 import { BROKER_RESOURCE, DescribeConfigs, TOPIC_RESOURCE } from '../../../protocol/rpc/describe-configs.js'
 import { IncrementalAlterConfigs } from '../../../protocol/rpc/incremental-alter-configs.js'
 import type { SimulatedBroker } from '../../model/broker.js'
+import { HOST } from '../../model/broker.js'
 import type { SimulatedCluster } from '../../model/cluster.js'
 import { type ApiError, apiError } from '../../model/errors.js'
 import { api, type RequestContext } from './api.js'
 import { BROKER_CONFIGS, CONFIG_TYPE_IDS, type ConfigType, type KnownConfig, TOPIC_CONFIGS } from './config-catalog.js'
-import { HOST } from './metadata.js'
 
 /** Where a value comes from (ConfigSource on the wire). */
 const DYNAMIC_TOPIC = 1
@@ -72,6 +72,17 @@ function brokerEntries(cluster: SimulatedCluster, broker: SimulatedBroker): Conf
   ]
 }
 
+/** A controller's dynamic settings, and the one of its own file that decides elections. */
+function controllerEntries(cluster: SimulatedCluster, node: SimulatedBroker): ConfigEntry[] {
+  return brokerEntries(cluster, node)
+    .filter(({ readOnly }) => !readOnly)
+    .map((entry) =>
+      cluster.quorum.uncleanElection && entry.name === 'unclean.leader.election.enable' && entry.source === DEFAULT
+        ? { ...entry, value: 'true', source: STATIC_BROKER }
+        : entry,
+    )
+}
+
 /** The entries of a resource, or why there are none. A broker answers for itself alone. */
 function entriesOf({ cluster, broker }: RequestContext, resourceType: number, name: string): ConfigEntry[] | ApiError {
   if (resourceType === TOPIC_RESOURCE) {
@@ -100,7 +111,7 @@ function entriesOf({ cluster, broker }: RequestContext, resourceType: number, na
       `Unexpected broker id, expected ${broker.id} or empty string, but received ${name}`,
     )
   }
-  return brokerEntries(cluster, broker)
+  return cluster.controllerNodes.includes(broker) ? controllerEntries(cluster, broker) : brokerEntries(cluster, broker)
 }
 
 function faultOf(context: RequestContext, resourceType: number, name: string): number {
@@ -205,7 +216,7 @@ export const incrementalAlterConfigs = api({
       if (target === undefined) return result(apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
       if (!request.validateOnly) {
         for (const { name, configOperation, value } of configs) applyOperation(target, name, configOperation, value)
-        cluster.recordMetadata()
+        cluster.metadataLog.settingsChanged()
         // KRaft waits for its timer, or for a broker to start (measured on 3.9.2, test/kafka/twin/zookeeper.test.ts).
         if (cluster.usesZookeeper) controller.electUncleanly()
       }

@@ -1,12 +1,12 @@
 import { ErrorCode } from '../../../protocol/error-codes.js'
 import { Metadata } from '../../../protocol/rpc/metadata.js'
 import { ZERO_UUID } from '../../../protocol/schema/types.js'
+import { HOST } from '../../model/broker.js'
 import type { SimulatedCluster } from '../../model/cluster.js'
 import { contentsOf, SimulatedPartition, type SimulatedTopic } from '../../model/partition.js'
 import { emptyLog } from '../../model/replica-log.js'
 import { api, type RequestContext } from './api.js'
 
-export const HOST = '127.0.0.1'
 /** An authorized-operations field that was not asked for. */
 export const NO_OPERATIONS_REPORTED = -2147483648
 const VALID_NAME = /^[A-Za-z0-9._-]{1,249}$/
@@ -133,7 +133,7 @@ function autoCreate({ cluster, ...context }: RequestContext, name: string): void
     ),
   ]
   cluster.addTopic(topic)
-  cluster.recordMetadata()
+  cluster.metadataLog.topicCreated(topic)
 }
 
 export const metadata = api({

@@ -1,0 +1,110 @@
+import { metadataRecord } from '../../protocol/metadata-log/record-frame.js'
+import { LEADER_UNCHANGED, type MetadataRecord } from '../../protocol/metadata-log/record-schemas.js'
+import { HOST, type SimulatedBroker } from './broker.js'
+import type { SimulatedPartition, SimulatedTopic } from './partition.js'
+import { type Registration, sameList } from './registration.js'
+
+// The model's changes as the records that Kafka 4.4 writes for them.
+
+export const UNASSIGNED_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ'
+const PLAINTEXT = 0
+
+/** A partition's registration, and the directory id of each replica in the order of the assignment. */
+export interface Placed {
+  readonly registration: Registration
+  readonly directories: readonly string[]
+}
+
+/** A broker's epoch, and the ids of its directories that are online. */
+export interface Registered {
+  readonly epoch: number
+  readonly directories: readonly string[]
+}
+
+export function registeredAs(broker: SimulatedBroker): Registered {
+  const online = broker.logDirs.filter((path) => broker.isOnline(path))
+  // A broker exits when its last directory fails, so the controller never hears of that failure.
+  const paths = online.length > 0 ? online : broker.logDirs
+  return { epoch: broker.brokerEpoch, directories: paths.map((path) => broker.directoryId(path)) }
+}
+
+export function registerBroker(
+  broker: SimulatedBroker,
+  { epoch, directories }: Registered,
+  fenced: boolean,
+): MetadataRecord {
+  const incarnation = Buffer.alloc(16, 1)
+  incarnation.writeUInt32BE(epoch)
+  const name = broker.notOnListener ? 'INTERNAL' : 'PLAINTEXT'
+  return metadataRecord('RegisterBroker', {
+    brokerId: broker.id,
+    incarnationId: incarnation.toString('base64url'),
+    brokerEpoch: BigInt(epoch),
+    endPoints: [{ name, host: HOST, port: broker.port, securityProtocol: PLAINTEXT }],
+    features: [],
+    rack: broker.rack,
+    fenced,
+    logDirs: directories,
+  })
+}
+
+export function registrationChange(
+  brokerId: number,
+  epoch: number,
+  change: { readonly fenced: number } | { readonly logDirs: readonly string[] },
+): MetadataRecord {
+  return metadataRecord('BrokerRegistrationChange', { brokerId, brokerEpoch: BigInt(epoch), ...change })
+}
+
+export function elrFeature(isOn: boolean): MetadataRecord {
+  return metadataRecord('FeatureLevel', { name: 'eligible.leader.replicas.version', featureLevel: isOn ? 1 : 0 })
+}
+
+export function config(resourceType: number, resourceName: string, name: string, value: string | null): MetadataRecord {
+  return metadataRecord('Config', { resourceType, resourceName, name, value })
+}
+
+export function topic({ name, id }: SimulatedTopic): MetadataRecord {
+  return metadataRecord('Topic', { name, topicId: id })
+}
+
+export function removeTopic({ id }: SimulatedTopic): MetadataRecord {
+  return metadataRecord('RemoveTopic', { topicId: id })
+}
+
+export function partition(of: SimulatedPartition, { registration, directories }: Placed): MetadataRecord {
+  const { replicas, isr, removing, adding, leader, leaderEpoch, elr, lastKnownElr } = registration
+  return metadataRecord('Partition', {
+    partitionId: of.index,
+    topicId: of.topic.id,
+    replicas,
+    isr,
+    removingReplicas: removing,
+    addingReplicas: adding,
+    leader,
+    leaderEpoch,
+    partitionEpoch: leaderEpoch,
+    directories,
+    eligibleLeaderReplicas: elr.length === 0 ? null : elr,
+    lastKnownElr: lastKnownElr.length === 0 ? null : lastKnownElr,
+  })
+}
+
+export function partitionChange(of: SimulatedPartition, before: Placed, after: Placed): MetadataRecord {
+  const [was, now] = [before.registration, after.registration]
+  const changed = (
+    key: 'isr' | 'replicas' | 'removing' | 'adding' | 'elr' | 'lastKnownElr',
+  ): readonly number[] | null => (sameList(was[key], now[key]) ? null : now[key])
+  return metadataRecord('PartitionChange', {
+    partitionId: of.index,
+    topicId: of.topic.id,
+    isr: changed('isr'),
+    leader: now.leaderEpoch === was.leaderEpoch ? LEADER_UNCHANGED : now.leader,
+    replicas: changed('replicas'),
+    removingReplicas: changed('removing'),
+    addingReplicas: changed('adding'),
+    directories: after.directories === before.directories ? null : after.directories,
+    eligibleLeaderReplicas: changed('elr'),
+    lastKnownElr: changed('lastKnownElr'),
+  })
+}
