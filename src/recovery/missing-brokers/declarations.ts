@@ -34,6 +34,8 @@ export interface Declaration {
   readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[] | null
   /** It answered the question where the disk can be read, so the question is not repeated. */
   readonly mountAsked?: true
+  /** The original disks are back, whatever was seen of the broker or the controllers say. */
+  readonly isOldDiskBack?: true
   /** The evidence against it, as a clause. */
   readonly contradiction?: string
 }

@@ -3,6 +3,7 @@ import { type ClusterSnapshot, partitionName, sameTopic } from '../../cluster/sn
 import { errorText } from '../../text/error-text.js'
 import type { ClusterStore } from '../files/cluster-store.js'
 import type { Declaration } from './declarations.js'
+import { emptiedByReplacement } from './emptied-by-replacement.js'
 import type { LogsOfReading } from './held-logs.js'
 import { type SeenEmpty, sameSeen } from './seen-empty.js'
 import { seenEmptyNow } from './seen-empty-now.js'
@@ -40,6 +41,15 @@ export async function recall(memory: SeenEmptyStorage | null, clusterId: string)
     : memory.load(clusterId).catch((error: unknown) => ({ ...NOTHING_REMEMBERED, trouble: unreadable(error) }))
 }
 
+/** With the replicas that the controllers know to be emptied. */
+export function withReplacedDisks(
+  remembered: Remembered,
+  snapshot: Parameters<typeof emptiedByReplacement>[0],
+): Remembered {
+  const added = emptiedByReplacement(snapshot, remembered.seenEmpty, remembered.declarations)
+  return added.length === 0 ? remembered : { ...remembered, seenEmpty: [...remembered.seenEmpty, ...added] }
+}
+
 /** Whether there is anything to keep. */
 export function isNothing({ seenEmpty, wiped, unreadDisks, declarations = [] }: Omit<Remembered, 'servers'>): boolean {
   return seenEmpty.length + wiped.length + unreadDisks.length + declarations.length === 0
@@ -61,7 +71,7 @@ export async function remember(
   memory: SeenEmptyStorage | null,
   last: Remembered,
   shown: ShownEmpty,
-  snapshot: Pick<ClusterSnapshot, 'clusterId' | 'partitions' | 'topicConfigs' | 'readAt' | 'brokers'>,
+  snapshot: Pick<ClusterSnapshot, 'clusterId' | 'partitions' | 'topicConfigs' | 'readAt' | 'brokers' | 'controllers'>,
   logs: LogsOfReading,
 ): Promise<Remembered> {
   const unsaved = (now: Remembered, trouble?: string): Remembered =>
@@ -127,7 +137,8 @@ export async function rememberAll<Shown extends ShownEmpty>(
   logsOf: (shown: Shown) => LogsOfReading,
   snapshot: Parameters<typeof remember>[3],
 ): Promise<{ readonly remembered: Remembered; readonly shown: Shown }> {
-  let remembered = before
+  let remembered = withReplacedDisks(before, snapshot)
+
   let shown = await look(remembered)
   for (let round = 0; round < MOST_ROUNDS; round += 1) {
     const last = remembered

@@ -45,6 +45,7 @@ const declaration = z.object({
   phase: z.enum(DECLARATION_PHASES),
   lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })).nullable(),
   mountAsked: z.literal(true).exactOptional(),
+  isOldDiskBack: z.literal(true).exactOptional(),
   contradiction: z.string().exactOptional(),
 } satisfies Record<keyof Declaration, z.ZodType>)
 /** What is missing was not written by older versions: it is unknown. */

@@ -10,7 +10,13 @@ import { type LedCluster, readLedLogs, type WellLed } from '../live/read-led-log
 import type { LogsOfReading } from '../missing-brokers/held-logs.js'
 import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
 import { summarizing } from '../missing-brokers/offline-summary.js'
-import { recall, remember, rememberAll, type SeenEmptyStorage } from '../missing-brokers/remembered.js'
+import {
+  recall,
+  remember,
+  rememberAll,
+  type SeenEmptyStorage,
+  withReplacedDisks,
+} from '../missing-brokers/remembered.js'
 import {
   type Situation,
   shownEmpty,
@@ -89,7 +95,9 @@ export async function readConsistently(
   let known = options.known ?? []
   let before = await recall(memory, snapshot.clusterId)
   for (let reads = 1; ; reads += 1) {
+    before = withReplacedDisks(before, snapshot)
     const have = byPartition(known)
+
     const wanted = new Set([...toReadForSituation(snapshot, before), ...(options.alsoRead?.(snapshot) ?? [])])
     const missing = [...wanted].filter((state) => have.get(state) === undefined)
     const { offlinePlacements } = snapshot
