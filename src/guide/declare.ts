@@ -1,94 +1,31 @@
 import { posix, resolve } from 'node:path'
 import type { ClusterSnapshot } from '../cluster/snapshot.js'
 import { InputFileError } from '../lib/input-file-error.js'
-import type { Action, Question } from '../recovery/advice/step.js'
-import { ANSWERS } from '../recovery/advice/text.js'
+import { isPartOfCopy } from '../recovery/advice/step.js'
 import { type BrokerDisks, disksIn } from '../recovery/incident/disks.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
 import { ledLastBy } from '../recovery/incident/observe-brokers.js'
-import { type Declaration, DISK_STATES, type DiskState } from '../recovery/missing-brokers/declarations.js'
+import type { Declaration, DiskState } from '../recovery/missing-brokers/declarations.js'
 import { RefusedError } from '../recovery/refused.js'
 import { errorText } from '../text/error-text.js'
-import { type IncidentStores, record } from './incident-stores.js'
+import { record } from './incident-stores.js'
+import { copyQuestionFor, nameCopyTarget } from './name-copy-target.js'
 import type { Guide } from './read-guide.js'
-
-/** What the operator says about a broker. */
-export interface Statement {
-  readonly broker: number
-  readonly disks: DiskState
-  /** Each is a log directory's path on the broker, or the path at which this machine can read one. */
-  readonly logDirs: readonly string[]
-  /** The broker's original disks are back in place, although it was seen with empty logs. */
-  readonly isOldDiskBack: boolean
-}
-
-/** Puts the questions of a `declare` step to the operator. Each resolves with null if the operator cancels. */
-export interface Answerer {
-  state(question: Exclude<Question, 'mount'>): Promise<DiskState | null>
-  /** The paths at which this machine reads the broker's disks. `disks`: their state, as declared. */
-  mounts(disks: DiskState): Promise<readonly string[] | null>
-  /** The directories that were emptied, as the broker spells them. Empty: all. */
-  emptiedDirs(): Promise<readonly string[] | null>
-}
-
-/** Asks what the step needs to know, and makes a statement of the answers. Null: the operator has cancelled. */
-export async function askStatement(
-  { broker, question, logDir }: Action & { readonly kind: 'declare' },
-  { incident }: Pick<Guide, 'incident'>,
-  answerer: Answerer,
-): Promise<Statement | null> {
-  const disks =
-    question === 'mount'
-      ? (disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact')
-      : await answerer.state(question)
-  if (disks === null) return null
-  // A broker that starts truncates before its log can be read, so an intact disk is worth reading too.
-  const mayBeRead = question === 'mount' || disks === 'readable' || (disks === 'intact' && question !== 'returned')
-  const paths = mayBeRead
-    ? await answerer.mounts(disks)
-    : question === 'down' && disks === 'emptied'
-      ? await answerer.emptiedDirs()
-      : []
-  const failed = logDir === null || question === 'mount' ? [] : [logDir]
-  return paths && { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }
-}
-
-/** Why and how to make a broker's disk readable on this machine. */
-export function mountAdvice(broker: number | null, disks: DiskState): string {
-  const how = 'mount or copy the disk here, read-only'
-  return disks === 'intact'
-    ? `If you can, ${how}. Then nothing on it is cut unsaved when broker ${broker} starts.`
-    : `Keep broker ${broker} stopped, and ${how}.`
-}
-
-/** The state that a typed word names. Null: the word is no answer to this question. */
-export function typedState(question: Exclude<Question, 'mount'>, word: string): DiskState | null {
-  return DISK_STATES.find((state) => state === word.trim() && state in ANSWERS[question]) ?? null
-}
-
-/** The paths of a typed list with commas. */
-export function typedPaths(list: string): string[] {
-  return list
-    .split(',')
-    .map((path) => path.trim())
-    .filter((path) => path !== '')
-}
-
-export interface DeclarePorts extends IncidentStores {
-  /** The broker and cluster that a directory of this machine belongs to. Rejects with one line if it is no log directory. */
-  identify(path: string): Promise<{ readonly broker: number; readonly clusterId: string | null }>
-}
+import type { DeclarePorts, Statement } from './statement.js'
 
 /**
  * Records a statement. It writes nothing to the cluster.
- * @returns the declarations that were recorded
+  * @returns the declarations that were recorded, and one sentence about them
+
  * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts it
  */
 export async function declare(
   guide: Guide,
   statement: Statement,
   ports: DeclarePorts,
-): Promise<readonly Declaration[]> {
+): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
+  const copy = copyQuestionFor(guide, statement)
+  if (copy !== null) return { declarations: [], text: await nameCopyTarget(guide, copy, statement.logDirs, ports) }
   const { view, incident, steps } = guide
   const { snapshot } = view
   const { broker, disks, isOldDiskBack } = statement
@@ -98,7 +35,10 @@ export async function declare(
     throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
   }
   const known = disksIn(incident)(broker)
-  const questions = steps.filter((step) => step.kind === 'declare' && step.broker === broker && step.state === 'ready')
+  const questions = steps.filter(
+    ({ kind, state, action, ...step }) =>
+      kind === 'declare' && step.broker === broker && state === 'ready' && !isPartOfCopy(action),
+  )
   const isAsked = (question: string): boolean =>
     questions.some(({ action }) => action.kind === 'declare' && action.question === question)
   // The paths of an emptied broker name what is lost, unless the question is where the rest can be read.
@@ -137,6 +77,7 @@ export async function declare(
       by: 'operator',
       phase: !isUp ? 'down' : isFailed ? 'failed' : 'returned',
       lastLed: ledLastBy(broker, view),
+      ...(isOldDiskBack ? { isOldDiskBack } : {}),
     }
   })
   // The place of a disk is no news about its state: what is known of the broker's logs stays.
@@ -163,7 +104,7 @@ export async function declare(
     ),
   ]
   await record(ports, snapshot.clusterId, ...events)
-  return answered
+  return { declarations: answered, text: `Recorded: ${declarationText(statement)}.` }
 }
 
 /** Those that are not answered yet; else those that were answered alike, or all. */
@@ -182,7 +123,7 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
 }
 
 /** "broker 3 intact", "broker 3 emptied (/data/b)". */
-export function declarationText({ broker, disks, logDirs }: Statement): string {
+function declarationText({ broker, disks, logDirs }: Statement): string {
   return `broker ${broker} ${disks}${logDirs.length === 0 ? '' : ` (${logDirs.join(', ')})`}`
 }
 

@@ -4,10 +4,10 @@ import { nodeProgressStore } from '../recovery/incident/store.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../recovery/journal/found.js'
 import type { JournalPlace } from '../recovery/journal/journal.js'
 import type { SeenEmptyStorage } from '../recovery/missing-brokers/remembered.js'
-import { openLogDirs } from '../salvage/log-dir/mounted-log-dir.js'
+import { identityOf, openLogDirs } from '../salvage/log-dir/mounted-log-dir.js'
 import { MANIFEST_NAME } from '../salvage/manifest-file.js'
-import type { DeclarePorts } from './declare.js'
 import type { GuidePorts } from './read-guide.js'
+import type { DeclarePorts } from './statement.js'
 
 /** What a front end has of a cluster before it is connected. */
 export interface LocalState {
@@ -37,7 +37,9 @@ export function nodeGuidePorts({ folder, memory, journals, servers }: LocalState
         () => true,
         () => false,
       ),
-    async identify(path) {
+    async identify(path, options) {
+      if (options?.mayRun === true) return identityOf(path)
+
       const [dir] = await openLogDirs([path])
       if (dir === undefined) throw new Error(`'${path}' names no log directory`)
       return dir

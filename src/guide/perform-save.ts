@@ -19,11 +19,11 @@ import type { PartitionLoss } from '../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../salvage/take/take.js'
 import { takeSalvage } from '../salvage/take/take-salvage.js'
 import { counted } from '../text/wording.js'
-import type { Job, Performer, StepOutcome } from './performing.js'
+import type { Job, LocalJob, LocalPerformer, StepOutcome } from './performing.js'
 import { rangesByPartition, savedEvent } from './record-salvage.js'
 
 /** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
-export async function save({ guide, action }: Job<'save'>, performer: Performer): Promise<StepOutcome> {
+export async function save({ guide, action }: LocalJob<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs, accepted } = performer
   const { snapshot } = guide.view
   const { clusterId } = snapshot
@@ -35,11 +35,7 @@ export async function save({ guide, action }: Job<'save'>, performer: Performer)
     return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
   })
   makeFolder(folders.salvages)
-  const name = `salvage-${clock
-    .now()
-    .toISOString()
-    .replace(/[-:]|\.\d+/g, '')}`
-  const folder = freeName(join(folders.salvages, name))
+  const folder = newFolder(folders.salvages, 'salvage', clock.now())
   const options = {
     maxBytesPerSecond: action.disk === null ? performer.maxBytesPerSecond : null,
     requestTimeoutMs,
@@ -82,6 +78,11 @@ export async function save({ guide, action }: Job<'save'>, performer: Performer)
   }
 }
 
+/** A free path below `parent`: `salvage-20260101T030000Z`. */
+export function newFolder(parent: string, kind: string, at: Date): string {
+  return freeName(join(parent, `${kind}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`))
+}
+
 /** The offsets that a save is for, over all replicas of each partition. */
 export function wantedRanges({ records }: Job<'save'>['action']): PartitionRanges[] {
   return rangesByPartition(records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))))
@@ -98,13 +99,17 @@ interface Source {
   readonly partitions: readonly Omit<PartitionLoss, 'loss'>[]
 }
 
-async function sourceOf({ guide, action }: Omit<Job<'save'>, 'step'>, { cluster }: Performer): Promise<Source> {
+async function sourceOf(
+  { guide, action }: Omit<LocalJob<'save'>, 'step'>,
+  { cluster }: LocalPerformer,
+): Promise<Source> {
   const { snapshot, logs } = guide.view
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
     const { disk, plan } = await openDisk(action.disk.mounts, snapshot, states)
     return { cluster: disk, partitions: plan.partitions }
   }
+  if (cluster === null) throw new TypeError('a save from brokers needs a broker')
   const partitions = action.records.flatMap(({ topic, partition }) => {
     const evidence = logs.get(partitionName({ topic, partition }))
     return evidence === undefined ? [] : [{ topic, partition, topicId: evidence.state.topicId, evidence }]

@@ -1,5 +1,5 @@
 import { partitionName } from '../cluster/snapshot.js'
-import type { Action, Step } from '../recovery/advice/step.js'
+import { type Action, isPartOfCopy, type Step } from '../recovery/advice/step.js'
 import { moveReplicas } from '../recovery/apply/move-replicas.js'
 import { recreateEmpty } from '../recovery/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../recovery/apply/unclean-setting.js'
@@ -7,13 +7,14 @@ import type { IncidentEvent } from '../recovery/incident/event.js'
 import { acknowledgeWiped } from '../recovery/missing-brokers/remembered.js'
 import { RefusedError } from '../recovery/refused.js'
 import { errorText } from '../text/error-text.js'
-import { count, counted, readOnlyText } from '../text/wording.js'
+import { counted, readOnlyText, shareText } from '../text/wording.js'
 import { type IncidentStores, record } from './incident-stores.js'
+import { copy } from './perform-copy.js'
 import { elect, restoreAssignments } from './perform-elect.js'
 import { inspect } from './perform-inspect.js'
 import { produce } from './perform-produce.js'
 import { save, wantedRanges } from './perform-save.js'
-import type { Job, Performer, StepOutcome } from './performing.js'
+import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
 import type { Guide, LiveGuide } from './read-guide.js'
 
 const WRITING: ReadonlySet<Action['kind']> = new Set([
@@ -24,9 +25,10 @@ const WRITING: ReadonlySet<Action['kind']> = new Set([
   'recreate',
   'reassign',
   'produce',
+  'copy',
 ])
 
-/** Whether the step sends something that changes the cluster. */
+/** Whether the step changes the cluster, by a request or on a broker's disk. */
 export function writesToCluster({ kind }: Step): boolean {
   return WRITING.has(kind)
 }
@@ -46,6 +48,8 @@ export function stillAdvised(confirmed: Step, { steps }: Guide): Step | null {
   const scope = ({ action, partitions }: Step): string[] => {
     if (action.kind === 'elect') return action.leaders.map((at) => `${partitionName(at)} ${at.leader}`)
     if (action.kind === 'start') return action.changed.map(({ path, disks }) => `${path} ${disks}`)
+    if (action.kind === 'copy')
+      return action.logs.map((log) => `${partitionName(log)} ${log.source.logEndOffset} ${action.dirs.join()}`)
     if ('moves' in action) return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
     return action.kind === 'disableUnclean' ? [...action.topics] : partitions.map(partitionName)
   }
@@ -57,15 +61,19 @@ export function stillAdvised(confirmed: Step, { steps }: Guide): Step | null {
  * Does a step that has `args`, and notes its beginning and its result in the incident record.
  * `guide`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
  */
-export async function performStep(guide: LiveGuide, step: Step, performer: Performer): Promise<StepOutcome> {
+export async function performStep(
+  guide: Guide | LiveGuide,
+  step: Step,
+  performer: LocalPerformer,
+): Promise<StepOutcome> {
   const { clusterId } = guide.view.snapshot
   const { clock } = performer
   const missing = step.accept.filter((code) => !performer.accepted.has(code))
   if (missing.length > 0) throw new RefusedError('step', `not acknowledged: ${missing.join(', ')}`)
-  if (step.kind === 'giveUp') return giveUpDisk(guide, step, performer)
+
   if (writesToCluster(step)) {
     if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
-    await performer.cluster.refuseMixedClusters()
+    await performer.cluster?.refuseMixedClusters()
     await record(performer, clusterId, { type: 'step', step, result: 'begun', text: step.title, at: clock.now() })
   }
   const accepted = step.accept.length === 0 ? '' : ` Acknowledged: ${step.accept.join(', ')}.`
@@ -85,21 +93,6 @@ export async function performStep(guide: LiveGuide, step: Step, performer: Perfo
   return outcome
 }
 
-/** Does a `giveUp` step. It needs no broker, so it also works while none answers. */
-export async function giveUpDisk({ view }: Guide, step: Step, stores: IncidentStores): Promise<StepOutcome> {
-  if (step.action.kind !== 'giveUp') throw new TypeError(`step ${step.id} gives up no disk`)
-  const { broker } = step.action
-  const text = `Gave up what only the disk of broker ${broker} holds.`
-  const at = view.snapshot.readAt
-  await record(
-    stores,
-    view.snapshot.clusterId,
-    { type: 'diskGivenUp', broker, at },
-    { type: 'step', step, result: 'done', text, at },
-  )
-  return { isDone: true, text, notes: [] }
-}
-
 /** Leaves an optional step out for the rest of this incident. */
 export async function skipStep({ view }: Guide, step: Step, stores: IncidentStores): Promise<void> {
   if (!step.isOptional)
@@ -113,19 +106,41 @@ export async function skipStep({ view }: Guide, step: Step, stores: IncidentStor
 }
 
 /** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
-export function skipCost({ kind }: Step): string | null {
+export function skipCost({ kind, action }: Step): string | null {
+  if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
   if (kind === 'save') return 'Skipping gives these records up: a later step may cut them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are produced.' : null
 }
 
-async function run(guide: LiveGuide, step: Step, performer: Performer): Promise<StepOutcome> {
+/** Whether the step works on disks and on the record alone, and so can be done while no broker answers. */
+export function isLocal({ action }: Step): boolean {
+  const { kind } = action
+  return kind === 'giveUp' || kind === 'inspect' || kind === 'copy' || (kind === 'save' && action.disk !== null)
+}
+
+async function run(guide: Guide | LiveGuide, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
   const { action } = step
-  const job = { guide, step }
+  if (action.kind === 'giveUp') return giveUp(action.broker, performer.clock.now())
+  if (action.kind === 'inspect') return inspect({ guide, step, action }, performer)
+  if (action.kind === 'copy') return copy({ guide, step, action }, performer)
+  if (action.kind === 'save') return save({ guide, step, action }, performer)
+  const { cluster } = performer
+  if (cluster === null || !('situation' in guide)) throw new TypeError(`step ${step.id} needs a broker`)
+  return runOnCluster({ guide, step }, action, { ...performer, cluster })
+}
+
+function giveUp(broker: number, at: Date): StepOutcome {
+  const text = `Gave up what only the disk of broker ${broker} holds.`
+  return { isDone: true, text, notes: [], events: [{ type: 'diskGivenUp', broker, at }] }
+}
+
+async function runOnCluster(
+  job: { readonly guide: LiveGuide; readonly step: Step },
+  action: Exclude<Action, { readonly kind: 'giveUp' | 'inspect' | 'copy' | 'save' }>,
+  performer: Performer,
+): Promise<StepOutcome> {
+  const { guide, step } = job
   switch (action.kind) {
-    case 'save':
-      return save({ ...job, action }, performer)
-    case 'inspect':
-      return inspect({ ...job, action }, performer)
     case 'elect':
       return elect({ ...job, action }, performer)
     case 'produce':
@@ -143,7 +158,6 @@ async function run(guide: LiveGuide, step: Step, performer: Performer): Promise<
       const wiped = await acknowledgeWiped(performer.memory, guide.view.snapshot.clusterId)
       return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
     }
-    case 'giveUp':
     case 'restoreQuorum':
     case 'fixRecord':
     case 'chooseLeader':
@@ -183,7 +197,7 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
   const notes = results.flatMap(({ topic, problem }) => (problem === null ? [] : [`${topic}: ${problem}`]))
   return {
     isDone: notes.length === 0,
-    text: `${did} ${share(results.length - notes.length, results.length, 'topic')}.`,
+    text: `${did} ${shareText(results.length - notes.length, results.length, 'topic')}.`,
     notes,
   }
 }
@@ -197,15 +211,10 @@ async function move({ guide, action }: Job<'recreate' | 'reassign'>, performer: 
   const notes = results.flatMap((result) =>
     result.problem === null ? [] : [`${partitionName(result)}: ${result.problem}`],
   )
-  const moved = share(total - notes.length, total, 'partition')
+  const moved = shareText(total - notes.length, total, 'partition')
   return {
     isDone: notes.length === 0,
     text: action.kind === 'recreate' ? `Brought ${moved} back empty.` : `Reassigned ${moved}.`,
     notes,
   }
-}
-
-/** "3 topics", or "2 of 3 topics". */
-function share(done: number, total: number, unit: string): string {
-  return done === total ? counted(total, unit) : `${count(done)} of ${counted(total, unit)}`
 }

@@ -17,7 +17,12 @@ import type { Guide, LiveGuide } from './read-guide.js'
 export type StepEvent =
   | { readonly type: 'election'; readonly event: RecoveryEvent }
   | { readonly type: 'salvage'; readonly event: SalvageEvent }
-  | { readonly type: 'count'; readonly done: number; readonly total: number; readonly unit: 'record' | 'partition' }
+  | {
+      readonly type: 'count'
+      readonly done: number
+      readonly total: number
+      readonly unit: 'record' | 'partition' | 'byte'
+    }
 
 /** What performing a step needs. */
 export interface Performer extends IncidentStores {

@@ -15,7 +15,8 @@ export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
  */
 export function mergeProgress(local: Progress, imported: Progress): Progress {
   if (imported.id === null || isEarlier(imported, local)) return local
-  if (isEarlier(local, imported)) return imported
+  if (isEarlier(local, imported)) return withoutCopies(imported)
+
   const timeline = unionBy(local.timeline, imported.timeline, entryKey).sort((a, b) => a.at.getTime() - b.at.getTime())
   const isImportLater = local.id === null || lastActivity(imported) > lastActivity(local)
   const [earlier, later] = isImportLater ? [local, imported] : [imported, local]
@@ -31,8 +32,8 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       theirs.filter((broker) => !isReadBy(local, broker)),
     )
   return {
-    ...earlier,
-    ...later,
+    ...withoutCopies({ ...earlier, ...later }),
+    ...(local.copies === undefined ? {} : { copies: local.copies }),
     id: local.id === null || imported.id < local.id ? imported.id : local.id,
     servers: unite(local.servers, imported.servers).sort(),
     brokers: unionBy(later.brokers, earlier.brokers, ({ id }) => id).sort((a, b) => a.id - b.id),
@@ -62,6 +63,11 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
     settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
     timeline,
   }
+}
+
+/** The directories of a copy are paths of the machine that named them. */
+function withoutCopies({ copies: _, ...progress }: Progress): Progress {
+  return progress
 }
 
 function unite<T>(first: readonly T[], second: readonly T[]): T[] {

@@ -4,6 +4,7 @@ import { Controller } from './controller/controller.js'
 import { Events } from './events.js'
 import { type Inspection, inspect } from './inspect.js'
 import { HOST } from './model/broker.js'
+import { loadDisk } from './load-disk.js'
 import { checkEvent, SIMULATED_PREFIX } from './scenario/scenario-checks.js'
 import { eventSchema, type Scenario, type ScenarioEvent, type ScenarioFault } from './scenario/scenario-schema.js'
 import { replicaLogInfoKey } from './server/api-table.js'
@@ -43,6 +44,8 @@ export interface RunningSimulator {
    * @throws RangeError for an unknown broker or directory, or a folder with contents; the system's error
    */
   writeDisk(broker: number, logDir: string, into: string): Promise<void>
+  /** Gives a stopped broker the logs that such a folder holds now. @throws the system's error */
+  loadDisk(broker: number, logDir: string, from: string): Promise<void>
   /** One more fault from now on. */
   addFault(fault: ScenarioFault): void
   /** The same for the controllers, which no other fault reaches. Its `broker` is a controller's id. */
@@ -161,6 +164,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       return apply(happening)
     },
     writeDisk: (broker, logDir, into) => last.then(() => writeDisk(cluster, broker, logDir, into)),
+    loadDisk: (broker, logDir, from) => last.then(() => loadDisk(cluster, broker, logDir, from)),
     addFault: (fault) => faults.add(fault),
     addControllerFault: (fault) => controllerFaults.add(fault),
     clearFaults() {

@@ -125,3 +125,8 @@ export function readOnlyText(what: string): string {
 export function isTyped(text: string, asked: string): boolean {
   return text.trim() === asked
 }
+
+/** "3 topics", or "2 of 3 topics". */
+export function shareText(done: number, total: number, unit: string): string {
+  return done === total ? counted(total, unit) : `${count(done)} of ${counted(total, unit)}`
+}

@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { scenarioOf } from '../simulator/client.js'
-import { type Incident, played } from './incident.js'
+import { type Incident, PLAIN_OPERATOR, played } from './incident.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
 import type { Fate, Move } from './world.js'
@@ -14,6 +14,8 @@ interface Case {
   readonly config?: Record<string, string>
   readonly history: readonly Move[]
   readonly mountsIntact?: boolean
+  readonly operator?: Partial<typeof PLAIN_OPERATOR>
+
   readonly steps: string
 }
 
@@ -22,6 +24,7 @@ const stop = (broker: number): Move => ({ brokerDown: broker })
 const kill = (broker: number): Move => ({ brokerDown: { broker, kill: true } })
 const start = (broker: number): Move => ({ brokerUp: broker })
 const fate = (broker: number, is: Fate, path?: string): Move => ({ fate: { broker, is, ...(path ? { path } : {}) } })
+const elect = (leader: number): Move => ({ elect: { topic: 't', partition: 0, leader } })
 const replace = (broker: number, path = '/a'): Move => ({ replaceLogDir: { broker, path, electedAtOnce: true } })
 
 /** Brokers 1, 2 and 3 are left with 15, 13 and 10 records, and all are down. */
@@ -41,7 +44,32 @@ const CASES: Record<string, Case> = {
   'a readable disk gives what the elected log lacks': {
     partitions: [[1, 2, 3]],
     history: [...LAGGING, start(2), start(3), fate(1, 'readable')],
-    steps: 'save declare inspect elect save produce',
+    steps: 'save declare inspect declare elect save produce',
+  },
+  'a readable disk is copied to a survivor, and nothing is produced again': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, start(2), start(3), fate(1, 'readable')],
+    operator: { acceptsCopy: true },
+    steps: 'save declare inspect declare stop inspect copy start elect',
+  },
+  'a copy to the only survivor goes on while no broker answers, and what it displaces is produced again': {
+    partitions: [[1, 2]],
+    history: [
+      write(5),
+      stop(2),
+      write(2),
+      kill(1),
+      start(2),
+      elect(2),
+      write(3),
+      kill(2),
+      start(1),
+      stop(3),
+      fate(3, 'gone'),
+      fate(2, 'readable'),
+    ],
+    operator: { acceptsCopy: true },
+    steps: 'save declare declare inspect declare stop inspect copy start elect produce',
   },
   'an emptied last leader starts only after the election': {
     partitions: [[1, 2, 3]],
@@ -106,7 +134,7 @@ const CASES: Record<string, Case> = {
   },
 }
 
-function incidentOfCase({ partitions, config = {}, history, mountsIntact = false }: Case): Incident {
+function incidentOfCase({ partitions, config = {}, history, mountsIntact = false, operator }: Case): Incident {
   const healthy = partitions.map((replicas, partition) => {
     const placed = replicas.map((replica) => (typeof replica === 'number' ? ([replica, '/a'] as const) : replica))
     const assignment = placed.map(([broker]) => broker)
@@ -125,7 +153,14 @@ function incidentOfCase({ partitions, config = {}, history, mountsIntact = false
   })
   const brokers = [1, 2, 3].map((id) => ({ id, logDirs: ['/a', '/b'] }))
   const scenario = scenarioOf({ brokers, topics: [{ name: 't', config, partitions: healthy }] })
-  const quiet = { offlineRecords: [], hasProducers: false, balancesLeaders: false, mishaps: [] }
+  const quiet = {
+    ...PLAIN_OPERATOR,
+    ...operator,
+    offlineRecords: [],
+    hasProducers: false,
+    balancesLeaders: false,
+    mishaps: [],
+  }
   return { seed: 0, mode: 'elr', scenario, history, mountsIntact, ...quiet }
 }
 

@@ -7,6 +7,7 @@ import { inStateFolder } from '../../src/config/state-folder.js'
 import { recordsOf } from '../../src/records/read-records.js'
 import { MANIFEST_NAME, readManifest } from '../../src/salvage/manifest-file.js'
 import { savedBatches } from '../../src/salvage/reading/saved-batches.js'
+import { loadDisk } from '../../src/simulator/load-disk.js'
 import { writeDisk } from '../../src/simulator/write-disk.js'
 import { runInProcess } from '../cli/in-process.js'
 import type { OpenProgram, RobotStep } from './program.js'
@@ -40,8 +41,11 @@ export const cliProgram: OpenProgram = async (world, beforeRequest) => {
   }
 
   const mountOf = ({ broker, path }: Disk): string => join(folder, `broker-${broker}-${basename(path)}`)
+  /** Disks that were named for a copy while their broker ran: their files are written again once it has stopped. */
+  const writable = new Set<Disk>()
   const mount = async (disk: Disk): Promise<string> => {
     if (!existsSync(mountOf(disk))) await writeDisk(world.cluster, disk.broker, disk.path, mountOf(disk))
+    if (world.isLive(disk)) writable.add(disk)
     return mountOf(disk)
   }
   /** A mount is the disk itself, not a copy: it ends when the broker uses the disk again. */
@@ -49,7 +53,10 @@ export const cliProgram: OpenProgram = async (world, beforeRequest) => {
     for (const disk of world.disks) {
       // The simulator forgets a replica that is reassigned away, and a readable disk does not.
       if (disk.ruin === 'readable') await mount(disk)
-      else if (world.isLive(disk)) rmSync(mountOf(disk), { recursive: true, force: true })
+      else if (world.isLive(disk) !== writable.has(disk)) {
+        rmSync(mountOf(disk), { recursive: true, force: true })
+        if (writable.delete(disk)) await mount(disk)
+      }
     }
   }
 
@@ -69,7 +76,7 @@ export const cliProgram: OpenProgram = async (world, beforeRequest) => {
         ...paths.flatMap((path) => ['--log-dir', path]),
       )
     },
-    async run({ args, accept }, isKilled) {
+    async run({ kind, broker, partitions, args, accept }, isKilled) {
       await updateMounts()
       // A killed run leaves the incident record as it was when its first write arrived.
       const [record, kept] = [inStateFolder('seen'), join(folder, 'record-at-kill')]
@@ -83,7 +90,12 @@ export const cliProgram: OpenProgram = async (world, beforeRequest) => {
       }
       await command(...args!, '--yes', ...(accept.length === 0 ? [] : ['--accept', accept.join(',')]))
       onWrite = null
-      if (isKilled) copyFolder(kept, record)
+      for (const disk of kind === 'copy' ? world.disksOf(broker!) : []) {
+        await loadDisk(world.cluster, disk.broker, disk.path, mountOf(disk))
+        for (const one of partitions) disk.unfilled.delete(world.cluster.partition(one.topic, one.partition)!)
+      }
+      // A copy notes its beginning before it writes, so only the model can play its kill.
+      if (isKilled && kind !== 'copy') copyFolder(kept, record)
     },
     async wait() {
       // Followers of the simulator copy in steps of 100 ms.

@@ -24,11 +24,21 @@ export interface Incident {
   readonly offlineRecords: readonly RecordId[]
   /** Whether the operator can mount intact disks, too. Readable ones can always be mounted. */
   readonly mountsIntact: boolean
+  /** Whether the operator can write the directories of a surviving broker, and so accepts a copy. */
+  readonly acceptsCopy: boolean
+  /** Whether the operator imports an inspection of each down broker whose disks can be read on its host. */
+  readonly inspects: boolean
+  /** Whether the program is given the controllers' address. */
+  readonly readsControllers: boolean
   readonly hasProducers: boolean
+
   /** auto.leader.rebalance.enable */
   readonly balancesLeaders: boolean
   readonly mishaps: readonly Mishap[]
 }
+
+/** An operator who uses neither the controllers, nor inspections, nor copies. */
+export const PLAIN_OPERATOR = { acceptsCopy: false, inspects: false, readsControllers: false }
 
 /** Topics with this name are never written. */
 export const UNWRITTEN = 'unwritten'
@@ -46,13 +56,18 @@ export async function incidentOf(seed: number): Promise<Incident> {
     atRequest: random.chance(0.5) ? 0 : random.between(1, 4),
   }))
   const [mountsIntact, hasProducers, balancesLeaders] = [random.chance(0.5), random.chance(0.6), random.chance(0.5)]
-  return { seed, mode, scenario, history, offlineRecords, mountsIntact, hasProducers, balancesLeaders, mishaps }
+  const [acceptsCopy, inspects] = [random.chance(0.6), random.chance(0.4)]
+  const readsControllers = random.chance(0.5) && mode !== 'zookeeper'
+  const operator = { mountsIntact, acceptsCopy, inspects, readsControllers }
+  return { seed, mode, scenario, history, offlineRecords, ...operator, hasProducers, balancesLeaders, mishaps }
 }
 
 /** The world of an incident at the moment when the recovery begins. */
 export async function played(incident: Incident, world = new World(incident.scenario)): Promise<World> {
   const { seed, mode, scenario, history, mountsIntact } = incident
   world.story.push(`seed ${seed}, ${mode}; the operator mounts ${mountsIntact ? 'intact and ' : 'only '}readable disks`)
+  const sources = (['acceptsCopy', 'inspects', 'readsControllers'] as const).filter((key) => incident[key])
+  world.story.push(`  ${sources.join(', ')}`)
   for (const { name, config } of scenario.topics) world.story.push(`  ${name} ${JSON.stringify(config)}`)
   world.story.push('history')
   for (const move of history) await world.play(move)

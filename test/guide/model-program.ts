@@ -94,7 +94,9 @@ export const modelProgram: OpenProgram = async (world, beforeRequest) => {
       const step = guide.steps.find((one) => one.id === id && one.state === 'ready')
       if (step === undefined) return void world.story.push('  no longer advised')
       world.story.push(`  ${JSON.stringify(step.action).replaceAll('"', '')}`)
-      const outcome = salvages.perform(guide, step, clock.now())
+      const outcome = salvages.perform(guide, step, clock.now(), isKilled)
+      if (outcome?.begun !== undefined) await record(ports, clusterId, outcome.begun)
+
       if (outcome === null) await perform(guide as LiveGuide, step, isKilled)
       else if (!isKilled) {
         const result = outcome.isDone ? 'done' : 'failed'

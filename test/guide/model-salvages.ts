@@ -17,6 +17,8 @@ import type { Disk, Replica, World } from './world.js'
 interface Performed {
   readonly isDone: boolean
   readonly text: string
+  /** What is recorded before the work, and so also by a killed run. */
+  readonly begun?: IncidentEvent
   readonly events: readonly IncidentEvent[]
 }
 
@@ -39,8 +41,10 @@ export class ModelSalvages {
   }
 
   /** Null: the step moves no records. */
-  perform(guide: Guide, step: Step, at: Date): Performed | null {
+  perform(guide: Guide, step: Step, at: Date, isKilled = false): Performed | null {
     const { action } = step
+    if (action.kind === 'copy') return this.#copy(guide, action, at, isKilled)
+
     if (action.kind === 'inspect') return this.#inspect(guide, action, at)
     if (action.kind === 'save') return this.#save(step, action, at)
     return action.kind === 'produce' ? this.#produce(guide, step, action, at) : null
@@ -58,14 +62,30 @@ export class ModelSalvages {
   #inspect({ view }: Guide, { broker, mounts }: Extract<Action, { kind: 'inspect' }>, at: Date): Performed {
     const isUp = view.planning.brokers.get(broker) === 'up'
     const logs = this.#mounted(mounts).flatMap(({ partition, log: stored }): DiskLog[] => {
-      const state = view.snapshot.partitions.find((one) => partitionName(one) === nameOf(partition))!
-      if (!(isUp ? state.offlineReplicas : state.replicas).includes(broker)) return []
+      const state = view.snapshot.partitions.find((one) => partitionName(one) === nameOf(partition))
+      if (state === undefined || !(isUp ? state.offlineReplicas : state.replicas).includes(broker)) return []
       const log = logOf(broker, stored)
       const { leader } = partition.registration.current
       const matters = leader < 0 || missingFrom(logOf(leader, partition.log(leader)!), rangesOf(log)).length > 0
       return [{ state, log, matters }]
     })
     return { isDone: true, text: `Read ${logs.length} logs.`, events: [{ type: 'diskRead', broker, mounts, logs, at }] }
+  }
+
+  /** A killed copy has replaced the first half of its logs. */
+  #copy(guide: Guide, action: Extract<Action, { kind: 'copy' }>, at: Date, isKilled: boolean): Performed {
+    const { broker, dirs, from, logs } = action
+    const [sources, targets] = [this.#mounted(from.mounts), this.#mounted(dirs)]
+    for (const copied of isKilled ? logs.slice(0, Math.ceil(logs.length / 2)) : logs) {
+      const isIt = ({ partition }: Replica) => nameOf(partition) === partitionName(copied)
+      const { partition } = targets.find(isIt)!
+      partition.setLog(broker, { ...sources.find(isIt)!.log, logDir: partition.log(broker)!.logDir })
+      for (const { unfilled } of this.world.disksOf(broker)) unfilled.delete(partition)
+    }
+    const begun: IncidentEvent = { type: 'logsReplaced', broker, partitions: logs, folder: '/copy', at }
+    const { events } = this.#inspect(guide, { kind: 'inspect', broker, mounts: dirs }, at)
+    const tried: IncidentEvent = { type: 'copyTried', broker, partitions: logs, at }
+    return { isDone: true, text: `Copied ${logs.length} logs.`, begun, events: [...events, tried] }
   }
 
   #save({ accept }: Step, { disk, records }: Extract<Action, { kind: 'save' }>, at: Date): Performed {

@@ -1,4 +1,4 @@
-import { partitionName } from '../../src/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../src/cluster/snapshot.js'
 import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import type { Incident } from './incident.js'
@@ -57,7 +57,10 @@ export class Oracle {
   #shown: ReadonlySet<RecordId> = new Set()
   /** Records that a step of the program took out of its own reach. */
   readonly #givenAway = new Set<RecordId>()
+  /** The records of each log that was copied, in the order of their offsets. */
+  readonly #copied = new Map<SimulatedPartition, readonly RecordId[]>()
   readonly #settings: string
+
   readonly #minIsr: ReadonlyMap<SimulatedPartition, number>
   /**
    * Records that an election before the recovery had already passed over. Nothing in the cluster shows that a down
@@ -99,6 +102,13 @@ export class Oracle {
     for (const [record, { length: copies }] of groupBy([...records], (id) => id)) {
       if (copies > (this.#saved.get(record)?.copies ?? 0))
         this.#saved.set(record, { copies, operator: this.#operator, isRecorded })
+    }
+  }
+
+  noteCopied(broker: number, partitions: readonly TopicPartition[]): void {
+    for (const { topic, partition: index } of partitions) {
+      const partition = this.world.cluster.partition(topic, index)!
+      this.#copied.set(partition, idsIn(partition, partition.log(broker)))
     }
   }
 
@@ -167,7 +177,7 @@ export class Oracle {
     }))
   }
 
-  verdict({ partitions, unreadBrokers }: Account): Verdict {
+  verdict({ partitions, unreadBrokers }: Account, hadMishaps: boolean): Verdict {
     const withLoss = partitions.filter(({ cut, saved, unknownOn }) => cut > saved || unknownOn.length > 0)
     const reported = new Set(withLoss.map(partitionName))
     const found = new Map<string, string[]>()
@@ -196,6 +206,11 @@ export class Oracle {
         exemptions.add('not produced: salvage of a killed run, reported as cut')
       else if (this.#canBeWritten(partitionOf(record))) addTo(found, 'saved and not produced', record)
       else exemptions.add('not produced: too few brokers for min ISR')
+    }
+    for (const [partition, copied] of hadMishaps ? [] : this.#copied) {
+      const led = idsOnLeader(partition)
+      if (copied.some((record, index) => led[index] !== record))
+        addTo(found, 'copied offsets not kept', nameOf(partition))
     }
     for (const [partition, minIsr] of this.#minIsr) {
       const { leader, isr } = partition.registration.current

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { sampleOf } from '../runs.js'
-import { incidentOf } from './incident.js'
+import { incidentOf, PLAIN_OPERATOR } from './incident.js'
 import { modelProgram } from './model-program.js'
 import type { OpenProgram, Program } from './program.js'
 import { runRobot } from './robot.js'
@@ -27,7 +27,7 @@ const RARE = {
 }
 
 test.each(sampleOf(Object.entries(RARE)))('the steps recover an incident in which %s', async (_, seed) => {
-  const { failures, story } = await runRobot(await incidentOf(seed), modelProgram)
+  const { failures, story } = await runRobot({ ...(await incidentOf(seed)), ...PLAIN_OPERATOR }, modelProgram)
   expect(failures, story).toEqual([])
 })
 

@@ -36,13 +36,13 @@ export async function runRobot(
   const oracle = new Oracle(world, incident, incident.offlineRecords)
   const mishaps = new Mishaps(world, incident, oracle)
   const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata))
-  const robot = new Robot(world, program, oracle, mishaps)
+  const robot = new Robot(world, incident, program, oracle, mishaps)
   let verdict: Verdict
   try {
     await robot.recover()
     const account = await program.totals()
     world.story.push(`totals ${JSON.stringify(account)}`)
-    verdict = oracle.verdict(account)
+    verdict = oracle.verdict(account, mishaps.happened.length > 0)
   } catch (error) {
     verdict = { failures: [...oracle.forbiddenLosses(), failureOf(error)], exemptions: [] }
   } finally {
@@ -64,6 +64,7 @@ class Robot {
 
   constructor(
     private readonly world: World,
+    private readonly incident: Incident,
     private readonly program: Program,
     private readonly oracle: Oracle,
     private readonly mishaps: Mishaps,
@@ -87,6 +88,8 @@ class Robot {
       this.world.noteRefills()
       this.oracle.noteSaved(await this.program.saved(), !isKilled)
       this.oracle.observe(cause)
+      if (kind === 'copy' && !isKilled) this.oracle.noteCopied(step.broker!, step.partitions)
+
       // A start or a wait takes minutes, so the controller's timers fire before the next step.
       if (kind === 'start' || kind === 'wait') await this.mishaps.runTimers({ ...cause, kind: `a timer after ${kind}` })
     }
@@ -110,7 +113,10 @@ class Robot {
 
   async #perform(step: RobotStep, isKilled: boolean): Promise<void> {
     const { kind } = step
-    if (kind === 'declare') {
+    if (step.question === 'copy') {
+      const mounted = this.incident.acceptsCopy ? this.world.disksOf(step.broker!) : []
+      await this.program.declare({ broker: step.broker!, disks: 'intact', logDir: null, mounted })
+    } else if (kind === 'declare') {
       const answer = this.#answer(step.broker!, step)
       const { broker, disks, logDir, mounted } = answer
       this.world.story.push(

@@ -1,5 +1,6 @@
-import { declarationText, declare, type Statement } from '../../guide/declare.js'
+import { declare } from '../../guide/declare.js'
 import type { Guide } from '../../guide/read-guide.js'
+import type { Statement } from '../../guide/statement.js'
 import { partitionsText } from '../../recovery/advice/text.js'
 import type { DiskState } from '../../recovery/missing-brokers/declarations.js'
 import { surelyEmptyOn } from '../../recovery/missing-brokers/seen-empty.js'
@@ -23,10 +24,11 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
   const statement = { broker, disks, logDirs, isOldDiskBack }
   return withGuide(context, options, async (session) => {
     const { output } = context
-    const declared = await declare((await session.read()).guide, statement, session.ports)
+    const { declarations: declared, text } = await declare((await session.read()).guide, statement, session.ports)
     const { guide, connection } = await session.read()
     // An answer that only says where the disk can be read makes no claim about the broker's logs.
-    const dispute = declared.some(({ mounts }) => mounts.length > 0) ? null : disputeText(statement, guide)
+    const dispute =
+      declared.length === 0 || declared.some(({ mounts }) => mounts.length > 0) ? null : disputeText(statement, guide)
     if (dispute !== null) output.note(`warning: ${dispute}`)
     if (output.json) {
       const declarations = declared.map(({ disks: state, logDir, mounts, at }) => ({
@@ -39,10 +41,7 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
       output.document({ declarations, steps: stepsToJson(guide) })
     } else {
       const next = nextStepLines(guide, connection, output.columns)
-      output.text([
-        `Recorded: ${declarationText(statement)}.`,
-        ...(next.length === 0 ? ['No recovery step is left.'] : next),
-      ])
+      output.text([text, ...(next.length === 0 ? ['No recovery step is left.'] : next)])
     }
     return EXIT.done
   })

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import type { Command } from 'commander'
+import { Argument, type Command } from 'commander'
 import { STEP_CODES, type StepCode } from '../../recovery/advice/step.js'
 import { DISK_STATES } from '../../recovery/missing-brokers/declarations.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
@@ -26,7 +26,7 @@ function stepCodes(text: string, before: readonly StepCode[] | undefined): reado
   return text === '' ? (before ?? []) : codesAmong(STEP_CODES)(text, before)
 }
 
-/** `recover` and `declare`: the guided recovery. */
+/** `recover`, `declare` and `undo-copy`: the guided recovery. */
 export function guideCommands(program: Command, run: Run): void {
   run(
     withAll(withJson(withConnection(program.command('recover'))))
@@ -66,7 +66,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option(
           '--log-dir <path>',
-          'name the directory that failed or was emptied, or the path at which this machine reads the disk; repeatable',
+          'name the directory that failed or was emptied, or the path at which this machine has the disk; repeatable',
         ).argParser(repeatable),
       )
       .addOption(
@@ -74,5 +74,12 @@ export function guideCommands(program: Command, run: Run): void {
       )
       .addHelpText('after', DECLARE_HELP),
     async () => (await import('../commands/declare.js')).declareCommand,
+  )
+  run(
+    withAll(withJson(program.command('undo-copy')))
+      .description('put back the logs that a copy step displaced on a stopped broker')
+      .addArgument(new Argument('<folder>', 'the folder that the copy step named'))
+      .addOption(option('--yes', 'do not ask for confirmation')),
+    async () => (await import('../commands/undo-copy.js')).undoCopyCommand,
   )
 }

@@ -1,4 +1,5 @@
 import type { DemoHands, StepTools } from '../../console/model/services.js'
+import { previewOfCopy } from '../../guide/perform-copy.js'
 import { planOfProduce } from '../../guide/perform-produce.js'
 import { systemClock } from '../../lib/clock.js'
 import { plannedText } from '../text/produce-text.js'
@@ -27,7 +28,11 @@ export function stepToolsFor(
     async preview(step, guide, width) {
       const { action } = step
       const all = step.partitions.length <= LISTED
-      const lines = previewLines(step, guide, { width, all })
+      const copying = await previewOfCopy(guide, step, folders.salvages)
+      const lines = [
+        ...previewLines(step, guide, { width, all }),
+        ...copying.flatMap((line) => labelled('', line, 2, width)),
+      ]
       if (action.kind !== 'produce' || !('situation' in guide)) return lines
       const { cluster } = connected
       const plan = await planOfProduce({ guide, step, action }, { cluster, clock: systemClock, folders })

@@ -1,10 +1,11 @@
-import { mkdtemp } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { reportedLog } from '../../cluster/replica-log.js'
 import { partitionName } from '../../cluster/snapshot.js'
 import type { DemoHands } from '../../console/model/services.js'
-import { type Answerer, askStatement } from '../../guide/declare.js'
 import type { Guide } from '../../guide/read-guide.js'
+import { type Answerer, askStatement } from '../../guide/statement.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
 import type { DiskState } from '../../recovery/missing-brokers/declarations.js'
 import { isEmptyLog } from '../../recovery/planning/rank.js'
@@ -57,6 +58,11 @@ function answerer(stage: Stage, step: Step, action: Action & { readonly kind: 'd
   return {
     state: async () => stateOf(host, action, step, guide),
     emptiedDirs: async () => [],
+    async copyDirs() {
+      const target = action.copy?.targets.find((candidate) => brokerOf(stage, candidate.broker).takesCopy === true)
+      return target === undefined ? [] : writeHostDisks(stage, target.broker)
+    },
+
     async mounts() {
       const isReadable = question !== 'mount' || ['intact', 'readable'].includes(host.disks ?? 'intact')
       const mounts: string[] = []
@@ -86,10 +92,35 @@ function stateOf(
   return isEmpty ? 'emptied' : 'intact'
 }
 
+/** Where the demo has a directory of a broker that takes a copy. */
+function hostDisk({ folder }: Stage, broker: number, path: string): string {
+  return join(folder, `broker-${broker}`, path)
+}
+
+/** Writes the broker's directories as they are now. @returns their paths */
+async function writeHostDisks(stage: Stage, broker: number): Promise<string[]> {
+  const { logDirs } = brokerOf(stage, broker)
+  await rm(hostDisk(stage, broker, ''), { recursive: true, force: true })
+  for (const path of logDirs) await stage.simulator.writeDisk(broker, path, hostDisk(stage, broker, path))
+  return logDirs.map((path) => hostDisk(stage, broker, path))
+}
+
+/** Starts from what the copy step has really written. */
+async function loadHostDisks(stage: Stage, broker: number): Promise<void> {
+  if (!existsSync(hostDisk(stage, broker, ''))) return
+  for (const path of brokerOf(stage, broker).logDirs)
+    await stage.simulator.loadDisk(broker, path, hostDisk(stage, broker, path))
+  await rm(hostDisk(stage, broker, ''), { recursive: true })
+}
+
 async function onHost(stage: Stage, { action }: Step): Promise<void> {
   const { simulator } = stage
   if (action.kind === 'restoreQuorum') return simulator.apply({ controllerUp: true })
-  if (action.kind === 'stop') return simulator.apply({ brokerDown: action.broker })
+  if (action.kind === 'stop') {
+    await simulator.apply({ brokerDown: action.broker })
+    if (action.cause === 'copy') await writeHostDisks(stage, action.broker)
+  }
+
   if (action.kind !== 'start') return
   const { broker, changed } = action
   const { logDirs, state } = brokerOf(stage, broker)
@@ -100,5 +131,6 @@ async function onHost(stage: Stage, { action }: Step): Promise<void> {
       await simulator.apply(disks === 'intact' ? { repairLogDir: directory } : { replaceLogDir: directory })
     }
   }
+  await loadHostDisks(stage, broker)
   await simulator.apply({ brokerUp: broker })
 }

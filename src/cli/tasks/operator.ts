@@ -1,3 +1,5 @@
+import { copyAdvice } from '../../guide/name-copy-target.js'
+import type { Guide } from '../../guide/read-guide.js'
 import {
   type Answerer,
   askStatement,
@@ -5,8 +7,7 @@ import {
   type Statement,
   typedPaths,
   typedState,
-} from '../../guide/declare.js'
-import type { Guide } from '../../guide/read-guide.js'
+} from '../../guide/statement.js'
 import type { Step, StepCode } from '../../recovery/advice/step.js'
 import { ANSWERS } from '../../recovery/advice/text.js'
 import { terminalText } from '../../text/terminal-text.js'
@@ -56,7 +57,7 @@ export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCo
     }
   }
   const paths = async (question: string): Promise<string[]> => typedPaths(await line(question))
-  const answerer = (step: Step): Answerer => ({
+  const answerer = (step: Step, guide: Guide): Answerer => ({
     async state(question) {
       for (const text of answerLines(step)) output.note(text)
       for (;;) {
@@ -71,12 +72,16 @@ export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCo
       return paths('Paths of its log directories on this machine, with commas (Enter: none): ')
     },
     emptiedDirs: () => paths('The emptied directories, with commas (Enter: all): '),
+    copyDirs() {
+      output.note(copyAdvice(step, guide))
+      return paths('Paths of its log directories on this machine, with commas (Enter: no copy): ')
+    },
   })
   return {
     isPresent: true,
     deliberates: true,
     answer: async (step, guide) =>
-      step.action.kind === 'declare' ? askStatement(step.action, guide, answerer(step)) : null,
+      step.action.kind === 'declare' ? askStatement(step.action, guide, answerer(step, guide)) : null,
     async confirm({ accept, isOptional }, phrase) {
       const missing = accept.filter((code) => !accepted.has(code))
       const acknowledged = missing.length === 0 ? 'yes' : await typed(`accept ${missing.join(' ')}`, isOptional)

@@ -1,4 +1,4 @@
-import { giveUpDisk, performStep } from '../../guide/perform.js'
+import { isLocal, performStep } from '../../guide/perform.js'
 import type { Performer, StepEvent, StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
 import type { Step } from '../../recovery/advice/step.js'
@@ -11,15 +11,14 @@ export type PerformOptions = Pick<Performer, 'folders' | 'maxBytesPerSecond'>
 /** Does a confirmed step with its progress on stderr. A signal lets it end in order. */
 export async function performWithProgress(
   { output, interruption }: CommandContext,
-  { ports }: GuideSession,
+  { ports, target }: GuideSession,
   { step, reading }: { readonly step: Step; readonly reading: Reading },
   { folders, maxBytesPerSecond }: PerformOptions,
 ): Promise<StepOutcome> {
-  if (reading.connected === null) {
-    if (step.kind !== 'giveUp') throw reading.error
-    return giveUpDisk(reading.guide, step, ports)
-  }
-  const { cluster, journals, readOnly, requestTimeoutMs, reportName } = reading.connected
+  if (reading.connected === null && !isLocal(step)) throw reading.error
+  const cluster = reading.connected?.cluster ?? null
+  const { journals, readOnly } = target
+  const { requestTimeoutMs = 0, reportName = null } = reading.connected ?? {}
   const progress = startProgress(output)
   // The signal's own line speaks of batches and assignments, which only an election has.
   interruption.deferTo(step.kind === 'elect' ? progress.note : () => progress.note('Stopping cleanly, please wait.'))
@@ -47,7 +46,8 @@ export async function performWithProgress(
 
 /** Without a bar, the step's title and result already say what the first line and the phases of a small job would. */
 function show(progress: Progress, { kind }: Step, happened: StepEvent, isBar: boolean): void {
-  if (happened.type === 'count') progress.count(kind, happened.done, happened.total)
+  if (happened.type === 'count')
+    progress.count(happened.unit === 'byte' ? `${kind}, bytes` : kind, happened.done, happened.total)
   else if (happened.type === 'salvage') {
     const { event } = happened
     progress.salvage(isBar || event.type !== 'started' ? event : { ...event, partitions: 0 })

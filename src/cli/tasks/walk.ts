@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { declarationText, declare } from '../../guide/declare.js'
+import { declare } from '../../guide/declare.js'
 import { phraseOf, skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
+import { previewOfCopy } from '../../guide/perform-copy.js'
 import { planOfProduce } from '../../guide/perform-produce.js'
 import type { StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
@@ -124,7 +125,13 @@ export class Walk {
     if (!isCompact) this.say('')
     this.say(...(step.isUrgent ? title.map((text): TextLine => ({ text, look: 'alarm' })) : title))
     this.#tell(step.reason)
-    if (step.args === null && step.isOptional && step.kind !== 'stop' && this.operator.deliberates) {
+    if (
+      step.args === null &&
+      step.isOptional &&
+      step.kind !== 'stop' &&
+      step.kind !== 'declare' &&
+      this.operator.deliberates
+    ) {
       this.#tell(`To go on without it, press Ctrl-C and run recover --step ${step.id} --skip.`)
     }
   }
@@ -133,12 +140,12 @@ export class Walk {
     const statement = await this.operator.answer(step, guide)
     if (statement === null) return 'decision'
     try {
-      await declare(
+      const { text } = await declare(
         this.operator.deliberates ? (await this.session.read()).guide : guide,
         statement,
         this.session.ports,
       )
-      this.#tell(`Recorded: ${declarationText(statement)}.`)
+      this.#tell(text)
     } catch (error) {
       // A mistyped path or a wrong answer is no reason to leave the recovery.
       const isMistake = error instanceof InputFileError || error instanceof RefusedError
@@ -260,6 +267,7 @@ export class Walk {
       for (const line of plannedText(await this.context.interruption.whileReading(planning), { all })) this.#tell(line)
     }
     if (!this.#isBrief) this.say(...previewLines(step, reading.guide, { width: this.#width, all }))
+    for (const line of await previewOfCopy(reading.guide, step, this.options.folders.salvages)) this.#tell(line)
   }
 }
 

@@ -1,4 +1,5 @@
 import { leftBrokersText } from '../../guide/left-brokers.js'
+import { copyAdvice } from '../../guide/name-copy-target.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Account } from '../../history/account.js'
 import { accountSummary } from '../../history/account-parts.js'
@@ -50,7 +51,7 @@ export function stoppedLines(step: Step, stop: Stop, guide: Guide, rerun: Rerun)
   const skipping = step.isOptional
     ? [...say('Or go on without it:'), ...run('recover', '--step', step.id, '--skip')]
     : []
-  if (step.action.kind === 'declare') return declareLines(step, step.action, rerun)
+  if (step.action.kind === 'declare') return declareLines(step, step.action, guide, rerun)
   switch (stop) {
     case 'byHand':
       return [
@@ -81,9 +82,19 @@ export function stoppedLines(step: Step, stop: Stop, guide: Guide, rerun: Rerun)
 function declareLines(
   step: Step,
   { broker, logDir, question }: Action & { readonly kind: 'declare' },
+  guide: Guide,
   { connection, width }: Rerun,
 ): string[] {
   const say = (text: string): string[] => labelled('', text, 0, width)
+  if (question === 'copy') {
+    return [
+      ...say(`Stopped: this step needs your answer. ${copyAdvice(step, guide)} Give --log-dir for each:`),
+      ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'], width),
+      ...say('Or make no copy, and have the records produced again:'),
+      ...runLines(connection, ['recover', '--step', step.id, '--skip'], width),
+    ]
+  }
+
   const hints = {
     mount:
       'Mount or copy the disk here. Repeat its STATE, and add --log-dir PATH for each log directory. Without a path, the next step gives the disk up.',

@@ -4,7 +4,9 @@ import { planOfStep } from '../../guide/perform-elect.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { CODE_MEANINGS } from '../../recovery/advice/text.js'
-import { brokerList, lossText } from '../../text/wording.js'
+import { costOfStopping } from '../../recovery/missing-brokers/stopping-cost.js'
+import { bytesText } from '../../text/bytes.js'
+import { brokerList, count, lossText } from '../../text/wording.js'
 import { columns } from './columns.js'
 import { listsEach, namesText } from './grouping.js'
 import { labelled } from './steps-text.js'
@@ -65,6 +67,27 @@ function detailLines({ action, partitions, state }: Step, guide: Guide, options:
           ? ['  Their pending reassignments are replaced.']
           : []),
       ]
+    case 'stop':
+      return action.cause === 'copy' ? labelled('', stopCostText(action.broker, guide), 2, options.width) : []
+    case 'copy':
+      return [
+        ...table(
+          action.logs,
+          ['ENDS NOW', 'ENDS AFTER', 'SIZE'],
+          ({ source, displaced }) => [
+            count(displaced.logEndOffset),
+            count(source.logEndOffset),
+            source.sizeBytes === null ? '?' : bytesText(source.sizeBytes),
+          ],
+          options,
+        ),
+        ...labelled(
+          '',
+          `Replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`,
+          2,
+          options.width,
+        ),
+      ]
     case 'disableUnclean':
       return [
         `  Sets unclean.leader.election.enable=false on ${topicNames(action.topics, options)}. A later step restores it.`,
@@ -82,6 +105,15 @@ function detailLines({ action, partitions, state }: Step, guide: Guide, options:
     default:
       return []
   }
+}
+
+/** What the other partitions of a running broker lose while it is stopped. */
+function stopCostText(broker: number, { view: { snapshot } }: Guide): string {
+  const { partitions, topicConfigs } = snapshot
+  const { offline, underMinIsr, minIsrUnknown } = costOfStopping(new Set([broker]), partitions, topicConfigs)
+  const moved = partitions.filter(({ leader }) => leader === broker).length - offline
+  const rejecting = `${minIsrUnknown ? 'at least ' : ''}${count(underMinIsr)} more will be under min ISR`
+  return `${offline === 0 ? 'No other partition goes offline. ' : ''}${counted(moved, 'partition')} will change leader, and ${rejecting}.`
 }
 
 function topicNames(topics: readonly string[], { all }: PreviewOptions): string {

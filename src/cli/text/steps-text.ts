@@ -103,7 +103,7 @@ export function hostAdvice({ action, accept }: Step, { view }: Pick<Guide, 'view
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
-  return `${where} ${hold}${pause}${action.cause === 'repair' ? '' : ' Start no other broker.'}`.trim()
+  return `${where} ${hold}${pause}${action.cause === 'repair' || action.cause === 'copy' ? '' : ' Start no other broker.'}`.trim()
 }
 
 /** The danger, then the next step and the command that leads through it. It belongs at the end, next to the prompt. */
@@ -124,6 +124,6 @@ export function nextStepLines(guide: Guide, connection: ConnectionOptions, colum
 
 /** The possible answers to a `declare` step, one line each. */
 export function answerLines({ action }: Step): string[] {
-  if (action.kind !== 'declare' || action.question === 'mount') return []
+  if (action.kind !== 'declare' || action.question === 'mount' || action.question === 'copy') return []
   return Object.entries(ANSWERS[action.question]).map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`)
 }

@@ -8,7 +8,7 @@ import { findingsOf } from './findings.js'
 import { after, afterStop } from './forecast.js'
 import { isFetch } from './inspect-rules.js'
 import { nextDrafts } from './rules.js'
-import { type Action, type Advice, type ChangedDisk, type Draft, type Step, stepKey } from './step.js'
+import { type Action, type Advice, type ChangedDisk, type Draft, isPartOfCopy, type Step, stepKey } from './step.js'
 import { stepWords } from './text.js'
 import { type Case, describing, STRIDE, type World, worldOf } from './world.js'
 
@@ -25,6 +25,8 @@ const PERFORMED: ReadonlySet<Action['kind']> = new Set([
   'inspect',
   'save',
   'giveUp',
+  'copy',
+
   'elect',
   'recreate',
   'reassign',
@@ -144,7 +146,12 @@ function brokerOf(action: Action): number | null {
 /** `elect`, `elect.2`, `start-3`: a step keeps its id while those before it are done. */
 function freeId(action: Action, used: ReadonlySet<string>): string {
   const broker = brokerOf(action)
-  const name = action.kind === 'wait' ? stepKey(action) : broker === null ? action.kind : `${action.kind}-${broker}`
+  const name =
+    action.kind === 'wait' || isPartOfCopy(action)
+      ? stepKey(action)
+      : broker === null
+        ? action.kind
+        : `${action.kind}-${broker}`
   let id = name
   for (let number = 2; used.has(id); number += 1) id = `${name}.${number}`
   return id
@@ -165,8 +172,11 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
     args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
-    isOptional: OPTIONAL.has(kind) || isRepair || isFetch(action) || accept.includes('readFailingBroker'),
+    isOptional:
+      OPTIONAL.has(kind) || isRepair || isFetch(action) || isPartOfCopy(action) || accept.includes('readFailingBroker'),
     isUrgent:
-      (kind === 'stop' && !isRepair) || (kind === 'disableUnclean' && action.isKnownOn) || kind === 'acknowledgeWiped',
+      (kind === 'stop' && !isRepair && !isPartOfCopy(action)) ||
+      (kind === 'disableUnclean' && action.isKnownOn) ||
+      kind === 'acknowledgeWiped',
   }
 }

@@ -1,12 +1,22 @@
 import { hasRole, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
+import { hasInspection } from '../incident/disk-reads.js'
 import { costOfStopping } from '../missing-brokers/stopping-cost.js'
 import { isEmptyLog } from '../planning/rank.js'
-import { type Blocker, blockersOf, dangersOf, isHandled, isReadableUnread } from './check-start.js'
+import {
+  type Blocker,
+  blockersOf,
+  dangersOf,
+  isHandled,
+  isReadableUnread,
+  lastResortRanges,
+  onlyOnDisk,
+} from './check-start.js'
+import { copyOffers } from './copy-offers.js'
 import { electDraft, isElectable } from './elect-rules.js'
 import { findingsOf } from './findings.js'
 import { afterStop } from './forecast.js'
-import { saveFromBrokers, saveWholeLogs } from './save-rules.js'
+import { saveFromBrokers, saveFromMounts } from './save-rules.js'
 import type { ChangedDisk, Draft, StopCause } from './step.js'
 import type { Case, Host, World } from './world.js'
 
@@ -49,7 +59,7 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
   return {
     action: { kind: 'stop', broker, cause, endangered, goOffline },
     partitions: cases.map(({ state }) => state),
-    accept: cause === 'repair' ? ['repairDisk'] : [],
+    accept: cause === 'repair' ? ['repairDisk'] : cause === 'copy' ? ['stopForCopy'] : [],
   }
 }
 
@@ -131,18 +141,15 @@ function effectsOf({ cases }: World, broker: number): Effects {
 
 /** Starts the first broker that nothing blocks. */
 export function startBroker(world: World): Draft | null {
-  const starter = startersOf(world).find(({ blockers }) => blockers.length === 0)
+  // A start can give a partition a leader, after which its offsets cannot be kept.
+  const awaitCopy = new Set(copyOffers(world).flatMap(({ partition }) => partition.state.replicas))
+  const starter = startersOf(world).find(({ host, blockers }) => !awaitCopy.has(host.id) && blockers.length === 0)
   return starter === undefined ? null : bringBack(world, starter.host)
 }
 
 function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host): Draft {
-  if (state === 'up') {
-    return (
-      catchUpFirst(world, broker) ??
-      saveFromBrokers(world, { broker, isUrgent: false }) ??
-      stopDraft(world, broker, 'repair', [])
-    )
-  }
+  if (state === 'up') return stopWhenReady(world, broker, 'repair', [])
+
   const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
   const changed: ChangedDisk[] = [
     ...declared.map(({ logDir, disks: state }) => ({ path: logDir, disks: state })),
@@ -168,7 +175,16 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
   }
 }
 
-/** A restart for a repair can wait until running followers have caught up, and then takes less offline. */
+/** The next step towards a stop that can wait. */
+export function stopWhenReady(world: World, broker: number, cause: StopCause, cases: readonly Case[]): Draft {
+  return (
+    catchUpFirst(world, broker) ??
+    saveFromBrokers(world, { broker, isUrgent: false }) ??
+    stopDraft(world, broker, cause, cases)
+  )
+}
+
+/** A restart can wait until running followers have caught up, and then takes less offline. */
 function catchUpFirst({ view, hosts, settled, isForecast }: World, broker: number): Draft | null {
   if (isForecast || settled.has('wait-caughtUp')) return null
   const { partitions, topicConfigs } = view.snapshot
@@ -198,9 +214,13 @@ function partitionsOf(blockers: readonly Blocker[]): TopicPartition[] {
  * Asks where a disk is mounted before its broker is passed over: it was declared readable, or the broker has lost some
  * directory and may still hold the best log in another.
  */
-export function askForMounts({ cases, hosts }: World): Draft[] {
+export function askForMounts(world: World): Draft[] {
+  const { cases, hosts, incident } = world
   const unsure = new Map<number, TopicPartition[]>()
-  for (const { id, disks } of hosts.values()) if (isReadableUnread(disks)) unsure.set(id, [])
+  for (const host of hosts.values()) {
+    if (!isReadableUnread(world, host)) continue
+    unsure.set(host.id, hasInspection(incident.progress, host.id) ? onlyOnDisk(world, host.id) : [])
+  }
   for (const { state, copies } of cases) {
     if (state.leader !== null || copies.length === 1) continue
     for (const { broker, fate } of copies) if (fate === 'unsure' && hasRole(broker, state)) addTo(unsure, broker, state)
@@ -214,10 +234,12 @@ export function askForMounts({ cases, hosts }: World): Draft[] {
 
 /** What is left of a readable disk once its mounts are read: the rest is found, or given up. */
 export function findReadableDisk(world: World): Draft | null {
-  for (const { id, disks } of world.hosts.values()) {
+  for (const host of world.hosts.values()) {
+    const { id, disks } = host
     if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue
     const owed = world.cases.filter(({ copies }) => copies.some(({ broker, isOwed }) => broker === id && isOwed))
-    if (disks.mounts.length === 0 || owed.length > 0)
+    if (disks.mounts.length === 0 && isReadableUnread(world, host)) return reachDisk(world, id, onlyOnDisk(world, id))
+    if (owed.length > 0)
       return reachDisk(
         world,
         id,
@@ -262,7 +284,9 @@ export function unblock(world: World): Draft | null {
   const onDisk = held.filter(({ copies }) =>
     copies.some(({ broker, source }) => broker === first.holder && source === 'disk'),
   )
-  if (onDisk.length > 0) return saveWholeLogs(world, first.holder, onDisk)
+  // No order of steps lets the disk lead these partitions, so all that it holds of them is saved.
+  const whole = onDisk.map((partition) => ({ partition, ranges: lastResortRanges(partition, first.holder) }))
+  if (whole.length > 0) return saveFromMounts(world, first.holder, whole)
   return reachDisk(
     world,
     first.holder,

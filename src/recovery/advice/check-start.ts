@@ -1,13 +1,13 @@
 import { hasRole, type TopicPartition } from '../../cluster/snapshot.js'
-import type { BrokerDisks } from '../incident/disks.js'
-import { rangesOf } from '../incident/observe-partitions.js'
+import { hasInspection } from '../incident/disk-reads.js'
+import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
 import type { LostRange } from '../planning/plan.js'
 import { withoutRanges } from '../planning/ranges.js'
 import { type Danger, mayHold, type Risk } from './finding.js'
 import { findingsOf } from './findings.js'
 import { uncleanTopics } from './unclean-topics.js'
-import type { Case, Copy, World } from './world.js'
+import type { Case, Copy, Host, World } from './world.js'
 
 /** Why a broker must not start yet. */
 export interface Blocker {
@@ -55,11 +55,27 @@ export function doubtedBrokers({ declared }: World, { state, copies, isDoubtful 
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 
-/** Whether a disk was declared readable, and has neither been read nor given up. */
-export function isReadableUnread({ pending, mounts, unreadMounts, isGivenUp }: BrokerDisks): boolean {
-  return (
-    !isGivenUp && pending.some(({ disks }) => disks === 'readable') && (mounts.length === 0 || unreadMounts.length > 0)
-  )
+/** Whether a disk was declared readable, may hold records that nothing else has, and is neither read here nor given up. */
+export function isReadableUnread(world: World, { id, disks }: Host): boolean {
+  const { pending, mounts, unreadMounts, isGivenUp } = disks
+  if (isGivenUp || !pending.some((fact) => fact.disks === 'readable')) return false
+  if (mounts.length > 0) return unreadMounts.length > 0
+  return !hasInspection(world.incident.progress, id) || onlyOnDisk(world, id).length > 0
+}
+
+/** The partitions of which a broker's unmounted disk holds unsaved records that the others lack, or may. */
+export function onlyOnDisk({ cases }: World, broker: number): TopicPartition[] {
+  const holdsMore = (partition: Case): boolean => {
+    const { state, copies, secured } = partition
+    const copy = copies.find((candidate) => candidate.broker === broker)
+    if (copy === undefined || copy.access !== 'away' || copy.fate === 'lost' || copy.source !== null) return false
+    if (state.leader !== null) return copy.isOwed || findingsOf(partition).unsaved.some((entry) => entry.copy === copy)
+    if (copy.held === null || !copy.isExact) return true
+    const own = withoutRanges(rangesOf(copy.held), secured)
+    const log = findingsOf(partition).candidate?.log
+    return (log == null ? own : missingFrom(log, own)).length > 0
+  }
+  return cases.filter(holdsMore).map(({ state }) => state)
 }
 
 export function alarmOf({ view }: World, code: Alarm['code']): Alarm | undefined {
@@ -74,8 +90,8 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     ...(alarmOf(world, 'memoryFails') === undefined ? [] : [general('record')]),
     ...(uncleanTopics(world).on.length === 0 || world.settled.has('disableUnclean') ? [] : [general('unclean')]),
   ]
-  const disks = world.hosts.get(broker)?.disks
-  if (disks !== undefined && isReadableUnread(disks))
+  const host = world.hosts.get(broker)
+  if (host !== undefined && isReadableUnread(world, host))
     blockers.push({ code: 'unreadDisk', holder: broker, partition: null })
   for (const partition of world.cases) {
     const { state } = partition

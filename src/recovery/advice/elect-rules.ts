@@ -4,9 +4,11 @@ import { acknowledgementsOf } from '../confirm/election-policy.js'
 import { ACCEPTABLE_CODES, type PlannedPartition, type SkippedPartition } from '../planning/plan.js'
 import { isPlanned, type LeaderChoice, planPartition } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
+import { copyOffers } from './copy-offers.js'
 import { findingsOf } from './findings.js'
+import { lacks } from './findings-offline.js'
 import { type Draft, STEP_CODES, type StepCode } from './step.js'
-import type { Case, World } from './world.js'
+import type { Case, Copy, World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
 
@@ -44,11 +46,12 @@ function codesOf(world: World, partition: Case): StepCode[] {
   } else if (isInternal(state.topic, world.view.planning.internalTopics)) codes.push('internalTopic')
   if (copies.some(({ access }) => access === 'silent')) codes.push('unread')
   // A role promises more only of a log that still exists, and was not compared.
+  const mayHoldMore = (copy: Copy): boolean =>
+    copy.fate === 'readable'
+      ? !copy.isExact || candidate?.log == null || lacks(candidate.log, { ...copy, log: copy.held })
+      : copy.log === null || findingsOf(partition).awaited.includes(copy)
   const isBetterMissing = copies.some(
-    ({ broker, access, fate, log }) =>
-      access === 'away' &&
-      hasRole(broker, state) &&
-      (fate === 'readable' || log === null || findingsOf(partition).awaited.some((copy) => copy.broker === broker)),
+    (copy) => copy.access === 'away' && hasRole(copy.broker, state) && mayHoldMore(copy),
   )
   const others = codes.filter((code) => code !== 'betterMissing')
   return isBetterMissing && candidate !== null ? [...others, 'betterMissing'] : others
@@ -92,9 +95,11 @@ export function isAbandoned({ view }: World, { state, copies }: Case): boolean {
 
 /** Elects where no replica that will return may hold more. */
 export function electDecided(world: World): Draft | null {
+  const offered = new Set(copyOffers(world).map(({ partition }) => partition))
   const decided = world.cases.filter(
     (partition) =>
       partition.state.leader === null &&
+      !offered.has(partition) &&
       findingsOf(partition).awaited.length === 0 &&
       !isAbandoned(world, partition) &&
       isElectable(world, partition),

@@ -86,7 +86,8 @@ function distinct(copies: readonly (Copy | null)[]): Copy[] {
   return copies.filter((copy, index): copy is Copy => copy !== null && copies.indexOf(copy) === index)
 }
 
-function lacks(log: ReplicaLog, other: Copy): boolean {
+/** Whether `other` would lead with records that `log` has not got. */
+export function lacks(log: ReplicaLog, other: Copy): boolean {
   if (other.log === null) return false
   if (other.log.logEndOffset <= log.logEndOffset && sameEpochs(log.epochs, other.log.epochs)) return false
   const isComparable = log.epochs.length > 0 && other.log.epochs.length > 0
@@ -111,6 +112,19 @@ function ranked(state: PartitionState, copies: readonly Copy[]): Copy[] {
   const tier = ({ isRefilled, log }: Known): number => (isEmptyLog(log) ? 2 : isRefilled || beganAgain(log) ? 1 : 0)
   const order = rankOrder(state, 'rank')
   return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))
+}
+
+/** The mounted disk that will not be used again, if its log is the best and no replica that returns has all of it. */
+export function bestOnReadableDisk({ state, copies }: Case): Copy | null {
+  const isOnDisk = ({ fate, source }: Copy): boolean => fate === 'readable' && source === 'disk'
+  if (!copies.some(isOnDisk)) return null
+  const revived = copies.map((copy) =>
+    isOnDisk(copy) ? { ...copy, log: copy.held, returns: true, isRefilled: false } : copy,
+  )
+  const [best] = ranked(state, revived)
+  const source = copies.find(({ broker }) => broker === best?.broker)
+  if (best === undefined || source === undefined || !isOnDisk(source) || !source.isExact) return null
+  return copies.every(({ log, returns }) => log === null || !returns || lacks(log, best)) ? source : null
 }
 
 /** Unread replicas that may still have the partition's history. */

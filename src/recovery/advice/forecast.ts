@@ -1,6 +1,7 @@
 import { PartitionMap } from '../../cluster/partition-map.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../../cluster/snapshot.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
+import { copiesAfterTry } from '../incident/copies.js'
 import { winnerOfReturn } from '../missing-brokers/return-effect.js'
 import { withSecured } from './findings.js'
 import { type Draft, stepKey, type WantedRecords } from './step.js'
@@ -39,7 +40,23 @@ export function after(before: World, { action, partitions }: Draft): World {
       })
       return { ...(action.kind === 'recreate' ? settled() : world), cases }
     }
+    case 'copy': {
+      const copied = new Map(action.logs.map((log) => [partitionName(log), { ...log.source, broker: action.broker }]))
+      const cases = world.cases.map((partition) => {
+        const log = copied.get(partitionName(partition.state))
+        const replaced = (copy: Copy): Copy => ({
+          ...copy,
+          log: log ?? null,
+          held: log ?? null,
+          isRefilled: false,
+          isSuspect: false,
+        })
+        return log === undefined ? partition : withCopy(partition, action.broker, replaced)
+      })
+      return { ...world, cases, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
+    }
     case 'inspect':
+
     case 'giveUp':
       return withHost(world, action.broker, (host) => ({
         ...host,
@@ -47,6 +64,7 @@ export function after(before: World, { action, partitions }: Draft): World {
       }))
     case 'declare': {
       const { broker, question } = action
+      if (question === 'copy') return settled()
       const explained = new Set([...world.declared.explained, broker])
       if (question !== 'mount') return { ...settled(), declared: { ...world.declared, explained } }
       return withHost(settled(), broker, (host) => ({ ...host, disks: { ...host.disks, isGivenUp: true } }))
@@ -148,6 +166,8 @@ function soleCases({ view, cases, hosts }: World, broker: number): Case[] {
         const nothing = {
           log: null,
           held: null,
+          isExact: false,
+
           source: null,
           isRefilled: false,
           isSuspect: false,

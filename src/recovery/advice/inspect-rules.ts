@@ -1,4 +1,5 @@
 import type { Broker } from '../../cluster/snapshot.js'
+import { dirsOfTarget } from '../incident/copies.js'
 import { hasInspection } from '../incident/disk-reads.js'
 import type { Progress } from '../incident/record.js'
 import type { ClusterView } from '../incident/view.js'
@@ -8,7 +9,10 @@ import type { Host, World } from './world.js'
 /** A disk is read first, here or on its host: its logs take the guesswork out of every later step. */
 export function inspect(world: World): Draft | null {
   const hosts = [...world.hosts.values()]
-  const mounted = world.view.isLive ? hosts.find(({ disks }) => disks.unreadMounts.length > 0) : undefined
+  // A copy may have stopped the last broker. Other disks wait, since the record alone does not list all partitions.
+  const mayRead = (broker: number): boolean =>
+    world.view.isLive || dirsOfTarget(world.incident.progress, broker) !== null
+  const mounted = hosts.find(({ id, disks }) => disks.unreadMounts.length > 0 && mayRead(id))
   const host = mounted ?? hosts.find((candidate) => isToFetch(world, candidate))
   if (host === undefined) return null
   return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }

@@ -18,6 +18,8 @@ import {
   unblock,
 } from './broker-rules.js'
 import { alarmOf, doubtedBrokers } from './check-start.js'
+import { openCopy } from './copy-offers.js'
+import { copyLogs } from './copy-rules.js'
 import { chooseLeader, electDecided } from './elect-rules.js'
 import { inspect } from './inspect-rules.js'
 import { reassign, recreate } from './move-rules.js'
@@ -48,6 +50,7 @@ const RULES: readonly Rule[] = [
   electDecided,
   saveFromDisk,
   startBroker,
+  copyLogs,
   unblock,
   findReadableDisk,
   recreate,
@@ -80,7 +83,8 @@ function fixRecord(world: World): Draft | null {
 
 function disableUnclean(world: World): Draft | null {
   const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
-  const { on, unknown } = uncleanTopics(world, [[...brokersToStop(world).keys()], ...repaired.map(({ id }) => [id])])
+  const restarted = [...repaired.map(({ id }) => id), ...[openCopy(world)?.target.broker ?? []].flat()]
+  const { on, unknown } = uncleanTopics(world, [[...brokersToStop(world).keys()], ...restarted.map((id) => [id])])
   const topics = [...on, ...unknown].sort()
   return topics.length === 0
     ? null

@@ -4,7 +4,7 @@ import { rangesOf } from '../incident/observe-partitions.js'
 import { byEpoch, distinctOffsets } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
 import { mergeRanges, withoutRanges } from '../planning/ranges.js'
-import { lastResortRanges } from './check-start.js'
+import { copyOffers } from './copy-offers.js'
 import { mayHold } from './finding.js'
 import { findingsOf } from './findings.js'
 import { MOST_SAVES } from './findings-led.js'
@@ -92,18 +92,26 @@ function takenAway(
 export function saveFromDisk(world: World): Draft | null {
   for (const { id, disks } of world.hosts.values()) {
     if (disks.mounts.length === 0) continue
-    const wanted = wantedFrom(world, ({ broker, source }) => broker === id && source === 'disk', 'doubtful')
+    const toCopy = new Set(copyOffers(world).map(({ source }) => source))
+    const wanted = wantedFrom(
+      world,
+      (copy) => copy.broker === id && copy.source === 'disk' && !toCopy.has(copy),
+      'doubtful',
+    )
     if (wanted.length > 0) return saveDraft(wanted, { broker: id, mounts: disks.mounts }, [])
   }
   return null
 }
 
-/** All that a mounted disk holds of these partitions: no order of steps lets it lead them. */
-export function saveWholeLogs({ hosts }: World, broker: number, cases: readonly Case[]): Draft {
-  const wanted = cases.map((partition): Wanted => {
-    const ranges = lastResortRanges(partition, broker)
-    return { partition, replicas: [{ broker, ranges }], diverged: ranges }
-  })
+/** Saves these offsets from a broker's mounted disk. */
+export function saveFromMounts(
+  { hosts }: World,
+  broker: number,
+  parts: readonly { readonly partition: Case; readonly ranges: readonly LostRange[] }[],
+): Draft {
+  const wanted = parts.map(
+    ({ partition, ranges }): Wanted => ({ partition, replicas: [{ broker, ranges }], diverged: ranges }),
+  )
   return saveDraft(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
 }
 

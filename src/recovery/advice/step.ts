@@ -1,3 +1,4 @@
+import type { ReplicaLog } from '../../cluster/replica-log.js'
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import type { Progress, StepSummary } from '../incident/record.js'
 import type { DiskState } from '../missing-brokers/declarations.js'
@@ -11,6 +12,8 @@ export const STEP_CODES = [
   'repairDisk',
   'recreateEmpty',
   'fewerReplicas',
+  'stopForCopy',
+
   'wiped',
 ] as const
 export type StepCode = (typeof STEP_CODES)[number]
@@ -35,12 +38,31 @@ export interface ChangedDisk {
 
 /**
  * down: what became of a broker that is down. directory: of a failed directory. returned: whether a running broker
- * came back with its original data. mount: where this machine can read the disk.
+ * came back with its original data.
  */
-export type Question = 'down' | 'directory' | 'returned' | 'mount'
+export type StateQuestion = 'down' | 'directory' | 'returned'
 
-/** mayLead: Kafka may elect its shorter log. leads: it serves a log that was emptied. repair: a directory has failed. */
-export type StopCause = 'mayLead' | 'leads' | 'repair'
+/** mount: where this machine can read the broker's disk. copy: where it can write a surviving broker's directories. */
+export type Question = StateQuestion | 'mount' | 'copy'
+
+/** The brokers with readable disks, and those that could take their logs, the most useful one first. */
+export interface CopyChoice {
+  readonly sources: readonly number[]
+  readonly targets: readonly { readonly broker: number; readonly partitions: readonly TopicPartition[] }[]
+}
+
+/** A log on a readable disk, and the surviving replica's log that it replaces. */
+export interface CopiedLog extends TopicPartition {
+  readonly topicId: string | null
+  readonly source: ReplicaLog
+  readonly displaced: ReplicaLog
+}
+
+/**
+ * mayLead: Kafka may elect its shorter log. leads: it serves a log that was emptied. repair: a directory has failed.
+ * copy: it takes the logs of a readable disk.
+ */
+export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy'
 
 /** What a step does. Front ends show it and perform it, and decide nothing. */
 export type Action =
@@ -48,7 +70,14 @@ export type Action =
   | { readonly kind: 'restoreAssignments' | 'acknowledgeWiped' }
   | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
   | { readonly kind: 'restoreUnclean'; readonly settings: Progress['settings'] }
-  | { readonly kind: 'declare'; readonly broker: number; readonly question: Question; readonly logDir: string | null }
+  | {
+      readonly kind: 'declare'
+      readonly broker: number
+      readonly question: Question
+      readonly logDir: string | null
+      /** Present for the question `copy`. */
+      readonly copy?: CopyChoice
+    }
   | {
       readonly kind: 'stop'
       readonly broker: number
@@ -81,6 +110,18 @@ export type Action =
       readonly failingBrokers: readonly number[]
     }
   | { readonly kind: 'giveUp'; readonly broker: number }
+  | {
+      readonly kind: 'copy'
+      /** The stopped broker whose logs are replaced, and its directories on this machine. */
+      readonly broker: number
+      readonly dirs: readonly string[]
+      readonly from: { readonly broker: number; readonly mounts: readonly string[] }
+      readonly logs: readonly CopiedLog[]
+      /** The folder of an interrupted run, which this one finishes. Null: there was none. */
+      readonly folder: string | null
+      /** Offsets that it gains. */
+      readonly offsets: number
+    }
   | {
       readonly kind: 'elect'
       /** `leader` null: it is chosen once an earlier step has made the logs readable. */
@@ -119,7 +160,16 @@ export interface Advice {
 
 /** Identifies a step that is given at most once in a path, or that the operator has skipped. */
 export function stepKey(action: Action): string {
+  if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
+  if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
   if (action.kind === 'wait') return `wait-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
 }
+
+/** Whether the step belongs to a copy. All of these are optional, and skipping one declines the copy. */
+export function isPartOfCopy(action: Action): boolean {
+  return COPY_KEYS.includes(stepKey(action))
+}
+
+export const COPY_KEYS: readonly string[] = ['copyTarget', 'stopForCopy', 'copy']

@@ -2,7 +2,7 @@ import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../text/wording.js'
 import type { DiskState } from '../missing-brokers/declarations.js'
 import type { Blocker } from './check-start.js'
-import type { Action, ChangedDisk, Draft, Question, Step, StepCode } from './step.js'
+import type { Action, ChangedDisk, Draft, StateQuestion, Step, StepCode } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
@@ -67,6 +67,11 @@ export function stepWords({ action, partitions }: Draft): Words {
         title: `Give up what only the disk of broker ${action.broker} holds${partitions.length === 0 ? '' : ` of ${names}`}.`,
         reason: 'The disk cannot be read from here, and the broker deletes these records when it starts.',
       }
+    case 'copy':
+      return {
+        title: `Copy ${names} from the disk of broker ${action.from.broker} to broker ${action.broker}.`,
+        reason: `Broker ${action.broker} gains ${counted(action.offsets, 'offset')}, with their original numbers, order and transactions.`,
+      }
     case 'elect': {
       const [only, ...others] = new Set(action.leaders.map(({ leader }) => leader))
       const leader = only == null || others.length > 0 ? 'the best replica' : `broker ${only}`
@@ -99,7 +104,10 @@ function sentence(text: string): string {
   return `${capitalized(text).replace(/\.$/, '')}.`
 }
 
-function declareWords({ broker, question, logDir }: ActionOf<'declare'>, partitions: readonly TopicPartition[]): Words {
+function declareWords(
+  { broker, question, logDir, copy }: ActionOf<'declare'>,
+  partitions: readonly TopicPartition[],
+): Words {
   const names = partitionsText(partitions)
   const decides =
     partitions.length === 0
@@ -118,6 +126,11 @@ function declareWords({ broker, question, logDir }: ActionOf<'declare'>, partiti
             ? 'The cluster contradicts the last declaration.'
             : `Its logs of ${names} have no record from before the outage, as after a disk was replaced.`,
       }
+    case 'copy':
+      return {
+        title: `Name the log directories of broker ${broker}, to keep the original offsets.`,
+        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}; copied to a surviving replica, they need not be produced again.`,
+      }
     case 'mount':
       return {
         title: `Declare where this machine can read the disk of broker ${broker}.`,
@@ -131,6 +144,12 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
     return {
       title: `Stop broker ${broker} for the repair of its disk.`,
       reason: 'Kafka uses a failed directory again only after a restart.',
+    }
+  }
+  if (cause === 'copy') {
+    return {
+      title: `Stop broker ${broker} for the copy.`,
+      reason: `Its logs of ${names} can be replaced only while it is stopped.`,
     }
   }
   const others = brokerList(endangered.brokers)
@@ -206,7 +225,7 @@ function waitWords({ until, broker }: ActionOf<'wait'>, names: string): Words {
     case 'caughtUp':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
-        reason: 'Until then, the restart for the repair takes these partitions offline.',
+        reason: 'Until then, the restart takes these partitions offline.',
       }
     case 'minIsr':
       return {
@@ -231,11 +250,12 @@ export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
   repairDisk: 'You do the work on the disk yourself, after the stop and before the start.',
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
   fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
+  stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
   wiped: 'The wiped records are reported no more.',
 }
 
 /** The answers to each question, and what they mean there. */
-export const ANSWERS: Readonly<Record<Exclude<Question, 'mount'>, Partial<Record<DiskState, string>>>> = {
+export const ANSWERS: Readonly<Record<StateQuestion, Partial<Record<DiskState, string>>>> = {
   down: {
     intact: 'it can start with its original data',
     emptied: 'it can start, and the data is lost',

@@ -4,7 +4,7 @@ import { type BrokerState, isCountedOn, type PartitionState, partitionName } fro
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { type BrokerDisks, disksIn, type Fate } from '../incident/disks.js'
-import type { Incident, Progress, WatchedPartition } from '../incident/record.js'
+import type { CopyTarget, Incident, Progress, WatchedPartition } from '../incident/record.js'
 import type { ClusterView } from '../incident/view.js'
 import { type Declared, declaredBrokers } from '../missing-brokers/declarations.js'
 import { hasOlderThan } from '../missing-brokers/held-logs.js'
@@ -27,6 +27,8 @@ export interface Copy {
   readonly log: ReplicaLog | null
   /** The records that it was last seen with, if it may still hold them. */
   readonly held: ReplicaLog | null
+  /** `held` was read from its disk, and met no damage. */
+  readonly isExact: boolean
   /** Where its records can be read now. Null: nowhere. */
   readonly source: 'broker' | 'disk' | null
   /** Its log began again from nothing, or may have. */
@@ -73,6 +75,8 @@ export interface World {
   /** Keys of steps that need not be given again: the forecast has done them, or the operator has skipped them. */
   readonly settled: ReadonlySet<string>
   readonly settings: Progress['settings']
+  readonly copies: readonly CopyTarget[]
+
   /** Offsets that the forecast has saved and expects to be cut. */
   readonly expectedCut: number
   readonly isForecast: boolean
@@ -135,6 +139,8 @@ export function* describing(
     cases,
     settled,
     settings: progress.settings,
+    copies: progress.copies ?? NONE,
+
     expectedCut: 0,
     isForecast: false,
   }
@@ -206,6 +212,7 @@ function copyOf(
     fate,
     log,
     held,
+    isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
     source: reported !== null ? 'broker' : isOnDisk ? 'disk' : null,
     isRefilled,
     isSuspect: isRefilled || seen?.hasShrunk === true,

@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { type Declaration, type DiskState, isPending } from '../missing-brokers/declarations.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
+import { dirsOfTarget } from './copies.js'
 import type { Incident, SeenLog } from './record.js'
 
 /**
@@ -56,7 +57,9 @@ function disksOf(
       .map(({ path, partitions }) => [path, new Set(partitions)]),
   )
   const handled = progress.disks.find((disk) => disk.broker === broker)
-  const mounts = [...new Set(pending.flatMap((fact) => fact.mounts))]
+  // The directories that a copy writes are the disk itself. A mount may be an image of it.
+  const written = whole?.disks === 'intact' ? dirsOfTarget(progress, broker) : null
+  const mounts = written ?? [...new Set(pending.flatMap((fact) => fact.mounts))]
   // A mistyped path must not make the directory that was meant count as intact.
   const isSpelledAsSeen = [...changed.keys()].every(
     (path) =>

@@ -2,7 +2,7 @@ import type { ReplicaLog } from '../../cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../cluster/snapshot.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
 import type { LostRange } from '../planning/plan.js'
-import type { HandledDisk, Progress, StepResult, StepSummary } from './record.js'
+import type { CopyTarget, HandledDisk, Progress, StepResult, StepSummary } from './record.js'
 import type { ClusterView } from './view.js'
 
 export interface PartitionRanges extends TopicPartition {
@@ -47,6 +47,15 @@ export type IncidentEvent = { readonly at: Date } & (
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   | { readonly type: 'diskGivenUp'; readonly broker: number }
+  | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
+  /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */
+  | {
+      readonly type: 'logsReplaced'
+      readonly broker: number
+      readonly folder: string
+      readonly partitions: readonly TopicPartition[]
+    }
+  | { readonly type: 'copyTried'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   /** Recorded before the setting is changed. */
   | { readonly type: 'settingsChanged'; readonly settings: Progress['settings'] }
   | { readonly type: 'settingsRestored'; readonly topics: readonly string[] }

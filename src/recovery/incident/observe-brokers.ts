@@ -8,6 +8,7 @@ import {
 
 import type { AlarmCode } from '../missing-brokers/alarm.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
+import { afterTargetsStarted } from './copies.js'
 import { type FailedDir, type Incident, isSameDir, type Progress, type TimelineEntry } from './record.js'
 import { unreadBrokersOf } from './unread-brokers.js'
 import type { ClusterView } from './view.js'
@@ -48,6 +49,9 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
       lastLed,
     })
   }
+  const started = (remembered.declarations ?? [])
+    .filter(({ broker, phase }) => phase === 'down' && states.get(broker) === 'up')
+    .map(({ broker }) => broker)
   const isUnavailable = (broker: number): boolean => states.get(broker) !== 'up' || isFailed(broker, null)
   const disks = progress.disks.filter(({ broker }) => isUnavailable(broker))
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
@@ -67,7 +71,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
   return {
     remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
     progress: {
-      ...progress,
+      ...afterTargetsStarted(progress, new Set([...started, ...ranUnseen])),
       brokers: view.isLive ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,

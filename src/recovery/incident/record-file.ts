@@ -6,6 +6,7 @@ import { brokerLists, orNone } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import type { Stored } from '../files/node-cluster-store.js'
 import {
+  type CopyTarget,
   type FailedDir,
   type HandledDisk,
   type Progress,
@@ -119,6 +120,14 @@ const disk = z.object({
   brokerEpoch: z.int().exactOptional(),
 } satisfies Fields<HandledDisk>)
 
+const copy = z.object({
+  broker: z.int(),
+  dirs: z.array(z.string()),
+  partitions: z.array(z.string()),
+  folder: z.string().exactOptional(),
+  phase: z.enum(['named', 'tried', 'past']),
+} satisfies Fields<CopyTarget>)
+
 const progressFields = {
   id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
@@ -130,6 +139,7 @@ const progressFields = {
   unreadBrokers: ids,
   truncatedBrokers: ids.exactOptional(),
   ranAfter: z.array(z.object({ broker: z.int(), at: date })).exactOptional(),
+  copies: z.array(copy).exactOptional(),
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,

@@ -34,6 +34,8 @@ export interface Progress {
   readonly truncatedBrokers?: readonly number[]
   /** Brokers that have run again in this incident: an inspection that was made up to `at` is outdated. */
   readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
+  /** The surviving brokers that were named to take logs from a readable disk. Absent: none. */
+  readonly copies?: readonly CopyTarget[]
   /** Brokers that the controller counts on and that do not report their logs. */
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
@@ -90,6 +92,19 @@ export interface HandledDisk {
   readonly inspectedAt?: Date
   /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
   readonly brokerEpoch?: number
+}
+
+/** A broker whose logs are replaced by those of a readable disk. */
+export interface CopyTarget {
+  readonly broker: number
+  /** Its log directories, as this machine writes them. */
+  readonly dirs: readonly string[]
+  /** partitionName of the logs. */
+  readonly partitions: readonly string[]
+  /** The journal and the displaced logs of a run that has begun. Absent: none has. */
+  readonly folder?: string
+  /** named: they are still to be copied. tried: they were, or were refused. past: the broker has started since. */
+  readonly phase: 'named' | 'tried' | 'past'
 }
 
 /** A replica's log as it was last read. */

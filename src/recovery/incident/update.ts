@@ -3,6 +3,7 @@ import { runAtOnce } from '../../lib/slices.js'
 import { type Declaration, isPending } from '../missing-brokers/declarations.js'
 import { mergeRanges } from '../planning/ranges.js'
 import { changed } from './change-watched.js'
+import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
 import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
 import type { IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
@@ -82,6 +83,12 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
         },
         progress: { ...progress, disks: withDisk(progress, event.broker, (disk) => ({ ...disk, isGivenUp: true })) },
       }
+    case 'copyNamed':
+      return { remembered, progress: withCopyNamed(progress, event.target) }
+    case 'logsReplaced':
+      return { remembered, progress: withLogsReplaced(progress, event) }
+    case 'copyTried':
+      return withProgress({ copies: copiesAfterTry(progress.copies ?? [], event.broker, event.partitions) })
     case 'settingsChanged': {
       // A run that was killed after its write has noted the original value.
       const fresh = event.settings.filter(({ topic }) => !progress.settings.some((noted) => noted.topic === topic))
@@ -168,7 +175,10 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
     })
   const seenEmpty = remembered.seenEmpty.filter(({ broker }) => !isOldDiskBack || !brokers.has(broker))
   const kept = (remembered.declarations ?? []).filter((old) => !isReplaced(old))
-  return { remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] }, progress }
+  return {
+    remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
+    progress: withoutNamedCopy(progress, brokers),
+  }
 }
 
 function summaryOf({ id, kind, title, reason, broker, partitions }: StepSummary): StepSummary {

@@ -85,6 +85,8 @@ const broker = z.strictObject({
    * running broker that is `emptied` as started with new directories, in place of those that hold an empty log.
    */
   disks: z.enum(['intact', 'emptied', 'readable', 'gone']).optional(),
+  /** The operator of `demo` can write its directories, and so accepts a copy to it. The simulator ignores it. */
+  takesCopy: z.boolean().optional(),
 })
 
 const brokerOnly = z.union([id, z.strictObject({ broker: id })])

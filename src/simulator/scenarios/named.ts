@@ -2,6 +2,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import type { Scenario } from '../scenario/scenario-schema.js'
 import { checkScenario } from '../scenario.js'
 import { failingDirectory } from './failing-directory.js'
+import { keepOffsets } from './keep-offsets.js'
 import {
   designated,
   emptiedLeader,
@@ -20,6 +21,7 @@ const NAMED: readonly NamedScenario[] = [
   nightShift,
   longestIsNotBest,
   saveFirst,
+  keepOffsets,
   waitForTheReturn,
   emptiedLeader,
   failingDirectory,

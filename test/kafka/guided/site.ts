@@ -12,6 +12,9 @@ export interface Answer {
 
 /** The brokers' hosts: what has happened to their disks, and what an operator can do there. */
 export class Site {
+  /** Whether the operator lets a readable disk be copied to a surviving broker. */
+  acceptsCopy = false
+
   readonly #dead = new Map<number, 'gone' | 'readable'>()
   readonly #emptied = new Set<string>()
   /** Failed directories, and whether their data survives the repair. */
@@ -43,7 +46,9 @@ export class Site {
 
   answer(id: number, question: string, logDir: string | null): Answer {
     const { logDirs } = this.kafka.broker(id)
+    if (question === 'copy') return { disks: 'intact', logDirs: this.acceptsCopy ? logDirs : [] }
     const fate = this.#dead.get(id)
+
     if (fate !== undefined) return { disks: fate, logDirs: fate === 'readable' ? logDirs : [] }
     if (logDir !== null) return { disks: this.#failed.get(logDir) ?? 'intact', logDirs: [logDir] }
     const emptied = logDirs.filter((path) => this.#emptied.has(path) || this.#failed.get(path) === 'emptied')

@@ -1,13 +1,7 @@
-import {
-  type Answerer,
-  askStatement,
-  declarationText,
-  declare,
-  mountAdvice,
-  typedPaths,
-  typedState,
-} from '../../../guide/declare.js'
+import { declare } from '../../../guide/declare.js'
+import { copyAdvice } from '../../../guide/name-copy-target.js'
 import type { Guide } from '../../../guide/read-guide.js'
+import { type Answerer, askStatement, mountAdvice, typedPaths, typedState } from '../../../guide/statement.js'
 import type { Action, Step } from '../../../recovery/advice/step.js'
 import { ANSWERS } from '../../../recovery/advice/text.js'
 import type { ConsoleControl } from '../../app/screen.js'
@@ -30,11 +24,11 @@ export async function declareStep(
   const demo: Answerer | null = truth
     ? { ...truth, mounts: (disks) => preparing(control, services, mounting, () => truth.mounts(disks)) }
     : null
-  const statement = await askStatement(action, guide, dialogs(control, step, demo))
+  const statement = await askStatement(action, guide, dialogs(control, step, guide, demo))
   if (statement === null) return
   await runStep(control, services, step, async () => {
-    await declare(await services.steps.readNow(), statement, services.guidePorts)
-    return { isDone: true, text: `Recorded: ${declarationText(statement)}.` }
+    const { text } = await declare(await services.steps.readNow(), statement, services.guidePorts)
+    return { isDone: true, text }
   })
 }
 
@@ -43,10 +37,11 @@ const HOW_TO_CHECK =
 const IN_DEMO = 'The demo has filled in the true answer. It also mounts any disk that can be read.'
 
 /** `demo`: its answer stands in the line. On a real cluster nothing does, so that Enter alone declares no state. */
-function dialogs(control: Control, { title, reason, broker }: Step, demo: Answerer | null): Answerer {
+function dialogs(control: Control, step: Step, guide: Guide, demo: Answerer | null): Answerer {
+  const { title, reason, broker } = step
   const heading: Sentence[] = [{ sentence: title, token: 'title' }, { sentence: reason }]
-  const paths = async (label: string, hint: string): Promise<string[] | null> => {
-    const answer = await control.ask({ label, body: [...heading, { sentence: hint, token: 'muted' }] })
+  const paths = async (label: string, hint: string, initial = ''): Promise<string[] | null> => {
+    const answer = await control.ask({ label, initial, body: [...heading, { sentence: hint, token: 'muted' }] })
     return answer === null ? null : typedPaths(answer)
   }
   return {
@@ -72,6 +67,12 @@ function dialogs(control: Control, { title, reason, broker }: Step, demo: Answer
       paths(
         `Paths of the log directories of broker ${broker} on this machine, with commas (empty: none):`,
         mountAdvice(broker, disks),
+      ),
+    copyDirs: async () =>
+      paths(
+        `Paths of the log directories of broker ${broker} on this machine, with commas (empty: no copy):`,
+        copyAdvice(step, guide),
+        (await demo?.copyDirs())?.join(','),
       ),
     emptiedDirs: () =>
       paths(

@@ -1,5 +1,5 @@
 import {
-  giveUpDisk,
+  isLocal,
   performStep,
   phraseOf,
   skipCost,
@@ -212,12 +212,13 @@ async function perform(
   { stop, show }: RunningStep,
 ): Promise<StepResult> {
   const { cluster, live, journals, guidePorts, readOnly, requestTimeoutMs, stepTools } = services
-  if (!('situation' in guide)) return withoutBrokers(services, { step, guide })
+  const isLive = 'situation' in guide
+  if (!isLive && !isLocal(step)) return { isDone: false, text: 'No broker answers, and nothing was sent.' }
   if (writesToCluster(step)) control.update((data) => ({ ...data, stepsSent: data.stepsSent + 1 }))
   const leadersAreOurs = step.kind === 'elect' || step.kind === 'recreate' ? live.electing(step.partitions) : null
   try {
     return await performStep(guide, step, {
-      cluster,
+      cluster: isLive ? cluster : null,
       journals,
       memory: guidePorts.memory,
       progress: guidePorts.progress,
@@ -235,10 +236,4 @@ async function perform(
     // The leaders that the next reading shows are the work of this step, and did not come back by themselves.
     if (leadersAreOurs !== null) live.readNow().then(leadersAreOurs, leadersAreOurs)
   }
-}
-
-/** Giving a disk up changes the record alone, and may be what lets the first broker start. */
-async function withoutBrokers({ guidePorts }: ConsoleServices, { step, guide }: Advised): Promise<StepResult> {
-  if (step.kind === 'giveUp') return giveUpDisk(guide, step, guidePorts)
-  return { isDone: false, text: 'No broker answers, and nothing was sent.' }
 }

@@ -1,0 +1,57 @@
+import { resolve } from 'node:path'
+import { problemsOf, undoRecorded } from '../../guide/perform-copy.js'
+import { nodeProgressStore } from '../../recovery/incident/store.js'
+import { checkUndo } from '../../salvage/copy/undo-copy.js'
+import { counted, shareText } from '../../text/wording.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
+import { confirm } from '../process/confirm.js'
+import type { CommandHandler } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { seenEmptyIn, seenFolder } from '../tasks/journals.js'
+import { startProgress } from '../tasks/progress.js'
+import { namesText } from '../text/grouping.js'
+
+export interface UndoCopyOptions extends JsonOption, AllOption {
+  readonly yes?: boolean
+}
+
+export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, options, [path = '']) => {
+  const { output, interruption } = context
+  const folder = resolve(path)
+  const check = await interruption.whileReading(checkUndo(folder))
+  const { clusterId, target } = check
+  const possible = check.partitions.filter(({ refusal }) => refusal === null)
+  const [refused] = check.partitions.flatMap(({ refusal }) => refusal ?? [])
+  if (possible.length === 0) {
+    throw new CliError(EXIT.refused, `${refused ?? `${folder}: the copy has replaced no log`}; nothing was changed`)
+  }
+  output.note(`Puts back the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
+  output.note(`  ${namesText(possible, options.all === true)}`)
+  if (refused !== undefined)
+    output.note(`It leaves ${counted(check.partitions.length - possible.length, 'log')}: ${refused}`)
+  await confirm(context, `undo ${possible.length} broker ${target.broker}`, options.yes === true)
+
+  const progress = startProgress(output)
+  interruption.deferTo(() => progress.note('Stopping cleanly, please wait.'))
+  const stores = { memory: seenEmptyIn([]), progress: nodeProgressStore(seenFolder()) }
+  const result = await undoRecorded(
+    stores,
+    folder,
+    { ...check, partitions: possible },
+    {
+      stop: interruption.signal,
+      onProgress: (done, total) => progress.count('undo, bytes', done, total),
+    },
+  ).finally(() => progress.stop())
+
+  const restored = result.partitions.filter(({ outcome }) => outcome === 'restored').length
+  for (const line of problemsOf(result)) output.note(line)
+  if (output.json) output.document({ clusterId, broker: target.broker, partitions: result.partitions })
+  else {
+    output.text([
+      `Restored ${shareText(restored, result.partitions.length, 'log')} on broker ${target.broker}.`,
+      'Keep it stopped, and run kafka-recovery recover with the connection options of this cluster.',
+    ])
+  }
+  return restored === result.partitions.length ? EXIT.done : EXIT.failed
+}

@@ -1,0 +1,71 @@
+import { resolve } from 'node:path'
+import { partitionName } from '../cluster/snapshot.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import type { CopyChoice, Step } from '../recovery/advice/step.js'
+import { brokerList } from '../text/wording.js'
+import { record } from './incident-stores.js'
+import type { Guide } from './read-guide.js'
+import type { DeclarePorts, Statement } from './statement.js'
+
+/** The ready question about a copy, if the statement answers it. */
+export function copyQuestionFor(
+  { steps }: Guide,
+  { broker, disks, isOldDiskBack }: Statement,
+): { readonly step: Step; readonly choice: CopyChoice } | null {
+  const [step] = steps
+  const choice = step?.action.kind === 'declare' ? step.action.copy : undefined
+  if (step === undefined || choice === undefined || disks !== 'intact' || isOldDiskBack) return null
+  return choice.targets.some((target) => target.broker === broker) ? { step, choice } : null
+}
+
+/**
+ * Records where this machine writes a surviving broker's log directories. No path declines the copy. The directories
+ * say whose they are, so any broker that the question offers can be named.
+ * @returns the sentence of the timeline
+ * @throws InputFileError for a wrong path
+ */
+export async function nameCopyTarget(
+  { view: { snapshot } }: Guide,
+  { step, choice }: { readonly step: Step; readonly choice: CopyChoice },
+  paths: readonly string[],
+  ports: DeclarePorts,
+): Promise<string> {
+  const { clusterId, readAt: at } = snapshot
+  let target: CopyChoice['targets'][number] | undefined
+  for (const path of paths) {
+    const owner = await ports.identify(path, { mayRun: true })
+    const candidates = target === undefined ? choice.targets : [target]
+    target = candidates.find(({ broker }) => broker === owner.broker && (owner.clusterId ?? clusterId) === clusterId)
+    if (target !== undefined) continue
+    const wanted = brokerList(candidates.map(({ broker }) => broker).sort((a, b) => a - b))
+    throw new InputFileError(
+      `${path}: belongs to broker ${owner.broker} of cluster ${owner.clusterId ?? clusterId}; name the log directories of one surviving replica (${wanted})`,
+    )
+  }
+  if (target === undefined) {
+    const text = 'Declined the copy: records that only the disk holds are saved and produced again.'
+    await record(ports, clusterId, { type: 'step', step, result: 'skipped', text, at })
+    return text
+  }
+  const { broker, partitions } = target
+  const dirs = [...new Set(paths.map((path) => resolve(path)))]
+  const text = `Broker ${broker} takes the copy, in ${dirs.join(', ')}.`
+  await record(
+    ports,
+    clusterId,
+    { type: 'copyNamed', target: { broker, dirs, partitions: partitions.map(partitionName) }, at },
+    { type: 'step', step, result: 'done', text, at },
+  )
+  return text
+}
+
+/** What the copy needs, and where the broker keeps its logs. */
+export function copyAdvice({ action }: Step, { view: { snapshot } }: Pick<Guide, 'view'>): string {
+  const [first, ...others] = action.kind === 'declare' ? (action.copy?.targets ?? []) : []
+  if (first === undefined) return ''
+  const host = snapshot.brokers.find(({ id }) => id === first.broker)?.host
+  const paths = (snapshot.logDirs ?? []).filter(({ broker }) => broker === first.broker).map(({ path }) => path)
+  const where = paths.length === 0 ? '' : ` On ${host ?? 'its host'} they are ${paths.join(', ')}.`
+  const alike = others.length === 0 ? '' : ` Those of ${brokerList(others.map(({ broker }) => broker))} do, too.`
+  return `This machine must be able to write them, and a later step stops that broker for the copy.${where}${alike}`
+}

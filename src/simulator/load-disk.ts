@@ -1,0 +1,39 @@
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { batchesIn } from '../records/read-batches.js'
+import type { SimulatedCluster } from './model/cluster.js'
+import type { EpochEntry } from './model/replica-log.js'
+
+/**
+ * Gives a stopped broker the logs that a folder of writeDisk holds now, as a broker loads them when it starts.
+ * @throws the system's error
+ */
+export async function loadDisk(cluster: SimulatedCluster, id: number, logDir: string, from: string): Promise<void> {
+  const offsetsIn = async (kind: string): Promise<ReadonlyMap<string, number>> => {
+    const entries = await entriesOf(join(from, `${kind}-offset-checkpoint`))
+    return new Map(entries.map(([topic, index, offset]) => [`${topic}-${index}`, Number(offset)]))
+  }
+  const [starts, highWatermarks] = [await offsetsIn('log-start'), await offsetsIn('replication')]
+  for (const partition of cluster.partitionsOn(id)) {
+    const log = partition.log(id)
+    if (log?.logDir !== logDir) continue
+    const name = `${partition.topic.name}-${partition.index}`
+    const folder = join(from, name)
+    const [segment = ''] = (await readdir(folder)).filter((file) => file.endsWith('.log'))
+    const bytes = await readFile(join(folder, segment))
+    const baseOffset = Number.parseInt(segment, 10)
+    const logEndOffset = ([...batchesIn(bytes)].at(-1)?.lastOffset ?? baseOffset - 1) + 1
+    const entries = await entriesOf(join(folder, 'leader-epoch-checkpoint'))
+    const epochs = entries.map(([epoch, offset]): EpochEntry => [Number(epoch), Number(offset)])
+    if (logEndOffset === log.logEndOffset && epochs.join() === log.epochs.join()) continue
+    const logStartOffset = Math.max(baseOffset, starts.get(name) ?? 0)
+    const highWatermark = Math.min(logEndOffset, highWatermarks.get(name) ?? 0)
+    partition.setLog(id, { logDir, logStartOffset, logEndOffset, highWatermark, epochs, sizeBytes: bytes.length })
+  }
+}
+
+/** A checkpoint's lines after its version and count, as words. */
+async function entriesOf(path: string): Promise<string[][]> {
+  const lines = (await readFile(path, 'utf8')).trim().split('\n')
+  return lines.slice(2).map((line) => line.split(' '))
+}
