@@ -25,7 +25,7 @@ export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, 
   if (possible.length === 0) {
     throw new CliError(EXIT.refused, `${refused ?? `${folder}: the copy has replaced no log`}; nothing was changed`)
   }
-  output.note(`Puts back the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
+  output.note(`Restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
   output.note(`  ${namesText(possible, options.all === true)}`)
   if (refused !== undefined)
     output.note(`It leaves ${counted(check.partitions.length - possible.length, 'log')}: ${refused}`)

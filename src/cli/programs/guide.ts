@@ -77,7 +77,7 @@ export function guideCommands(program: Command, run: Run): void {
   )
   run(
     withAll(withJson(program.command('undo-copy')))
-      .description('put back the logs that a copy step displaced on a stopped broker')
+      .description('restore the logs that a copy step displaced on a stopped broker')
       .addArgument(new Argument('<folder>', 'the folder that the copy step named'))
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/undo-copy.js')).undoCopyCommand,
