@@ -18,6 +18,8 @@ function advising(world: World, steps: () => RobotStep[], run: Program['run']): 
     steps: async () => steps(),
     run,
     declare: async () => {},
+    inspect: async () => {},
+
     wait: async () => {},
     loseState() {},
     saved: async () => [],

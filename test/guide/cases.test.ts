@@ -82,6 +82,30 @@ const CASES: Record<string, Case> = {
     steps:
       'declare disableUnclean save stop declare declare start start elect declare giveUp start produce restoreUnclean',
   },
+  'the controllers show that it was emptied, and that unclean election is off': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, replace(1), start(1), write(4)],
+    operator: { readsControllers: true },
+    steps: 'save stop declare declare start start elect declare giveUp start produce',
+  },
+  'the controllers give the start order while every broker is down': {
+    partitions: [[1, 2, 3]],
+    history: LAGGING,
+    operator: { readsControllers: true },
+    steps: 'declare declare declare start save start start',
+  },
+  'an inspected disk is asked for only if it holds more': {
+    partitions: [[1, 2, 3]],
+    history: [...LAGGING, start(2), start(3), fate(1, 'readable')],
+    operator: { inspects: true },
+    steps: 'save declare declare inspect declare elect save produce',
+  },
+  'an inspected disk that holds nothing of its own is neither mounted nor given up': {
+    partitions: [[1, 2, 3]],
+    history: [write(10), stop(3), stop(2), kill(1), start(2), start(3), fate(1, 'readable')],
+    operator: { inspects: true },
+    steps: 'save declare elect',
+  },
   'a broker with one emptied directory keeps the lead of what its other one holds': {
     partitions: [
       [1, 2],
@@ -168,6 +192,19 @@ describe('the steps of a recovery', () => {
   test.each(Object.entries(CASES))('%s', async (_, recovery) => {
     const { steps, failures, story } = await runRobot(incidentOfCase(recovery), modelProgram)
     expect({ steps: steps.join(' '), failures }, story).toEqual({ steps: recovery.steps, failures: [] })
+  })
+
+  test.each([
+    ['without the controllers, a wrong "intact" starts it as leader', false, ['start-2', 'start-1']],
+    ['the controllers overrule a wrong "intact"', true, ['start-2', 'elect', 'start-1']],
+  ])('a last leader returned emptied and stopped before the record began: %s', async (_, readsControllers, order) => {
+    const history = [...LAGGING, replace(1), start(1), stop(1), start(3)]
+    const world = await played(incidentOfCase({ partitions: [[1, 2]], history, steps: '' }))
+    const program = await modelProgram(world, async () => {}, readsControllers)
+    onTestFinished(program.close)
+    for (const broker of [1, 2]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
+    const steps = (await program.steps()).filter(({ kind }) => kind === 'start' || kind === 'elect')
+    expect(steps.map(({ id }) => id)).toEqual(order)
   })
 
   test('the restart of a fenced broker raises no question about its disks', async () => {

@@ -18,7 +18,7 @@ import type { Disk } from './world.js'
 const WRITES = ['ElectLeaders', 'AlterPartitionReassignments', 'IncrementalAlterConfigs', 'Produce']
 
 /** The real command line in this process, over TCP, with real state and salvage folders. The world needs a real clock. */
-export const cliProgram: OpenProgram = async (world, beforeRequest) => {
+export const cliProgram: OpenProgram = async (world, beforeRequest, readsControllers = false) => {
   const folder = mkdtempSync(join(tmpdir(), 'robot-'))
   let homes = 0
   const newHome = (): void => void vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, `home-${++homes}`))
@@ -31,7 +31,11 @@ export const cliProgram: OpenProgram = async (world, beforeRequest) => {
   })
 
   const command = async (...words: readonly string[]): Promise<string> => {
-    const connection = ['--bootstrap-server', served.servers.join(',')]
+    const connection = [
+      '--bootstrap-server',
+      served.servers.join(','),
+      ...(readsControllers ? ['--bootstrap-controller', served.controllers] : []),
+    ]
     const { exit, stdout, stderr } = await runInProcess(['kafka-recovery', ...words, ...connection]).catch(
       (error: Error) => ({ exit: -1, stdout: '', stderr: error.message }),
     )
@@ -75,6 +79,12 @@ export const cliProgram: OpenProgram = async (world, beforeRequest) => {
         disks,
         ...paths.flatMap((path) => ['--log-dir', path]),
       )
+    },
+    async inspect(broker, disks) {
+      const file = join(mkdtempSync(join(folder, 'inspection-')), `broker-${broker}.json`)
+      const paths = await Promise.all(disks.map(mount))
+      await runInProcess(['kafka-recovery', 'inspect', '--log-dir', ...paths, '--output', file])
+      await command('incident', 'import', file)
     },
     async run({ kind, broker, partitions, args, accept }, isKilled) {
       await updateMounts()

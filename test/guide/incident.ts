@@ -45,21 +45,35 @@ export const UNWRITTEN = 'unwritten'
 
 export const FATES: Readonly<Record<Fate, number>> = { intact: 6, emptied: 2, readable: 1, gone: 1 }
 
-export async function incidentOf(seed: number): Promise<Incident> {
+/** `given`: what the operator uses, instead of what the seed draws. */
+export async function incidentOf(seed: number, given: Partial<typeof PLAIN_OPERATOR> = {}): Promise<Incident> {
   const random = new Random(seed)
   const mode = random.weighted({ elr: 2, noElr: 1, zookeeper: 1 })
+  const habits = new Random(seed + 2 ** 30)
+  const [acceptsCopy, inspects] = [habits.chance(0.6), habits.chance(0.4)]
+  const operator = { acceptsCopy, inspects, readsControllers: habits.chance(0.5) && mode !== 'zookeeper', ...given }
   const scenario = clusterOf(random, seed, mode)
-  const { history, offlineRecords } = await new History(new World(scenario), random).draw()
+
+  const { history, offlineRecords } = await new History(new World(scenario), random, operator.readsControllers).draw()
   const mishaps = Array.from({ length: random.pick([0, 0, 1, 1, 2, 3])! }, () => ({
     kind: random.weighted({ brokerReturns: 2, brokerDies: 2, timer: 1, killedRun: 2, lostState: 2 }),
     afterSteps: random.between(1, 8),
     atRequest: random.chance(0.5) ? 0 : random.between(1, 4),
   }))
   const [mountsIntact, hasProducers, balancesLeaders] = [random.chance(0.5), random.chance(0.6), random.chance(0.5)]
-  const [acceptsCopy, inspects] = [random.chance(0.6), random.chance(0.4)]
-  const readsControllers = random.chance(0.5) && mode !== 'zookeeper'
-  const operator = { mountsIntact, acceptsCopy, inspects, readsControllers }
-  return { seed, mode, scenario, history, offlineRecords, ...operator, hasProducers, balancesLeaders, mishaps }
+
+  return {
+    seed,
+    mode,
+    scenario,
+    history,
+    offlineRecords,
+    ...operator,
+    mountsIntact,
+    hasProducers,
+    balancesLeaders,
+    mishaps,
+  }
 }
 
 /** The world of an incident at the moment when the recovery begins. */
@@ -115,6 +129,7 @@ class History {
   constructor(
     private readonly world: World,
     private readonly random: Random,
+    private readonly mayAllBeDown: boolean,
   ) {}
 
   async draw(): Promise<Pick<Incident, 'history' | 'offlineRecords'>> {
@@ -125,7 +140,7 @@ class History {
     const isOffline = () => world.partitions.some(({ registration }) => registration.current.leader < 0)
     if (random.chance(0.85)) while (!isOffline()) await this.#stop()
     if (world.disks.every((disk) => world.isLive(disk))) await this.#stop()
-    while (!world.brokers.some(({ isUp }) => isUp)) await this.#return()
+    while (!this.mayAllBeDown && !world.brokers.some(({ isUp }) => isUp)) await this.#return()
     await this.#sealFates()
     const offline = world.partitions.filter(({ registration }) => registration.current.leader < 0)
     return { history: this.#moves, offlineRecords: offline.flatMap((partition) => this.#lastLed.get(partition) ?? []) }

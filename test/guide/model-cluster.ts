@@ -29,15 +29,16 @@ const UNCLEAN_SETTING = 'unclean.leader.election.enable'
 
 /**
  * The simulator's model behind the Cluster port, without sockets. It reveals what the wire reveals and no more:
- * model-cluster.test.ts compares the two.
+  * model-cluster.test.ts compares the two. `hasControllers`: they answer while every broker is down.
+
  */
-export function modelCluster(world: World, beforeRequest: BeforeRequest): Cluster {
+export function modelCluster(world: World, beforeRequest: BeforeRequest, hasControllers = false): Cluster {
   const { cluster, controller } = world
   const up = () => world.brokers.filter(({ isUp }) => isUp).map(({ id }) => id)
   const find = ({ topic, partition }: TopicPartition) => cluster.partition(topic, partition)!
   const askAnyBroker = async (isMetadata = false): Promise<void> => {
     await beforeRequest(isMetadata)
-    if (up().length === 0) throw new NoBrokerReachableError([])
+    if (up().length === 0 && !hasControllers) throw new NoBrokerReachableError([])
   }
   const pending = (partitions: readonly TopicPartition[]) =>
     partitions.flatMap((one) => {

@@ -6,6 +6,7 @@ import type { Cluster } from '../../src/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../src/cluster/connections.js'
 import { declare } from '../../src/guide/declare.js'
 import { record } from '../../src/guide/incident-stores.js'
+import { joinInspection } from '../../src/guide/join-inspection.js'
 import { performStep } from '../../src/guide/perform.js'
 import type { Performer } from '../../src/guide/performing.js'
 import { type Guide, type GuidePorts, type LiveGuide, readGuide } from '../../src/guide/read-guide.js'
@@ -19,6 +20,8 @@ import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembere
 import { memoryStore } from '../memory-store.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { modelCluster } from './model-cluster.js'
+import { withModelControllers } from './model-controllers.js'
+import { inspectionOf } from './model-inspection.js'
 import { ModelSalvages, mountOf } from './model-salvages.js'
 import type { OpenProgram } from './program.js'
 import { Stuck } from './robot.js'
@@ -30,9 +33,11 @@ const TIMEOUT_MS = 200
  * The real guide on the simulator's model, with its stores and journals in memory. It performs each step itself, except
  * those that move records: model-salvages.ts does these.
  */
-export const modelProgram: OpenProgram = async (world, beforeRequest) => {
+export const modelProgram: OpenProgram = async (world, beforeRequest, readsControllers = false) => {
   const { clusterId } = world.cluster
-  const cluster = modelCluster(world, beforeRequest)
+  const brokers = modelCluster(world, beforeRequest, readsControllers)
+  const cluster = readsControllers ? withModelControllers(world, brokers) : brokers
+
   const salvages = new ModelSalvages(world)
   const clock: Clock = {
     monotonicMs: () => world.clock.now(),
@@ -87,6 +92,14 @@ export const modelProgram: OpenProgram = async (world, beforeRequest) => {
         return { broker: disk.broker, clusterId }
       }
       await declare(await read(), { broker, disks, logDirs, isOldDiskBack: false }, { ...ports, identify })
+    },
+    async inspect(broker, disks) {
+      const guide = await read()
+      world.clock.advance(1_000)
+      const joining = { ...ports, cluster, clock, requestTimeoutMs: TIMEOUT_MS }
+      // Without a broker or a controller, only the partitions of the record can be matched.
+      if (guide.view.isLive) await joinInspection(guide, inspectionOf(world, broker, disks), joining)
+      world.story.push(`  inspected [${disks.map(({ path }) => path)}]`)
     },
     async run({ id }, isKilled) {
       // As the command does, it reads again and does only a step that is still ready.

@@ -8,7 +8,7 @@ import { runRobot } from './robot.js'
 import { Survey, selectedSeeds } from './survey.js'
 
 const SEEDS = selectedSeeds(200)
-const incidents = await Promise.all(SEEDS.map(incidentOf))
+const incidents = await Promise.all(SEEDS.map((seed) => incidentOf(seed)))
 
 async function surveyOf(program: OpenProgram): Promise<Survey> {
   const survey = new Survey()

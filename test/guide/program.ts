@@ -22,6 +22,8 @@ export type Account = Pick<IncidentTotals, 'partitions' | 'unreadBrokers'>
 export interface Program {
   steps(): Promise<readonly RobotStep[]>
   declare(answer: Answer): Promise<void>
+  /** Runs `inspect` on the host of a down broker, and imports the file. */
+  inspect(broker: number, disks: readonly Disk[]): Promise<void>
   /** Runs a step that has `args`. @param isKilled the run ends after its write, and records nothing of it */
   run(step: RobotStep, isKilled: boolean): Promise<void>
   /** Lets enough time pass for replicas to catch up. */
@@ -37,4 +39,4 @@ export interface Program {
 /** A transport calls it before each request. @param isMetadata the answer shows which brokers are up and who leads */
 export type BeforeRequest = (isMetadata: boolean) => Promise<void>
 
-export type OpenProgram = (world: World, beforeRequest: BeforeRequest) => Promise<Program>
+export type OpenProgram = (world: World, beforeRequest: BeforeRequest, readsControllers?: boolean) => Promise<Program>

@@ -27,7 +27,7 @@ const RARE = {
 }
 
 test.each(sampleOf(Object.entries(RARE)))('the steps recover an incident in which %s', async (_, seed) => {
-  const { failures, story } = await runRobot({ ...(await incidentOf(seed)), ...PLAIN_OPERATOR }, modelProgram)
+  const { failures, story } = await runRobot(await incidentOf(seed, PLAIN_OPERATOR), modelProgram)
   expect(failures, story).toEqual([])
 })
 
@@ -38,8 +38,8 @@ test('the first ready step recovers each incident', { timeout: 90_000 + 500 * SE
 
 /** The real guide with one duty taken away. */
 function without(change: (program: Program) => Partial<Program>): OpenProgram {
-  return async (world, beforeRequest) => {
-    const program = await modelProgram(world, beforeRequest)
+  return async (...settings) => {
+    const program = await modelProgram(...settings)
     return { ...program, ...change(program) }
   }
 }

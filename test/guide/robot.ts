@@ -35,7 +35,7 @@ export async function runRobot(
   await played(incident, world)
   const oracle = new Oracle(world, incident, incident.offlineRecords)
   const mishaps = new Mishaps(world, incident, oracle)
-  const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata))
+  const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata), incident.readsControllers)
   const robot = new Robot(world, incident, program, oracle, mishaps)
   let verdict: Verdict
   try {
@@ -97,8 +97,9 @@ class Robot {
   }
 
   async #next(): Promise<RobotStep | undefined> {
-    // A colleague has only the cluster to go by, so some broker must answer.
-    if (this.world.brokers.some(({ isUp }) => isUp) && this.mishaps.take('lostState', this.done.length)) {
+    // A colleague has only the cluster to go by, so some broker or controller must answer.
+    const answers = this.incident.readsControllers || this.world.brokers.some(({ isUp }) => isUp)
+    if (answers && this.mishaps.take('lostState', this.done.length)) {
       this.program.loseState()
       this.oracle.noteLostState()
     }
@@ -117,7 +118,12 @@ class Robot {
       const mounted = this.incident.acceptsCopy ? this.world.disksOf(step.broker!) : []
       await this.program.declare({ broker: step.broker!, disks: 'intact', logDir: null, mounted })
     } else if (kind === 'declare') {
-      const answer = this.#answer(step.broker!, step)
+      const isInspected = await this.#inspect(step)
+      const truth = this.#answer(step.broker!, step)
+      // The disk of an inspected broker is mounted only if a step asks for it.
+      const answer =
+        isInspected && truth.disks === 'readable' && truth.logDir === null ? { ...truth, mounted: [] } : truth
+
       const { broker, disks, logDir, mounted } = answer
       this.world.story.push(
         `  broker ${broker} ${logDir ?? 'all'} ${disks}, mounted [${mounted.map(({ path }) => path)}]`,
@@ -137,6 +143,15 @@ class Robot {
     else if (kind === 'wait') await this.program.wait()
     else if (step.args !== null) await this.program.run(step, isKilled)
     else throw new Stuck(`no one can do ${kind}`, step.title)
+  }
+
+  async #inspect({ question, broker }: RobotStep): Promise<boolean> {
+    const { world } = this
+    if (!this.incident.inspects || question !== 'down' || world.broker(broker!).isUp) return false
+    const disks = world.disksOf(broker!).filter((disk) => ['intact', 'readable'].includes(world.fateOf(disk)))
+    if (disks.every((disk) => world.replicasOn(disk).length === 0)) return false
+    await this.program.inspect(broker!, disks)
+    return true
   }
 
   /** The truth about the directory that the step asks about, or else about the broker. */

@@ -237,7 +237,7 @@ function waitWords({ until, broker }: ActionOf<'wait'>, names: string): Words {
 
 /** What the operator accepts with each code. */
 export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
-  committedLoss: 'Committed records leave the log. They are saved, and come back at new offsets.',
+  committedLoss: 'Committed records leave the log. Those that are saved come back at new offsets.',
   empty: 'An empty log becomes leader, and the partition starts without its records.',
   unread: 'A running replica could not be read, and loses what only it holds.',
   unknownEpoch: 'A longer log has no leader epochs, so its loss cannot be worked out.',

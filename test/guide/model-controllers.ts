@@ -1,0 +1,42 @@
+import type { Cluster } from '../../src/cluster/cluster.js'
+import type { ControllersRead } from '../../src/cluster/controllers/reader/controllers.js'
+import type { MetadataImage } from '../../src/cluster/controllers/replay/image.js'
+import { replayMetadata } from '../../src/cluster/controllers/replay/replay.js'
+import type { ClusterSnapshot } from '../../src/cluster/snapshot.js'
+import { snapshotOf, withFacts, withOwnUnclean } from '../../src/cluster/with-controllers/snapshots.js'
+import type { World } from './world.js'
+
+/** The model's port with --bootstrap-controller: the real replay of the simulator's metadata log, without sockets. */
+export function withModelControllers({ cluster, clock, brokers: hosts }: World, brokers: Cluster): Cluster {
+  const read = (): ControllersRead & { image: MetadataImage } => {
+    const image = replayMetadata(cluster.decodedMetadataLog()!, false)
+    const { leader } = cluster.quorum
+    return {
+      clusterId: cluster.clusterId,
+      active: leader,
+      quorum: { leader, highWatermark: 0, voters: [{ id: leader, logEndOffset: 0 }], observers: new Map() },
+      authorizedOperations: null,
+      image,
+      facts: { uncleanLeaderElection: false, history: image.history },
+      problems: [],
+    }
+  }
+  return {
+    ...brokers,
+    async snapshot(options): Promise<ClusterSnapshot> {
+      const snapshot = await brokers.snapshot(options)
+      const answer = read()
+      if (hosts.some(({ isUp }) => isUp)) return withFacts(snapshot, answer)
+      const down = snapshot.brokers
+      const outage = {
+        clusterId: cluster.clusterId,
+        read: answer,
+        image: answer.image,
+        brokers: down,
+        isConfirmed: true,
+      }
+      return { ...(await snapshotOf(outage, options)), readAt: new Date(clock.now()) }
+    },
+    topicConfigs: async (topics) => withOwnUnclean(await brokers.topicConfigs(topics), read().facts),
+  }
+}
