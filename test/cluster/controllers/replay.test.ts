@@ -74,6 +74,7 @@ describe('emptied', () => {
     ['a long recovery before the report', [start([C, B]), ...minutePasses], { ...since(2), unreported: true }],
     ['the old disk back before the report', [start([C, B]), start([A, B])], null],
     ['the old disk back after the report', [start([C, B]), reports(C), start([A, B])], null],
+    ['that, beside an added disk', [start([C, B]), reports(C), start([A, B, D])], null],
     ['that, reported too', [start([C, B]), reports(C), start([A, B]), reports(A)], null],
     [
       'the first of two new disks back',

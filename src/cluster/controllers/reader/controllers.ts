@@ -8,6 +8,7 @@ import { errorText } from '../../../text/error-text.js'
 import { type OverrideRead, RequestFailedError, type TopicAnswer } from '../../cluster.js'
 import { overridesAnswers, overridesRequest, readOverrides, UNCLEAN_SETTING } from '../../override-requests.js'
 import type { Quorum, ReadProblem } from '../../snapshot.js'
+import { requestFailure } from '../../write.js'
 import type { ControllerFacts } from '../facts.js'
 import type { MetadataImage } from '../replay/image.js'
 import type { MetadataReplay } from '../replay/replay.js'
@@ -113,7 +114,7 @@ class ControllerReader implements Controllers {
     const problems = probeProblems(probe)
     let replay: MetadataReplay | null = null
     try {
-      // Without Describe a standby is not told from the leader, and the fetch reports what else is missing.
+      // Without Describe the active controller may be unknown. The fetch then reports what else is missing.
       if (probe.isActive || probe.quorum === 'notAllowed') replay = await this.#catchUp(probe, expected)
     } catch (error) {
       const code = error instanceof LogRefusedError ? error.code : null
@@ -191,10 +192,4 @@ function isOtherCluster({ clusterId }: Probe, expected: string | null): boolean 
 function isPassing(error: unknown): boolean {
   if (error instanceof TransportError) return error.failure === 'connection'
   return error instanceof LogRefusedError && (isRetriable(error.code) || error.code === ErrorCode.SNAPSHOT_NOT_FOUND)
-}
-
-function requestFailure({ failure, message, sent }: TransportError): RequestFailedError {
-  const isLogin = failure === 'tls' || failure === 'authentication'
-  const reason = failure === 'readOnly' ? 'refusedReadOnly' : isLogin ? 'connection' : failure
-  return new RequestFailedError(message, sent, reason, failure === 'timeout' || failure === 'connection')
 }

@@ -21,6 +21,8 @@ const MAX_BATCH_BYTES = 64 * 1024 * 1024
 const MAX_RESTARTS = 3
 const RECORDS_BETWEEN_PAUSES = 64
 
+export type LogSource = Pick<LogRequests, 'fetch' | 'snapshotPart'>
+
 /** A replay, and how far it has read. */
 interface Cursor {
   readonly replay: MetadataReplay
@@ -40,7 +42,7 @@ export class LogFollower {
    * @param clusterId if given, a controller of another cluster refuses
    * @throws LogRefusedError, TransportError; UnknownRecordError, MalformedMessageError, MalformedBatchError
    */
-  async catchUp(requests: LogRequests, clusterId: string | null): Promise<MetadataReplay> {
+  async catchUp(requests: LogSource, clusterId: string | null): Promise<MetadataReplay> {
     for (let restarts = 0; restarts <= MAX_RESTARTS; restarts++) {
       const cursor = this.#cursor ?? emptyCursor(LOG_BEGINNING)
       this.#cursor = cursor
@@ -80,7 +82,7 @@ interface LogReading {
 }
 
 /** Applies the committed batches up to the high watermark of the first response. */
-async function readLog(requests: LogRequests, cursor: Cursor, reading: LogReading): Promise<LogEnd> {
+async function readLog(requests: LogSource, cursor: Cursor, reading: LogReading): Promise<LogEnd> {
   const { clusterId = null, anyEpochUpTo = -1, until = Number.POSITIVE_INFINITY } = reading
   let target: number | null = null
   while (performance.now() < until) {
@@ -106,7 +108,7 @@ async function readLog(requests: LogRequests, cursor: Cursor, reading: LogReadin
   return { kind: 'lost', snapshot: null }
 }
 
-async function readSnapshot(requests: LogRequests, id: LogPosition): Promise<Cursor> {
+async function readSnapshot(requests: LogSource, id: LogPosition): Promise<Cursor> {
   const replay = new MetadataReplay()
   let rest: Buffer = Buffer.alloc(0)
   for (let position = 0, size = 1; position < size; ) {
@@ -147,7 +149,7 @@ function* applyBatch(replay: MetadataReplay, batch: RecordBatch, isLog: boolean)
  * outage began before that snapshot, this replays the log from its start. Tried once for each cursor.
  * @returns null: nothing is gained, or the earlier log could not be read
  */
-async function withEarlierHistory(requests: LogRequests, cursor: Cursor, logStart: number): Promise<Cursor | null> {
+async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart: number): Promise<Cursor | null> {
   const isNeeded = [...cursor.degradedAtStart].some((partition) => !partition.isInSync)
   cursor.degradedAtStart.clear()
   if (!isNeeded || logStart >= cursor.start || cursor.start - logStart > MAX_EARLIER_OFFSETS) return null
@@ -166,7 +168,7 @@ async function withEarlierHistory(requests: LogRequests, cursor: Cursor, logStar
 }
 
 /** The log starts where the oldest snapshot ends. */
-async function readOldestSnapshot(requests: LogRequests, logStart: number): Promise<Cursor | null> {
+async function readOldestSnapshot(requests: LogSource, logStart: number): Promise<Cursor | null> {
   const [first] = batchesIn((await requests.fetch(logStart + 1, null)).records)
   const newest = first?.leaderEpoch ?? -1
   for (let epoch = newest; epoch >= 0 && epoch > newest - EPOCHS_TRIED; epoch--) {

@@ -17,7 +17,7 @@ export function notAllowed(what: string, operation: string): ReadProblem {
   return problem('permission', `not allowed to read ${what}: the controller login needs ${operation} on the cluster`)
 }
 
-/** What a probe could not find out. */
+/** One line for each part that a probe could not read. */
 export function probeProblems({ isActive, clusterError, quorum }: Probe): ReadProblem[] {
   const problems: ReadProblem[] = []
   // A controller demands Alter for DescribeCluster, where a broker demands nothing (KIP-919).

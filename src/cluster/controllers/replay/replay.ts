@@ -36,6 +36,8 @@ export class MetadataReplay {
     return index
   })
   #elr = false
+  /** The time of the last change. The changes of one batch share this object. */
+  #changedAt = new Date(0)
   /** The records of an open metadata transaction (KIP-868): they count only once it ends. */
   #transaction: [MetadataRecord, number | null][] | null = null
   /** Brokers that started with a new directory, and since when they are unfenced (null: they are fenced). */
@@ -170,8 +172,7 @@ export class MetadataReplay {
       const directory = partition.directoryOn(id)
       if (!isRealDirectory(directory)) continue
       const past = partition.pastOf(id)
-      past?.startedWith(logDirs, directory)
-      if (logDirs.includes(directory)) continue
+      if (past?.startedWith(logDirs, directory) ?? logDirs.includes(directory)) continue
       homeless.push([partition, directory])
       if (past?.emptied?.unreported !== true) missing.add(directory)
     }
@@ -209,7 +210,8 @@ export class MetadataReplay {
       throw new MalformedMessageError(`a record changes ${name}-${record.partitionId}, which no record created`)
     }
     const directories = record.directories === null ? null : this.#directoryLists.of(record.directories)
-    partition.change(record, directories, new Date(at), this.#brokers)
+    if (this.#changedAt.getTime() !== at) this.#changedAt = new Date(at)
+    partition.change(record, directories, this.#changedAt, this.#brokers)
   }
 
   #broker(id: number): ReplayedBroker {

@@ -1,4 +1,4 @@
-import { brokerLists, NONE } from '../../../lib/shared-lists.js'
+import { brokerLists, NONE, orNone } from '../../../lib/shared-lists.js'
 import { LEADER_UNCHANGED, type RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import type { PendingMove } from '../../cluster.js'
 import { lastLeader, type PartitionState } from '../../snapshot.js'
@@ -18,7 +18,7 @@ export class ReplayedPartition {
   #removing: readonly number[]
   /** The last leader of a partition that lost it after the snapshot. */
   #ledBy: PartitionHistory['lastLeader'] = null
-  #pasts: Map<number, ReplicaPast> | null = null
+  #pasts: readonly ReplicaPast[] = NONE
 
   constructor(topic: string, topicId: string, record: RecordData<'Partition'>, directories: readonly string[]) {
     this.state = {
@@ -44,13 +44,14 @@ export class ReplayedPartition {
   }
 
   pastOf(broker: number): ReplicaPast | undefined {
-    return this.#pasts?.get(broker)
+    return this.#pasts.find((past) => past.broker === broker)
   }
 
   ensurePast(broker: number): ReplicaPast {
-    this.#pasts ??= new Map()
-    const past = this.#pasts.get(broker) ?? new ReplicaPast()
-    this.#pasts.set(broker, past)
+    const known = this.pastOf(broker)
+    if (known !== undefined) return known
+    const past = new ReplicaPast(broker)
+    this.#pasts = this.#pasts.concat(past)
     return past
   }
 
@@ -154,15 +155,13 @@ export class ReplayedPartition {
   }
 
   #settlePasts(): void {
-    if (this.#pasts === null) return
     const { leader, isr, replicas } = this.state
-    for (const [broker, past] of this.#pasts) {
-      if (isr.includes(broker)) {
-        past.leftIsrAt = null
-        if (this.isInSync || (leader !== null && leader !== broker)) past.caughtUp()
-      }
-      if (!replicas.includes(broker) || (this.isInSync && !past.awaitsReport)) this.#pasts.delete(broker)
+    for (const past of this.#pasts) {
+      if (!isr.includes(past.broker)) continue
+      past.leftIsrAt = null
+      if (this.isInSync || (leader !== null && leader !== past.broker)) past.caughtUp()
     }
-    if (this.#pasts.size === 0) this.#pasts = null
+    const kept = this.#pasts.filter((past) => replicas.includes(past.broker) && (!this.isInSync || past.awaitsReport))
+    if (kept.length < this.#pasts.length) this.#pasts = orNone(kept)
   }
 }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../lib/shared-lists.js'
 import type { ReplicaHistory } from '../facts.js'
 
 /** A start of a broker without the directory that held a replica. */
@@ -19,9 +20,11 @@ export class ReplicaPast {
   /** A new directory stands in for the missing one, so the broker creates the log there before it reports that. */
   #isReplaced = false
   /** Each directory that the replica had to leave, oldest first. */
-  #left: StartWithout[] = []
+  #left: readonly StartWithout[] = NONE
   /** The assigned directory is missing, and the replica caught up elsewhere before its broker reported where. */
   #refilledFrom: string | null = null
+
+  constructor(readonly broker: number) {}
 
   /** @param isReplaced the broker has a new directory for each one that is missing */
   startedWithout(start: StartWithout, isReplaced: boolean): void {
@@ -31,14 +34,18 @@ export class ReplicaPast {
     this.#isReplaced = isReplaced
   }
 
-  /** The broker started with these directories. One that the replica had left still holds its earlier log. */
-  startedWith(directories: readonly string[], assigned: string): void {
+  /**
+   * The broker started with these directories. One that the replica had left still holds its earlier log.
+   * @returns whether one of them holds a log of the replica
+   */
+  startedWith(directories: readonly string[], assigned: string): boolean {
     const hasAssigned = directories.includes(assigned)
     const returned = hasAssigned ? -1 : this.#left.findIndex(({ directory }) => directories.includes(directory))
-    if (returned >= 0) this.#left.length = returned
-    if (returned < 0 && !hasAssigned) return
+    if (returned >= 0) this.#left = this.#left.slice(0, returned)
+    if (returned < 0 && !hasAssigned) return false
     this.#forgetMissing()
     this.#refilledFrom = hasAssigned ? null : assigned
+    return true
   }
 
   /** The broker has served for long and did not report the replica: the missing directory failed beside an added one. */
@@ -51,7 +58,7 @@ export class ReplicaPast {
    * @param start null: the broker started with the earlier directory, so it moved the log
    */
   reassigned(start: StartWithout | null): void {
-    if (start !== null && this.#refilledFrom !== start.directory) this.#left.push(this.#missing ?? start)
+    if (start !== null && this.#refilledFrom !== start.directory) this.#left = [...this.#left, this.#missing ?? start]
     this.#forgetMissing()
     this.#refilledFrom = null
   }
@@ -59,7 +66,7 @@ export class ReplicaPast {
   /** The replica holds what another leader holds. */
   caughtUp(): void {
     this.#refilledFrom = this.#missing?.directory ?? this.#refilledFrom
-    this.#left = []
+    this.#left = NONE
     this.#forgetMissing()
   }
 
