@@ -1,14 +1,15 @@
 import { describe, expect, test } from 'vitest'
-import { ALL_RPCS } from '../../src/protocol/rpc/all.js'
+import { RECORD_SCHEMAS, type RecordSchema, SKIPPED_RECORDS } from '../../src/protocol/metadata-log/record-schemas.js'
+import { ALL_RPCS, CONTROLLER_RPCS } from '../../src/protocol/rpc/all.js'
 import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
 import { DescribeLogDirs } from '../../src/protocol/rpc/describe-log-dirs.js'
 import { Metadata } from '../../src/protocol/rpc/metadata.js'
 import type { AnyRpc } from '../../src/protocol/schema/rpc.js'
 import { array, bool, int32, int64, nullable, since, string, tagged } from '../../src/protocol/schema/types.js'
 import { kafkaJars } from './harness/jars.js'
-import { rpcDefinition } from './harness/message-definitions.js'
+import { recordDefinitions, rpcDefinition, versionWithin } from './harness/message-definitions.js'
 import { HARNESS_RPCS } from './harness/rpcs.js'
-import { commonVersions, differences } from './harness/schema-comparison.js'
+import { commonVersions, differences, recordDifferences } from './harness/schema-comparison.js'
 
 // Our schemas say what Kafka's own message definitions say, field by field, in every version that we speak. What only
 // KIP-1275 has is in no released Kafka, so in no jar:
@@ -19,7 +20,9 @@ function asReleased(ours: AnyRpc): AnyRpc {
   return { ...ours, versions: VERSIONS_IN_THE_JAR.get(ours.name) ?? ours.versions }
 }
 
-const compared = [...ALL_RPCS, ...HARNESS_RPCS].filter(({ name }) => !WITHOUT_DEFINITION.has(name)).map(asReleased)
+const compared = [...ALL_RPCS, ...CONTROLLER_RPCS, ...HARNESS_RPCS]
+  .filter(({ name }) => !WITHOUT_DEFINITION.has(name))
+  .map(asReleased)
 
 describe('4.4.0', async () => {
   const jars = await kafkaJars('4.4.0')
@@ -53,6 +56,39 @@ describe('3.9.2', async () => {
       expect(differences(ours, theirs!, { wholeRange: false })).toEqual([])
     },
   )
+})
+
+describe.each(['4.4.0', '3.9.2'])('the metadata records of %s', async (version) => {
+  const definitions = await recordDefinitions(await kafkaJars(version))
+  const schemas: Record<string, RecordSchema> = RECORD_SCHEMAS
+
+  test.each(definitions.map((theirs) => [theirs.name.replace(/Record$/, ''), theirs] as const))(
+    '%s is read as the jar defines it, or skipped',
+    (name, theirs) => {
+      const ours = schemas[name]
+      if (ours === undefined) expect(SKIPPED_RECORDS.get(theirs.apiKey)).toBe(name)
+      else expect(recordDifferences(ours, theirs)).toEqual([])
+    },
+  )
+
+  test.runIf(version === '4.4.0')('no type and no version is read that the jar lacks', () => {
+    expect(definitions).toHaveLength(Object.keys(schemas).length + SKIPPED_RECORDS.size)
+    for (const [name, { newest }] of Object.entries(schemas)) {
+      expect(versionWithin(newest, definitions.find((theirs) => theirs.name === `${name}Record`)?.validVersions)).toBe(
+        true,
+      )
+    }
+  })
+
+  test('a wrong tag and a missing version are detected', () => {
+    const ours = RECORD_SCHEMAS.PartitionChange
+    const theirs = definitions.find(({ name }) => name === 'PartitionChangeRecord')!
+    const fields = { ...ours.fields, leader: tagged(9, 0, int32, -2) }
+    expect(recordDifferences({ ...ours, fields }, theirs)).toContain(
+      "PartitionChangeRecord 0: tag 9 is leader, Kafka's is nothing",
+    )
+    expect(recordDifferences({ ...ours, newest: 1 }, theirs)).toEqual(['PartitionChangeRecord: Kafka has 0-2'])
+  })
 })
 
 describe('a schema that is wrong is found out', async () => {

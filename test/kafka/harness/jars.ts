@@ -102,6 +102,15 @@ async function download(version: string, folder: string): Promise<void> {
   await run('jar', ['--extract', '--file', join(libraries, clients), 'common/message'], folder, JDK_HINT)
 }
 
+/** The folder with the definitions of that version's metadata records, from its kafka-metadata jar: NameRecord.json. */
+export async function metadataDefinitions({ version }: KafkaJars): Promise<string> {
+  const jar = join(cacheFolder(), version, 'libs', `kafka-metadata-${version}.jar`)
+  const folder = join(cacheFolder(), version, 'metadata')
+  const extract = (into: string) => run('jar', ['--extract', '--file', jar, 'common/metadata'], into, JDK_HINT)
+  if (!existsSync(folder)) await installAtomically(folder, extract)
+  return join(folder, 'common', 'metadata')
+}
+
 const JDK_HINT =
   'the tests with real brokers need a JDK, version 17 or newer (Debian: apt-get install openjdk-17-jdk-headless)'
 

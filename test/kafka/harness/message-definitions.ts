@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type ParseError, parse, printParseErrorCode } from 'jsonc-parser'
-import type { KafkaJars } from './jars.js'
+import { type KafkaJars, metadataDefinitions } from './jars.js'
 
 /** A field of a message as Kafka's JSON definitions describe it (generator/.../FieldSpec). */
 export interface FieldDefinition {
@@ -13,7 +13,8 @@ export interface FieldDefinition {
   readonly versions: string
   readonly nullableVersions?: string
   readonly taggedVersions?: string
-  readonly tag?: number
+  /** Kafka 3.9 quotes some. */
+  readonly tag?: number | string
   readonly default?: string | number | boolean
   readonly flexibleVersions?: string
   readonly fields?: readonly FieldDefinition[]
@@ -21,7 +22,7 @@ export interface FieldDefinition {
 
 export interface MessageDefinition {
   readonly apiKey: number
-  readonly type: 'request' | 'response'
+  readonly type: 'request' | 'response' | 'metadata'
   readonly name: string
   readonly validVersions: string
   readonly flexibleVersions: string
@@ -43,8 +44,16 @@ export async function rpcDefinition(jars: KafkaJars, name: string): Promise<RpcD
   }
 }
 
+/** The definition of every type of metadata record. */
+export async function recordDefinitions(jars: KafkaJars): Promise<MessageDefinition[]> {
+  const messages = await metadataDefinitions(jars)
+  return Promise.all(
+    (await readdir(messages)).map((file) => messageDefinition({ messages }, file.replace(/\.json$/, ''))),
+  )
+}
+
 /** The files are JSON with comments. */
-async function messageDefinition({ messages }: KafkaJars, name: string): Promise<MessageDefinition> {
+async function messageDefinition({ messages }: Pick<KafkaJars, 'messages'>, name: string): Promise<MessageDefinition> {
   const errors: ParseError[] = []
   const definition = parse(await readFile(join(messages, `${name}.json`), 'utf8'), errors) as MessageDefinition
   const [error] = errors

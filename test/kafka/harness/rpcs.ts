@@ -92,4 +92,17 @@ export const DeleteTopics = rpc({
   response: { throttleTimeMs: int32, responses: arrayOf({ name: string, errorCode: int16 }) },
 })
 
-export const HARNESS_RPCS = [CreateTopics, DeleteRecords, DeleteTopics]
+export const AlterReplicaLogDirs = rpc({
+  name: 'AlterReplicaLogDirs',
+  apiKey: 34,
+  versions: [2, 2],
+  flexibleFrom: 2,
+  writes: true,
+  request: { dirs: arrayOf({ path: string, topics: arrayOf({ name: string, partitions: array(int32) }) }) },
+  response: {
+    throttleTimeMs: int32,
+    results: arrayOf({ topicName: string, partitions: arrayOf({ partitionIndex: int32, errorCode: int16 }) }),
+  },
+})
+
+export const HARNESS_RPCS = [AlterReplicaLogDirs, CreateTopics, DeleteRecords, DeleteTopics]

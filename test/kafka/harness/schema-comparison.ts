@@ -1,3 +1,4 @@
+import type { RecordSchema } from '../../../src/protocol/metadata-log/record-schemas.js'
 import type { AnyRpc } from '../../../src/protocol/schema/rpc.js'
 import { type Fields, type WireShape, ZERO_UUID } from '../../../src/protocol/schema/types.js'
 import {
@@ -50,6 +51,24 @@ export function differences(ours: AnyRpc, theirs: RpcDefinition, { wholeRange }:
         found,
       )
     }
+  }
+  return found
+}
+
+/** Every difference between our schema of a metadata record and Kafka's, in every version that Kafka has. */
+export function recordDifferences(ours: RecordSchema, theirs: MessageDefinition): string[] {
+  const found: string[] = []
+  if (ours.apiKey !== theirs.apiKey) found.push(`${theirs.name}: api key ${ours.apiKey}, Kafka's is ${theirs.apiKey}`)
+  if (theirs.flexibleVersions !== '0+') found.push(`${theirs.name}: flexible only in ${theirs.flexibleVersions}`)
+  if (versionWithin(ours.newest + 1, theirs.validVersions))
+    found.push(`${theirs.name}: Kafka has ${theirs.validVersions}`)
+  for (let version = 0; version <= ours.newest && versionWithin(version, theirs.validVersions); version++) {
+    compare(
+      `${theirs.name} ${version}`,
+      ourLayout(ours.fields, version),
+      theirLayout(theirs, theirs.fields, version),
+      found,
+    )
   }
   return found
 }
@@ -134,7 +153,7 @@ function theirLayout(message: MessageDefinition, fields: readonly FieldDefinitio
       )
     }
     const layout = theirField(message, field, version)
-    if (field.tag !== undefined && versionWithin(version, field.taggedVersions)) tagged.set(field.tag, layout)
+    if (field.tag !== undefined && versionWithin(version, field.taggedVersions)) tagged.set(Number(field.tag), layout)
     else plain.push(layout)
   }
   return { plain, tagged }
