@@ -41,6 +41,30 @@ describe('resolveConnection', () => {
     ])
   })
 
+  test("controllers get the brokers' login, unless they have their own properties", async () => {
+    const { resolve } = await prepared(['security.protocol=SSL', 'bootstrap.controllers=file:3'])
+    const shared = await resolve({ profile: 'p' })
+    expect(shared.settings.controllers).toMatchObject({
+      bootstrapServers: [{ host: 'file', port: 3 }],
+      security: { protocol: 'SSL' },
+    })
+    const own = { commandConfigFile: 'c.properties', controllerConfigFile: 'other.properties' }
+    expect((await resolve({ ...own, bootstrapController: 'option:3' })).settings).toMatchObject({
+      bootstrapServers: [],
+      security: { protocol: 'SSL' },
+      controllers: { bootstrapServers: [{ host: 'option' }], clientId: 'other', security: { protocol: 'PLAINTEXT' } },
+    })
+  })
+
+  test.each([
+    [{ bootstrapController: 'no-port' }, /^--bootstrap-controller: /],
+    [{ bootstrapController: 'h:3', controllerConfigFile: 'missing' }, /^missing .*\(--controller-config\)$/],
+    [{ bootstrapServer: 'h:1', controllerConfigFile: 'other.properties' }, /give --bootstrap-controller$/],
+  ])('%j is one line that names the option', async (options, says) => {
+    const { resolve } = await prepared([])
+    expect(await problemsOf(resolve(options))).toEqual([expect.stringMatching(says)])
+  })
+
   test('an option comes before the properties file, that before the profile', async () => {
     const { resolve, profile } = await prepared(['bootstrap.servers=file:1', 'client.id=c', 'request.timeout.ms=1'])
     const byOption = await resolve({

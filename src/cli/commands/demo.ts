@@ -7,7 +7,7 @@ import { startControl } from '../../simulator/control/control-server.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import { DEFAULT_SCENARIO_NAME, listNamedScenarios } from '../../simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../simulator/simulator.js'
-import type { JsonOption } from '../options/connection.js'
+import type { ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { whileConnected } from '../tasks/connected.js'
@@ -31,7 +31,9 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
   const isPlayed = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
   // The played recovery applies the failures itself, and no timer may act behind its steps.
   const simulator = await startSimulator(isPlayed ? { ...scenario, events: [] } : scenario)
-  if (simulator.bootstrapServers === '') {
+  const { bootstrapServers } = simulator
+  const controllers = scenario.bootstrapController === true ? simulator.bootstrapControllers : null
+  if (bootstrapServers === '' && controllers === null) {
     await simulator.stop()
     throw new CliError(EXIT.usage, 'no broker of this scenario is up')
   }
@@ -41,7 +43,8 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
     const stage = { simulator, scenario, folder }
     const hasSilence = scenario.faults?.some(({ silent }) => silent === true) === true
     const connection = {
-      bootstrapServer: simulator.bootstrapServers,
+      ...(bootstrapServers === '' ? {} : { bootstrapServer: bootstrapServers }),
+      ...(controllers === null ? {} : { bootstrapController: controllers }),
       ...(await kip1275Config(simulator, folder)),
       ...(hasSilence ? { requestTimeoutMs: SILENT_TIMEOUT_MS } : {}),
     }
@@ -64,11 +67,6 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
     await simulator.stop()
     await rm(folder, { recursive: true, force: true })
   }
-}
-
-interface DemoConnection {
-  readonly bootstrapServer: string
-  readonly commandConfig?: string
 }
 
 /** Where the simulated brokers speak KIP-1275, its key has to be named, as for real ones. */
@@ -99,7 +97,7 @@ function demoCommands(control: string): RepairCommands {
   }
 }
 
-function demoPlace({ teaches }: Scenario, connection: DemoConnection, control: string): Place {
+function demoPlace({ teaches }: Scenario, connection: ConnectionOptions, control: string): Place {
   return {
     name: 'demo',
     savedAs: 'demo',

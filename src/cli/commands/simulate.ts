@@ -29,8 +29,14 @@ export const simulate: CommandHandler<SimulateOptions> = async ({ output, interr
   try {
     const control = await startControl(simulator, options.controlPort ?? 0).catch(cannotStart)
     try {
-      const { bootstrapServers, clusterId, replicaLogInfoApiKey } = simulator
-      output.document({ bootstrapServers, clusterId, control: control.address, replicaLogInfoApiKey })
+      const { bootstrapServers, bootstrapControllers, clusterId, replicaLogInfoApiKey } = simulator
+      output.document({
+        bootstrapServers,
+        bootstrapControllers,
+        clusterId,
+        control: control.address,
+        replicaLogInfoApiKey,
+      })
       await interruption.whileReading(new Promise<never>(() => {}))
       return EXIT.done
     } finally {
