@@ -198,6 +198,14 @@ describe('with every broker down', () => {
     expect(await status(...controller)).toMatchObject({ fromControllers: false, offlinePartitions: [] })
   })
 
+  test('a broker that the controllers still count on is unreachable, not down', async () => {
+    const { simulator, controller } = await started(outage('up'))
+    await simulator.apply({ brokerDown: { broker: 4, kill: true, fencedAfterMs: 3_600_000 } })
+    const { stdout } = await recovery('status', ...controller)
+    expect(stdout).toContain('broker 4 UNREACHABLE')
+    expect(stdout).toContain('No broker answers. This state comes from the controllers.')
+  })
+
   test('commands that need a broker exit 3, and nothing is written', async () => {
     const { controller, requests } = await started(outage('down'))
     for (const command of [

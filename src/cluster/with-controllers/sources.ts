@@ -1,3 +1,4 @@
+import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage } from '../controllers/replay/image.js'
@@ -52,7 +53,7 @@ export class Sources {
         this.#refuseTwoClusters()
         return await fromBrokers()
       } catch (error) {
-        this.#silence = { error: onlyIfAllDown(error), at: performance.now(), unfenced: null }
+        this.#silence = { error: onlyIfAllDown(await causeOf(session, error)), at: performance.now(), unfenced: null }
         if (isLastTry) throw error
       }
     }
@@ -103,6 +104,15 @@ export class Sources {
     const mixture = `the brokers belong to cluster ${brokers}, and the controllers to ${controllers}`
     throw new MixedClustersError(mixture, '--bootstrap-controller')
   }
+}
+
+/** A connection breaks when the last broker dies during a read: only a new attempt shows that none is left. */
+async function causeOf({ connections, requestTimeoutMs }: ClusterSession, error: unknown): Promise<unknown> {
+  if (!(error instanceof TransportError) || error.failure !== 'connection') return error
+  return connections.bootstrap(requestTimeoutMs).then(
+    () => error,
+    (cause: unknown) => cause,
+  )
 }
 
 /** Tells the session where the brokers have registered, so that it finds whichever starts first. */
