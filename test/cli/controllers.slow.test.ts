@@ -5,7 +5,9 @@ import { sessionOptions } from '../../src/cluster/session-options.js'
 import { fromControllersText } from '../../src/cluster/snapshot.js'
 import { connectWithControllers } from '../../src/cluster/with-controllers/connect.js'
 import { resolveConnection } from '../../src/config/resolve-connection.js'
+import { checkScenario } from '../../src/simulator/scenario.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
+import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { contentsOf, documentOf, ownFolder, recovery, simulators, WRITES } from './harness.js'
 
 const folder = ownFolder()
@@ -74,6 +76,13 @@ describe('while brokers answer', () => {
     const known = await status(...server, ...controller)
     expect(known).toMatchObject({ uncleanElections: ['orders'], controllers: { uncleanLeaderElection: true } })
     expect(known.steps[0]).toMatchObject({ kind: 'disableUnclean', reason: expect.stringMatching(/^With unclean/) })
+  })
+
+  test('controllers with it on raise the alarm where a stale replica is up', async () => {
+    const brokers = [1, 2, 3].map((id) => ({ id, state: id === 1 ? 'up' : 'down', logDirs: ['/d'] }))
+    const { server, controller } = await started(outage('down', { brokers, quorum: { uncleanElection: true } }))
+    expect((await status(...server)).alarms).toEqual([])
+    expect((await status(...server, ...controller)).alarms).toMatchObject([{ code: 'uncleanElection' }])
   })
 
   test('controllers alone lead to the brokers, and printed commands carry them', async () => {
@@ -192,7 +201,7 @@ describe('with every broker down', () => {
   test.each([false, true])('the steps lose nothing when the controllers have unclean election %s', async (isOn) => {
     const { simulator, controller } = await started(outage('down', { quorum: { uncleanElection: isOn } }))
     expect(kindsOf(await status(...controller)).includes('disableUnclean')).toBe(isOn)
-    expect(await follow(simulator, controller)).toEqual(expect.arrayContaining([1, 2, 3]))
+    expect(await follow(simulator, controller)).toEqual([1, 3, 2])
     const logs = [1, 2, 3].map((broker) => ({ broker, logEndOffset: 15 }))
     expect(contentsOf(simulator)).toMatchObject([{ leader: 2, logs }])
     expect(await status(...controller)).toMatchObject({ fromControllers: false, offlinePartitions: [] })
@@ -272,6 +281,19 @@ describe('with every broker down', () => {
     expect(fromControllersText(back)).toBeNull()
     expect(back.brokers.filter(({ state }) => state === 'up')).toMatchObject([{ id: 3 }])
   })
+})
+
+test('the console says where the state comes from, and shows a replaced disk and the start order', async () => {
+  const scenario = checkScenario(outage('down', { bootstrapController: true }), 'test')
+  const data = await dataOf(scenario, [
+    { replaceLogDir: { broker: 1, path: '/d' } },
+    { brokerUp: 1 },
+    { brokerDown: 1 },
+  ])
+  const { text } = new DrawnConsole(data, { columns: 80, rows: 24 }).show('brokers')
+  expect(text).toContain(ALL_DOWN)
+  expect(text).toMatch(/new disk[^\n]*start\n> +1 +DOWN .* \d\d:\d\d .*step \d\n +3 .*\n +2 /)
+  expect(text).toContain('Broker 1 started without its disk')
 })
 
 test.each([true, false])('the demo names the controllers only where the scenario asks: %s', async (asks) => {

@@ -19,7 +19,7 @@ import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
 import { commandText, shellWord } from '../../text/command-text.js'
 import { brokerList, count } from '../../text/wording.js'
-import type { AllOption, ConnectionOptions } from '../options/connection.js'
+import { type AllOption, type ConnectionOptions, namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { connectionWords, startedAs } from '../text/command-line.js'
@@ -248,7 +248,5 @@ function stillUnsavedText({ broker, report, partitions }: UnreadDisk): string {
 
 /** No cluster was asked, and the next command needs one. */
 function withServers(options: ConnectionOptions): ConnectionOptions {
-  const { bootstrapServer, commandConfig, profile } = options
-  const isConnected = bootstrapServer !== undefined || commandConfig !== undefined || profile !== undefined
-  return isConnected ? options : { ...options, bootstrapServer: 'HOST:PORT' }
+  return namesCluster(options) ? options : { ...options, bootstrapServer: 'HOST:PORT' }
 }

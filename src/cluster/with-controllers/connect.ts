@@ -52,7 +52,7 @@ function decorated(session: ClusterSession, sources: Sources, controllers: Contr
   const brokers = clusterOf(session)
   const either = <T>(fromBrokers: () => Promise<T>, fromControllers: (outage: Outage) => T | Promise<T>): Promise<T> =>
     sources.either(session, fromBrokers, fromControllers)
-  // Always asked after the brokers: facts that are older than the snapshot would miss a broker that has just returned emptied.
+  // Asked after the brokers: facts older than the snapshot would miss a broker that has just returned emptied.
   const beside = (): Promise<ControllersAnswer> => sources.besideBrokers(session)
   const snapshot: Cluster['snapshot'] = (options) =>
     either(

@@ -42,7 +42,7 @@ export function stepWords({ action, partitions }: Draft): Words {
         title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
         reason: action.isKnownOn
           ? 'With unclean election on, Kafka can elect any replica at any moment, and the others delete what it lacks.'
-          : "The controllers' setting cannot be read without --bootstrap-controller. If it is on, any start can elect a stale replica.",
+          : "The controllers' setting cannot be read from brokers (see --bootstrap-controller). If it is on, any start can elect a stale replica.",
       }
     case 'restoreUnclean':
       return {

@@ -1,7 +1,10 @@
 import { Box, renderToString } from 'ink'
 import { Children, createElement, Fragment, isValidElement, type ReactElement, type ReactNode } from 'react'
 import { connectCluster } from '../../../src/cluster/connect.js'
+import type { SessionOptions } from '../../../src/cluster/session.js'
 import { watchCluster } from '../../../src/cluster/watcher.js'
+import { connectWithControllers } from '../../../src/cluster/with-controllers/connect.js'
+import { readServerList } from '../../../src/config/bootstrap-servers.js'
 import { layoutOf } from '../../../src/console/app/layout.js'
 import { ListScreen, type ListScreenProps, listScreenLines } from '../../../src/console/app/list-screen.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
@@ -36,14 +39,16 @@ export async function dataOf(
   const simulator = await startSimulator(scenario)
   try {
     for (const event of before) await simulator.apply(event)
-    const [host = '', port] = simulator.bootstrapServers.split(',')[0]?.split(':') ?? []
-    const cluster = await connectCluster({
-      bootstrapServers: [{ host, port: Number(port) }],
+    const at = (servers: string | null): SessionOptions => ({
+      bootstrapServers: readServerList(servers ?? '').endpoints.slice(0, 1),
       endpoints: new Map(),
       transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
       requestTimeoutMs: 5_000,
       replicaLogInfoApiKey: 93,
     })
+    const cluster = await (scenario.bootstrapController === true
+      ? connectWithControllers(at(simulator.bootstrapServers), at(simulator.bootstrapControllers))
+      : connectCluster(at(simulator.bootstrapServers)))
     const watcher = watchCluster(cluster, { refreshMs: 60_000, fullReadMs: 60_000, clock: monotonicTimers })
     const ports = memoryPorts(memory)
     const live = diagnoseLive(

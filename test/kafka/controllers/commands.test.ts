@@ -138,7 +138,10 @@ describe.each(['4.4.0', '3.9.2'])('Kafka %s', (version) => {
     const asController = await (await operator('--bootstrap-controller', `127.0.0.1:${kafka.broker(4).port}`)).run(
       'status',
     )
-    expect(asController).toMatchObject({ exit: 3, stderr: expect.stringMatching(/^.*is a broker's listener, not a controller's.*$/) })
+    expect(asController).toMatchObject({
+      exit: 3,
+      stderr: expect.stringMatching(/^.*is a broker's listener, not a controller's.*$/),
+    })
   })
 
   test('with every broker down and a fresh state folder, the steps lead to a healthy cluster without loss', async () => {
@@ -157,7 +160,7 @@ describe.each(['4.4.0', '3.9.2'])('Kafka %s', (version) => {
     })
 
     await robot.follow()
-    expect(robot.did.filter((step) => step.startsWith('start'))).toEqual(expect.arrayContaining(['start 2']))
+    expect(robot.did.filter((step) => step.startsWith('start'))).toEqual(['start 1', 'start 3', 'start 2'])
     await site.startAll()
     await writer.untilIsr([1, 2, 3])
     for (const { topic, partition, logs } of writer.partitions) {

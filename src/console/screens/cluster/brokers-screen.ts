@@ -62,7 +62,7 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
       title: 'new disk',
       min: 8,
       want: 8,
-      drop: 5,
+      drop: 1,
       left: rows.every(({ replaced }) => replaced.length === 0),
       cell: ({ replaced: [newest] }) =>
         span('warning', newest === undefined ? '' : newest.at === null ? 'earlier' : clockText(newest.at)),
