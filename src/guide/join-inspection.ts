@@ -14,7 +14,7 @@ import { RefusedError } from '../recovery/refused.js'
 import { type InspectedLog, type Inspection, logsOf } from '../salvage/inspection/inspection.js'
 import { INSPECTION_BYTES, parseInspection } from '../salvage/inspection/inspection-file.js'
 import { foldersOf, withoutSuffix } from '../salvage/log-dir/folder-names.js'
-import { diskLog } from '../salvage/log-dir/stored-log.js'
+import { replicaLogOn } from '../salvage/log-dir/stored-log.js'
 import { count, counted } from '../text/wording.js'
 import { type IncidentStores, record } from './incident-stores.js'
 import { type MatchedLog, whyOutdated } from './outdated-inspection.js'
@@ -196,5 +196,5 @@ function otherFoldersOf({ current, aside, foreign }: Replica): string[] {
 function replicaLogOf({ broker, directories }: Inspection, log: InspectedLog | undefined): ReplicaLog | null {
   if (log?.offsets == null) return null
   const directory = directories.find(({ logs }) => directories.length === 1 || logs.includes(log))
-  return diskLog(broker, `${directory?.path}/${log.folder}`, log.offsets)
+  return replicaLogOn(broker, `${directory?.path}/${log.folder}`, log.offsets)
 }

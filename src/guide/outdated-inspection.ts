@@ -46,12 +46,14 @@ function otherDirectory({ view }: Guide, { broker, directories }: Inspection): s
 /** A broker's epoch is the offset of its registration in the metadata log, which it copies before it loads any log. */
 function sinceRegistration({ view }: Guide, { broker, directories }: Inspection): 'older' | 'current' | 'unknown' {
   const epoch = view.snapshot.controllers?.history?.brokers.get(broker)?.epoch
-  const marks = directories.flatMap(
-    ({ cleanShutdown, metadataEndOffset }) =>
-      cleanShutdown?.brokerEpoch ?? (metadataEndOffset === null ? [] : metadataEndOffset - 1),
+  const marks = directories.flatMap(({ cleanShutdown, metadataEndOffset }) =>
+    [cleanShutdown?.brokerEpoch ?? null, metadataEndOffset === null ? null : metadataEndOffset - 1].filter(
+      (mark) => mark !== null,
+    ),
   )
   if (epoch === undefined || marks.length === 0) return 'unknown'
-  return marks.some((mark) => mark < epoch) ? 'older' : 'current'
+  // A start that fails early leaves the old shutdown file, so the latest mark counts.
+  return Math.max(...marks) < epoch ? 'older' : 'current'
 }
 
 /** A damaged log proves nothing: it may lack anything. */

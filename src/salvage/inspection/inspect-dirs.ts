@@ -2,12 +2,13 @@ import { hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../text/wording.js'
+import { isInUse } from '../log-dir/broker-lock.js'
 import { errorCode } from '../log-dir/disk-file.js'
 import { parseFolder } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'
 import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from '../log-dir/mounted-log-dir.js'
 import { type LogContext, StoredLog } from '../log-dir/stored-log.js'
-import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS } from './inspection.js'
+import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS, offsetsSchema } from './inspection.js'
 
 const METADATA_TOPIC = '__cluster_metadata'
 /** Logs that are read at once: enough to keep a disk's queue busy, and far below any limit on open files. */
@@ -22,12 +23,15 @@ export interface InspectOptions {
 
 /**
  * Reads the checkpoints and tails of every log. It writes nothing.
- * @throws InputFileError in one line unless the directories are of one broker
+ * @throws InputFileError in one line unless the directories are of one broker, which stays stopped
  */
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
   const identity = commonOwnerOf(dirs)
   const directories: InspectedDirectory[] = []
   for (const dir of dirs) directories.push(await inspectDir({ ...dir, path: resolve(dir.path) }, options))
+  for (const { path } of dirs) {
+    if (await isInUse(path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
+  }
   return { ...identity, host: hostname(), inspectedAt: options.now.toISOString(), directories }
 }
 
@@ -90,7 +94,9 @@ async function inspectLog(
   try {
     const stored = await StoredLog.open(path, context, (text) => warnings.push(text), 'tail')
     const damage = [...(stored.doubt === null ? [] : [stored.doubt]), ...(await stored.damageAtEnds())]
-    return { ...identity, offsets: offsetsOf(stored, context.checkpoints), damage, warnings }
+    const offsets = offsetsSchema.safeParse(offsetsOf(stored, context.checkpoints)).data ?? null
+    if (offsets === null) damage.push(`${path} has offsets that no log can have`)
+    return { ...identity, offsets, damage, warnings }
   } catch (error) {
     const code = errorCode(error)
     return code === 'ENOTDIR'

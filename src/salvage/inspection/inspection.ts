@@ -8,7 +8,7 @@ const whole = z.int().min(0)
 const id = z.string().min(1).max(255)
 const lines = z.array(z.string().max(20_000))
 
-const offsets = z
+export const offsetsSchema = z
   .strictObject({
     logStartOffset: whole,
     /** Exclusive. With damage: as far as any file shows that the log reached. */
@@ -40,7 +40,7 @@ const log = z.strictObject({
   partition: whole,
   topicId: id.nullable(),
   /** Null: the folder cannot be read. */
-  offsets: offsets.nullable(),
+  offsets: offsetsSchema.nullable(),
   /** One line each. With any, the log end is in doubt. */
   damage: lines,
   /** One line each: what a crash leaves and Kafka repairs. */

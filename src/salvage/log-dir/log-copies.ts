@@ -38,5 +38,5 @@ export async function copiesOf(dirs: readonly MountedLogDir[], elected: ElectedP
 /** Null: none is recorded (before Kafka 2.8), or the file is damaged. */
 export async function topicIdIn(folder: string): Promise<string | null> {
   const text = await readFile(join(folder, 'partition.metadata'), 'utf8').catch(() => '')
-  return /^topic_id: *([\w-]+)\s*$/m.exec(text)?.[1] ?? null
+  return /^topic_id: *([\w-]{1,255})\s*$/m.exec(text)?.[1] ?? null
 }

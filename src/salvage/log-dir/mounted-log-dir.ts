@@ -176,5 +176,5 @@ async function textOf(path: string): Promise<string> {
 }
 
 function propertiesIn(text: string): ReadonlyMap<string, string> {
-  return new Map([...text.matchAll(/^([\w.]+)=(.*?)\s*$/gm)].map(([, key = '', value = '']) => [key, value]))
+  return new Map([...text.matchAll(/^([\w.]+)=(\S.{0,254}?)\s*$/gm)].map(([, key = '', value = '']) => [key, value]))
 }

@@ -59,7 +59,7 @@ export class StoredLog {
         startOffset: index === 0 ? logStartOffset : Math.max(startOffset, logStartOffset),
       }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
-    const log = diskLog(broker, folder, {
+    const log = replicaLogOn(broker, folder, {
       logStartOffset,
       logEndOffset,
       epochs,
@@ -155,7 +155,7 @@ export class StoredLog {
 type DiskOffsets = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'highWatermark' | 'sizeBytes'>
 
 /** A log on a disk in the form of one that a broker reports. */
-export function diskLog(broker: number, folder: string, offsets: DiskOffsets): ReplicaLog {
+export function replicaLogOn(broker: number, folder: string, offsets: DiskOffsets): ReplicaLog {
   const { logStartOffset, logEndOffset, epochs, highWatermark, sizeBytes } = offsets
   const last = epochs.at(-1)
   return {

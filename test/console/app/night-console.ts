@@ -1,5 +1,7 @@
 import type { Connected } from '../../../src/cli/tasks/connected.js'
 import { stepToolsFor } from '../../../src/cli/tasks/console-steps.js'
+import { inspectCommandOf } from '../../../src/cli/tasks/host-command.js'
+import type { Broker } from '../../../src/cluster/snapshot.js'
 import { type RunningConsole, runConsole } from '../../../src/console/app/run-console.js'
 import type { ActionContext, AppView } from '../../../src/console/app/screen.js'
 import { appActions } from '../../../src/console/app-actions.js'
@@ -23,6 +25,11 @@ import { memoryPorts, stepsOn } from '../steps-on.js'
 
 const SIZE = { columns: 80, rows: 24 }
 
+interface NightOptions {
+  readonly method?: MethodChoice
+  readonly repairCommands?: Connected['repairCommands']
+}
+
 /** The real console, without a process and a pty: keys go in as bytes, what was read comes when the test says so, and what it would carry out is kept. */
 export class NightConsole {
   readonly orders: RunOrder[] = []
@@ -34,7 +41,9 @@ export class NightConsole {
   #handlers: TerminalHandlers | null = null
   readonly #decoder = createKeyDecoder()
 
-  constructor(night: WatchedNight, { method = 'auto' }: { readonly method?: MethodChoice } = {}) {
+  constructor(night: WatchedNight, { method = 'auto', repairCommands = null }: NightOptions = {}) {
+    const profile = { readOnly: false, repairCommands } as Connected
+    Object.assign(this.ports, { canInspect: (broker: Broker) => inspectCommandOf(profile, broker) !== null })
     this.#night = night
     const live = night.diagnose({ method, memory: this.ports.memory })
     const steps = stepsOn({ cluster: night.cluster, watcher: night.watcher, live, ports: this.ports })
@@ -53,7 +62,7 @@ export class NightConsole {
       live,
       steps,
       guidePorts: this.ports,
-      stepTools: stepToolsFor({ readOnly: false, repairCommands: null } as Connected, {
+      stepTools: stepToolsFor(profile, {
         salvages: '',
         salvageIndex: '',
         reports: '',
