@@ -28,7 +28,9 @@ export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: s
   makeFolder(into)
   if ((await readdir(into)).length > 0) throw new RangeError(`${into} is not empty`)
 
-  const identity = cluster.usesZookeeper ? `version=0\nbroker.id=${id}` : `version=1\nnode.id=${id}`
+  const identity = cluster.usesZookeeper
+    ? `version=0\nbroker.id=${id}`
+    : `version=1\nnode.id=${id}\ndirectory.id=${broker.directoryId(logDir)}`
   await writeFile(join(into, 'meta.properties'), `${identity}\ncluster.id=${cluster.clusterId}\n`)
   const offsets = (offsetOf: (log: ReplicaLog) => number): string =>
     checkpoint(replicas.map(({ partition, log }) => [partition.topic.name, partition.index, offsetOf(log)]))

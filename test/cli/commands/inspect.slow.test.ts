@@ -196,7 +196,7 @@ describe('a broker that has run since its disk was read', () => {
   })
 
   const withHistory = (guide: Guide, change: Partial<BrokerHistory>): Guide => {
-    const broker = { epoch: 70, registeredAt: null, directories: ['DIR'], replaced: [], ...change }
+    const broker = { epoch: 70, registeredAt: null, directories: [], replaced: [], ...change }
     const history = { since: null, brokers: new Map([[3, broker]]), partitions: new Map() }
     const snapshot = { ...guide.view.snapshot, controllers: { uncleanLeaderElection: false, history } }
     return { ...guide, view: { ...guide.view, snapshot } }
@@ -207,7 +207,7 @@ describe('a broker that has run since its disk was read', () => {
   test.each<[string, object, Partial<BrokerHistory>, RegExp]>([
     ['a later epoch than that of its shutdown', clean(60), {}, /has started since/],
     ['a registration beyond its copy of the metadata', { metadataEndOffset: 70 }, {}, /has started since/],
-    ['other directories', { ...clean(70), directoryId: 'OLD' }, {}, /last started without/],
+    ['other directories', clean(70), { directories: ['NEW'] }, /last started without/],
     ['a later time, where nothing else dates the file', {}, { registeredAt: tomorrow }, /by the clock of/],
     ['a start that failed early', { ...clean(60), metadataEndOffset: 75 }, {}, /^Read 2 logs/],
     ['the same epoch, whatever the clocks say', clean(70), { registeredAt: tomorrow }, /^Read 2 logs/],
@@ -228,6 +228,18 @@ describe('a broker that has run since its disk was read', () => {
       )
     })
     expect(joined).toMatch(result)
+  })
+
+  test('is refused by --bootstrap-controller in a fresh state folder, with all brokers down', async () => {
+    const { simulator, file, folder, run, seen } = await incident()
+    const importing = () => run('incident', 'import', file, '--bootstrap-controller', simulator.bootstrapControllers!)
+    for (const broker of [1, 2]) await simulator.apply({ brokerDown: broker })
+    await importing()
+    expect((await seen())?.source).toBe('disk')
+    await simulator.apply({ brokerUp: 3 })
+    await simulator.apply({ brokerDown: 3 })
+    rmSync(join(folder, 'home'), { recursive: true })
+    await expect(importing()).rejects.toThrow(/is outdated: the broker has run after/)
   })
 
   test('is noticed by its epoch alone', async () => {

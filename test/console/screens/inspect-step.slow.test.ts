@@ -22,7 +22,7 @@ async function afterCommand(...inspect: [string, ...string[]]): Promise<NightCon
   await declare(console.data.steps.guide!, statement, console.ports)
   await console.read()
   await expect.poll(() => console.data.steps.guide?.steps[0]?.id).toBe('inspect-1')
-  await console.press('1')
+  await console.press('!')
   await console.press('\r')
   await expect.poll(() => console.wanted).toBe('inspect broker 1')
   expect(JSON.stringify(console.ui.overlay)).toContain(inspect[0])
