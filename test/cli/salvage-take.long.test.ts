@@ -231,7 +231,10 @@ describe('salvage take', () => {
     symlinkSync(disk, link)
     for (const output of [disk, join(disk, 'new', 'found'), join(link, 'found')]) {
       const inside = await recovery(...take, output)
-      expect(inside).toMatchObject({ exit: 2, stderr: expect.stringMatching(/is inside .*mounted, whose records/) })
+      expect(inside).toMatchObject({
+        exit: 2,
+        stderr: expect.stringMatching(/is inside .*mounted, which is only read/),
+      })
     }
     expect(readdirSync(disk)).toEqual(['meta.properties'])
     // A log that none of the elected ones has: its first batch is enough.

@@ -55,7 +55,8 @@ describe.each(commands.filter((command) => !isGroup(command)).map((command) => [
 
     if (name === 'kafka-recovery' || command.registeredArguments.some(({ variadic }) => variadic)) return
     test('an excess argument is refused', async () => {
-      const parsing = parseOnly([program, ...path, ...requiredWords(command), 'excess'])
+      // After --, so that an option with several values does not take it.
+      const parsing = parseOnly([program, ...path, ...requiredWords(command), '--', 'excess'])
       await expect(parsing).rejects.toMatchObject(usage('too many arguments'))
     })
   },
