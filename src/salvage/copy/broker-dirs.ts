@@ -1,23 +1,37 @@
 import { constants, existsSync } from 'node:fs'
-import { access, readdir, stat } from 'node:fs/promises'
+import { access, readdir, realpath, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { InputFileError } from '../../lib/input-file-error.js'
+import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../recovery/refused.js'
+import { errorText } from '../../text/error-text.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { errorCode } from '../log-dir/disk-file.js'
-import { type MountedLogDir, openLogDirs } from '../log-dir/mounted-log-dir.js'
+import { withoutSuffix } from '../log-dir/folder-names.js'
+import { identityOf, type MountedLogDir, NO_CHECKPOINTS, openLogDirs } from '../log-dir/mounted-log-dir.js'
 import { HEADER_NAME, readHeader } from './journal.js'
-import { realPathOf } from './pending.js'
 import type { BrokerDirs, CopyRequest } from './request.js'
 
-/** Opens a broker's log directories under their real paths. @throws RefusedError unless they are that broker's */
-export async function openBrokerDirs(clusterId: string, { broker, dirs }: BrokerDirs): Promise<MountedLogDir[]> {
+/**
+ * Opens a broker's log directories under their real paths.
+ * @param mayRun for the preview of a target that is yet to be stopped
+ * @throws RefusedError unless they are that broker's
+ */
+export async function openBrokerDirs(
+  clusterId: string,
+  { broker, dirs }: BrokerDirs,
+  mayRun = false,
+): Promise<MountedLogDir[]> {
   if (dirs.length === 0) throw new RefusedError('step', `No log directory of broker ${broker} is named.`)
-  await refuseRunning({ broker, dirs })
-  const paths = await Promise.all(dirs.map((dir) => realPathOf(resolve(dir))))
-  const opened = await openLogDirs(paths).catch((error: unknown) => {
-    throw error instanceof InputFileError ? new RefusedError('step', error.message) : error
-  })
+  const opened: MountedLogDir[] = []
+  for (const path of new Set(await Promise.all(dirs.map((dir) => realpath(dir).catch(() => resolve(dir)))))) {
+    const isRunning = await isInUse(path)
+    if (isRunning && !mayRun) throw runningRefusal(broker, path)
+    try {
+      opened.push(...(isRunning ? [await runningDir(path)] : await openLogDirs([path])))
+    } catch (error) {
+      throw new RefusedError('step', errorText(error))
+    }
+  }
   for (const dir of opened) {
     if (dir.clusterId !== clusterId) {
       const cluster = dir.clusterId === null ? 'names no cluster' : `belongs to cluster ${dir.clusterId}`
@@ -34,8 +48,16 @@ export function runningRefusal(broker: number, dir: string): RefusedError {
   return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
 }
 
-export async function refuseRunning({ broker, dirs }: BrokerDirs): Promise<void> {
-  for (const dir of dirs) if (await isInUse(dir)) throw runningRefusal(broker, dir)
+/** A running broker's checkpoints lag behind its logs, so they are left out. */
+async function runningDir(path: string): Promise<MountedLogDir> {
+  const [identity, folders] = [await identityOf(path), groupBy(await readdir(path), withoutSuffix)]
+  return { path, ...identity, folders, cleanShutdown: null, checkpointsOf: () => NO_CHECKPOINTS, warnings: [] }
+}
+
+/** The real path of a folder, or of its nearest ancestor that exists. */
+export function existingPart(folder: string): Promise<string> {
+  const path = resolve(folder)
+  return existsSync(path) ? realpath(path) : existingPart(dirname(path))
 }
 
 /** @throws RefusedError unless this user can write the directories, and give new files their owner */
@@ -57,7 +79,7 @@ export async function refuseUnwritable(dirs: readonly MountedLogDir[]): Promise<
 
 /** Kafka does not start with a foreign folder in a log directory. @throws RefusedError, also for one not named */
 export async function refuseFolderInLogDir(folder: string): Promise<void> {
-  for (let path = await realPathOf(resolve(folder)); ; path = dirname(path)) {
+  for (let path = await existingPart(folder); ; path = dirname(path)) {
     if (existsSync(join(path, 'meta.properties'))) {
       throw new RefusedError('step', `${folder} is inside the log directory ${path}. Name a folder outside it.`)
     }

@@ -5,7 +5,6 @@ import { makeFolder } from '../../folders/make-folder.js'
 import { syncFolder } from '../../folders/sync-folder.js'
 import { RefusedError } from '../../recovery/refused.js'
 import { errorText } from '../../text/error-text.js'
-import { listLogFiles } from '../log-dir/log-files.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable, refuseUsedFolder } from './broker-dirs.js'
 import { exchange, keep, settle, stage, stagedPath, type Workplace } from './exchange.js'
@@ -23,7 +22,7 @@ import {
   type PartitionToCopy,
 } from './request.js'
 import { checkJobs, type Job, planJobs, runJobs, type Work } from './run-jobs.js'
-import { changedRefusal, endsAlike, openLog, readSourceLog } from './source-log.js'
+import { changedRefusal, endsAlike, openLog, openSource, readSourceLog } from './source-log.js'
 import { systemCalls } from './system-calls.js'
 
 interface Opened {
@@ -35,11 +34,11 @@ interface Opened {
 
 /**
  * Previews a copy without writing. It reads the ends of the logs only, so the copy can still find damage.
- * @throws RefusedError as copyLogs does
+ * @throws RefusedError as copyLogs does, but the target may still run
  */
 export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
-  const opened = await open(request)
-  const check = await checkJobs(await plan(request, opened), request.folder)
+  const opened = await open(request, true)
+  const check = await checkJobs(await plan(request, opened, 'sizes'), request.folder)
   return { clusterId: request.clusterId, target: opened.target, ...check }
 }
 
@@ -50,9 +49,9 @@ export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
  */
 export async function copyLogs(request: CopyRequest, options: CopyOptions = {}): Promise<CopyResult> {
   const { clusterId, folder } = request
-  const opened = await open(request)
+  const opened = await open(request, false)
   return withHeldDirs(opened.target, async (scratchOf) => {
-    const jobs = await plan(request, opened)
+    const jobs = await plan(request, opened, 'contents')
     await checkJobs(jobs, folder)
     await startJournal(request, opened, options.now?.() ?? new Date())
     const partitions = await runJobs(jobs, 'copied', { folder, scratchOf }, options)
@@ -60,7 +59,7 @@ export async function copyLogs(request: CopyRequest, options: CopyOptions = {}):
   })
 }
 
-async function open(request: CopyRequest): Promise<Opened> {
+async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened> {
   const { clusterId, source, target, partitions, folder } = request
   systemCalls()
   if (source.broker === target.broker) {
@@ -70,7 +69,7 @@ async function open(request: CopyRequest): Promise<Opened> {
     throw new RefusedError('malformedPlan', 'The copy names a partition twice.')
   }
   const sourceDirs = await openBrokerDirs(clusterId, source)
-  const targetDirs = await openBrokerDirs(clusterId, target)
+  const targetDirs = await openBrokerDirs(clusterId, target, mayTargetRun)
   const real = { broker: target.broker, dirs: targetDirs.map(({ path }) => path) }
   await refuseUnwritable(targetDirs)
   await refuseFolderInLogDir(folder)
@@ -95,36 +94,33 @@ async function startJournal({ clusterId, source, folder }: CopyRequest, opened: 
   }
 }
 
-function plan({ partitions, folder }: CopyRequest, { sourceDirs, targetDirs }: Opened): Promise<Job[]> {
+function plan(
+  { partitions, folder }: CopyRequest,
+  { sourceDirs, targetDirs }: Opened,
+  depth: 'sizes' | 'contents',
+): Promise<Job[]> {
   return planJobs(partitions, async (wanted): Promise<Work> => {
     const target = await findTargetFolder(targetDirs, wanted)
     const earlier = await readEntry(folder, wanted)
-    if (earlier !== null && earlier.state !== 'undone' && (await holds(target, earlier.copied, 'contents'))) {
+    if (earlier !== null && earlier.state !== 'undone' && (await holds(target, earlier.copied, depth))) {
       const perform = async (place: Workplace): Promise<void> => {
         if (earlier.state !== 'copied') await settle(place, target, earlier, 'copied')
       }
       return { target, bytes: 0, displacedBytes: 0, perform }
     }
     // The displaced log of an earlier run is overwritten only if the same log is still in place.
-    if (earlier !== null && !(await holds(target, earlier.displaced, 'contents'))) {
+    if (earlier !== null && !(await holds(target, earlier.displaced, depth))) {
       throw new PartitionRefusal(`${target.path} has changed since an earlier copy with ${folder}: name a new folder`)
     }
     const source = await findFolder(sourceDirs, { ...wanted, topicId: target.topicId })
-    await refuseChanged(source, target, wanted)
-    const { bytes } = await listLogFiles(source.path, () => {})
+    const [from, to] = [await openSource(source, wanted, 'tail'), await openLog(target, wanted, 'tail')]
+    // A run with another folder may have been killed after its exchange. Retention may move the target's start.
+    if (!endsAlike(to.log, wanted.target) && !endsAlike(to.log, from.log)) {
+      throw changedRefusal(target.path, to.log, wanted.target)
+    }
     const perform = (place: Workplace): Promise<void> => copyPartition(place, source, target, wanted, earlier)
-    return { target, bytes, displacedBytes: target.bytes, perform }
+    return { target, bytes: from.files.bytes, displacedBytes: target.bytes, perform }
   })
-}
-
-async function refuseChanged(source: ReplicaFolder, target: TargetFolder, wanted: PartitionToCopy): Promise<void> {
-  const { log: from } = await openLog(source, wanted)
-  if (!endsAlike(from, wanted.source) || from.logStartOffset !== wanted.source.logStartOffset) {
-    throw changedRefusal(source.path, from, wanted.source)
-  }
-  // A run with another folder may have been killed after its exchange. Retention may move the target's start.
-  const { log: to } = await openLog(target, wanted)
-  if (!endsAlike(to, wanted.target) && !endsAlike(to, from)) throw changedRefusal(target.path, to, wanted.target)
 }
 
 async function copyPartition(

@@ -3,13 +3,15 @@ import { join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { readEpochCheckpoint } from '../log-dir/checkpoints.js'
 import { foldersOf } from '../log-dir/folder-names.js'
+import { topicIdIn } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { JournalledLog } from './journal.js'
 import { type PlannedFile, sha256Of } from './owned-files.js'
-import { topicIdIn } from './pending.js'
 import { PartitionRefusal } from './request.js'
 
 export const EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
+/** The unit in which stat counts allocated blocks. */
+const BLOCK_BYTES = 512
 
 /** The folder of a partition's current log. */
 export interface ReplicaFolder {
@@ -22,6 +24,7 @@ export interface ReplicaFolder {
 /** The target's folder, with all that it holds. */
 export interface TargetFolder extends ReplicaFolder {
   readonly files: readonly PlannedFile[]
+  /** Without the holes of its indexes, which a copy keeps. */
   readonly bytes: number
   /** The last entry of its epoch checkpoint, which Kafka adds as soon as the replica leads. */
   readonly lastEpoch: number | null
@@ -58,18 +61,16 @@ export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: W
   const folder = await findFolder(dirs, wanted)
   if (!(await lstat(folder.path)).isDirectory()) throw new PartitionRefusal(`${folder.path} is a link or a file`)
   const files: PlannedFile[] = []
+  let bytes = 0
   for (const name of (await readdir(folder.path)).sort()) {
     const from = join(folder.path, name)
     const found = await lstat(from)
     if (!found.isFile()) throw new PartitionRefusal(`${from} is not a regular file: move it out of the log directory`)
     files.push({ name, from, bytes: found.size })
+    bytes += name.endsWith('index') ? Math.min(found.size, found.blocks * BLOCK_BYTES) : found.size
   }
   const epochs = await readEpochCheckpoint(join(folder.path, EPOCH_CHECKPOINT), () => {})
-  return { ...folder, files, bytes: totalBytes(files), lastEpoch: epochs.at(-1)?.epoch ?? null }
-}
-
-export function totalBytes(files: readonly { readonly bytes: number }[]): number {
-  return files.reduce((sum, { bytes }) => sum + bytes, 0)
+  return { ...folder, files, bytes, lastEpoch: epochs.at(-1)?.epoch ?? null }
 }
 
 /**

@@ -1,10 +1,9 @@
-import { existsSync } from 'node:fs'
 import { rm, stat, statfs } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import { RefusedError } from '../../recovery/refused.js'
 import { bytesText } from '../../text/bytes.js'
 import { errorText } from '../../text/error-text.js'
+import { existingPart } from './broker-dirs.js'
 import { stagedPath, UnfinishedExchange, type Workplace } from './exchange.js'
 import type { ScratchOf } from './held-dirs.js'
 import type { TargetFolder } from './replica-folder.js'
@@ -80,8 +79,7 @@ export async function checkJobs(
 async function spaceFor(jobs: readonly Job[], folder: string): Promise<Space[]> {
   const systems = new Map<number, { path: string; freeBytes: number; used: number; peak: number }>()
   const use = async (path: string, bytes: number): Promise<void> => {
-    let existing = resolve(path)
-    while (!existsSync(existing)) existing = dirname(existing)
+    const existing = await existingPart(path)
     const [{ dev }, { bavail, bsize }] = [await stat(existing), await statfs(existing)]
     const system = systems.get(dev) ?? { path, freeBytes: bavail * bsize, used: 0, peak: 0 }
     system.used += bytes

@@ -5,7 +5,7 @@ import { partitionName } from '../../cluster/snapshot.js'
 import { count } from '../../text/wording.js'
 import { fitsEpochs, type Run } from '../log-dir/batch-runs.js'
 import { StoredLog } from '../log-dir/stored-log.js'
-import { type SegmentName, StoredSegment } from '../log-dir/stored-segment.js'
+import { type Depth, type SegmentName, StoredSegment } from '../log-dir/stored-segment.js'
 import { checkpointText, type Offsets, readOffsets } from './offsets.js'
 import { type PlannedFile, textFile } from './owned-files.js'
 import { EPOCH_CHECKPOINT, type ReplicaFolder } from './replica-folder.js'
@@ -25,11 +25,18 @@ interface IntactSegment {
   readonly runs: readonly Run[]
 }
 
-/** Reads the newest segment of a log. */
-export function openLog({ dir, path }: ReplicaFolder, wanted: PartitionToCopy): Promise<StoredLog> {
+export function openLog({ dir, path }: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
   const checkpoints = dir.checkpointsOf(wanted)
-  const context = { broker: dir.broker, checkpoints, isTiered: false, leaderEnd: Number.MAX_SAFE_INTEGER }
-  return StoredLog.open(path, { ...context, isCompacted: isCompacted(dir, wanted) }, () => {})
+  const context = { broker: dir.broker, checkpoints, isTiered: false, leaderEnd: Number.POSITIVE_INFINITY }
+  return StoredLog.open(path, { ...context, isCompacted: isCompacted(dir, wanted) }, () => {}, depth)
+}
+
+/** @throws PartitionRefusal if the end of the source is damaged, or it is not the log that the caller saw */
+export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
+  const stored = await openLog(source, wanted, depth)
+  if (stored.doubt !== null) throw damaged(stored.doubt)
+  if (endsAlike(stored.log, wanted.source) && stored.log.logStartOffset === wanted.source.logStartOffset) return stored
+  throw changedRefusal(source.path, stored.log, wanted.source)
 }
 
 function isCompacted(dir: ReplicaFolder['dir'], wanted: PartitionToCopy): boolean {
@@ -48,7 +55,7 @@ export async function readSourceLog(
   wanted: PartitionToCopy,
   checkStop: () => void,
 ): Promise<SourceLog> {
-  const stored = await openLog(source, wanted)
+  const stored = await openSource(source, wanted, 'whole')
   const { logStartOffset, logEndOffset, epochs } = stored.log
   const segments = await intactSegments(stored, checkStop)
   const files = segments.map(
@@ -86,7 +93,6 @@ export async function readSourceLog(
 
 /** The segments that hold the offsets of the log. A `.swap` file stands in for those that it was replacing. */
 async function intactSegments(stored: StoredLog, checkStop: () => void): Promise<IntactSegment[]> {
-  if (stored.doubt !== null) throw damaged(stored.doubt)
   const { logStartOffset, logEndOffset, epochs } = stored.log
   const segments: IntactSegment[] = []
   for (let offset = logStartOffset; offset < logEndOffset; ) {

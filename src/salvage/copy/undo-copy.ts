@@ -6,7 +6,7 @@ import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable } from './broker
 import { exchange, keep, settle, stage, type Workplace } from './exchange.js'
 import { withHeldDirs } from './held-dirs.js'
 import { HEADER_NAME, type JournalEntry, type JournalHeader, keptPath, readEntries, readHeader } from './journal.js'
-import { findTargetFolder, hasLedSince, holds, type TargetFolder, totalBytes } from './replica-folder.js'
+import { findTargetFolder, hasLedSince, holds, type TargetFolder } from './replica-folder.js'
 import { type CopyCheck, type CopyOptions, type CopyResult, PartitionRefusal } from './request.js'
 import { checkJobs, type Job, planJobs, runJobs, type Work } from './run-jobs.js'
 import { systemCalls } from './system-calls.js'
@@ -56,7 +56,8 @@ async function plan(folder: string, dirs: readonly MountedLogDir[], depth: 'size
         if ((await stat(path).catch(() => null))?.size !== bytes) throw damagedRefusal(path)
       }
       const perform = (place: Workplace): Promise<void> => restore(place, target, entry)
-      return { target, bytes: totalBytes(entry.displaced.files), displacedBytes: target.bytes, perform }
+      const bytes = entry.displaced.files.reduce((sum, file) => sum + file.bytes, 0)
+      return { target, bytes, displacedBytes: target.bytes, perform }
     }
     if (entry.state !== 'copied' && (await holds(target, entry.displaced, depth))) {
       return { ...unchanged, perform: (place) => settle(place, target, entry, 'undone') }

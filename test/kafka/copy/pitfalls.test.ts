@@ -210,8 +210,10 @@ describe('before the election', () => {
     })
   })
 
-  it('an undo refuses the running broker, and then restores its logs', async () => {
+  it('the running broker can be previewed; an undo refuses it, and then restores its logs', async () => {
     await expect(undoCopy(kept('undo'))).rejects.toThrow(/Broker 2 is running/)
+    const preview = await checkCopy(request(['whole'], kept('preview')))
+    expect(preview.partitions).toMatchObject([{ refusal: null }])
     await kafka.broker(TARGET).stop()
     expect(outcomes(await undoCopy(kept('undo')))).toEqual(['restored', 'restored'])
     await leaveAsKilled('killed-before', 'undo')

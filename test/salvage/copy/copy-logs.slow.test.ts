@@ -99,6 +99,15 @@ describe.runIf(process.platform === 'linux')('a copy', () => {
     ])
   })
 
+  it('previews a target that still runs, without the holes of its indexes', async () => {
+    const { target, request } = await writeDisks()
+    const stopped = await checkCopy(request)
+    writeFiles(target, { [`t-0/${segmentName(10, '.index')}`]: '' })
+    truncateSync(join(target, 't-0', segmentName(10, '.index')), 10_485_760)
+    await lock(target)
+    expect((await checkCopy(request)).partitions).toEqual(stopped.partitions)
+  })
+
   it('lowers a log start that is higher on the target', async () => {
     const { target, request } = await writeDisks({ to: [30, 40] })
     await copyLogs(request)
