@@ -11,7 +11,7 @@ const hook = vi.hoisted(() => {
     /** Has these methods of `object` pass the hook. */
     watched<T extends object>(object: T, names: readonly string[]): T {
       for (const name of names) {
-        const call = Reflect.get(object, name).bind(object)
+        const call = (Reflect.get(object, name) as (...args: unknown[]) => unknown).bind(object)
         const hooked = (...args: unknown[]) => {
           state.before(name)
           return call(...args)
