@@ -1,6 +1,7 @@
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Scenario } from '../scenario/scenario-schema.js'
 import { checkScenario } from '../scenario.js'
+import { allBrokersDown } from './all-brokers-down.js'
 import { failingDirectory } from './failing-directory.js'
 import { keepOffsets } from './keep-offsets.js'
 import {
@@ -22,6 +23,8 @@ const NAMED: readonly NamedScenario[] = [
   longestIsNotBest,
   saveFirst,
   keepOffsets,
+  allBrokersDown,
+
   waitForTheReturn,
   emptiedLeader,
   failingDirectory,
