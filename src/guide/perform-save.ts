@@ -118,7 +118,7 @@ async function sourceOf(
 }
 
 /** Opens the logs of these partitions on mounted directories. They are compared with an empty log, so none is left out. */
-export async function openDisk(
+async function openDisk(
   mounts: readonly string[],
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
