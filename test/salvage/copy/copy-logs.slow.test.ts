@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { checkCopy, copyLogs } from '../../../src/salvage/copy/copy-logs.js'
 import type { CopyRequest } from '../../../src/salvage/copy/request.js'
 import { systemCalls } from '../../../src/salvage/copy/system-calls.js'
@@ -298,6 +298,13 @@ describe.runIf(process.platform === 'linux')('a copy', () => {
       message: expect.stringMatching(message),
     })
     expect(tree(disks.root)).toEqual(before)
+  })
+
+  it("refuses a user who could not give the files the target's owner", async () => {
+    const { request } = await writeDisks()
+    const user = vi.spyOn(process, 'geteuid').mockReturnValue(4321)
+    onTestFinished(() => user.mockRestore())
+    await expect(copyLogs(request)).rejects.toThrow(/belongs to user \d+\. Run this as that user or as root/)
   })
 
   it('refuses a folder that a link leads into a log directory', async () => {

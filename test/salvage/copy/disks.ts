@@ -12,8 +12,8 @@ import { log, scenarioOf } from '../../simulator/client.js'
 
 type Span = readonly [start: number, end: number]
 
-export const SOURCE: Span = [25, 60]
-export const TARGET: Span = [10, 40]
+const SOURCE: Span = [25, 60]
+const TARGET: Span = [10, 40]
 export const segmentName = (offset: number, suffix = '.log') => String(offset).padStart(20, '0') + suffix
 export const checkpoint = (...lines: string[]) => `${[0, lines.length, ...lines].join('\n')}\n`
 const epochsOf = ([start, end]: Span) => (end > 50 ? [[0, start] as const, [3, 50] as const] : [[0, start] as const])
