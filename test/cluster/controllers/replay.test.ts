@@ -28,6 +28,7 @@ const change = (fields: Partial<RecordInput<'PartitionChange'>>): MetadataRecord
 const reports = (directory: string): MetadataRecord => change({ directories: [directory, OTHER, OTHER] })
 const config = (name: string, value: string | null, resourceType = 2, resourceName = 't'): MetadataRecord =>
   metadataRecord('Config', { resourceType, resourceName, name, value })
+const FENCED = broker({ fenced: 1 })
 const UNFENCED = broker({ fenced: -1 })
 const OFFLINE = change({ leader: -1, isr: [], eligibleLeaderReplicas: [1], lastKnownElr: [1] })
 
@@ -69,6 +70,17 @@ describe('emptied', () => {
     ['that, and a restart before the report', [start([C, B]), start([C, B])], { ...since(2), unreported: true }],
     ['a replaced disk, reported', [start([C, B]), UNFENCED, reports(C), ...minutePasses], since(2)],
     ['a disk replaced after a start without it', [start([B]), start([C, B]), reports(C)], since(3)],
+    ['a report of the new disk before the registration', [reports(C), start([C, B])], since(3)],
+    ['a report of a kept disk before the registration', [FENCED, reports(B), start([B])], since(4)],
+    ['a report before the registration, of a move by hand', [FENCED, reports(B), start([A, B])], null],
+    ['a move while fenced, and its source removed later', [FENCED, reports(B), UNFENCED, start([B])], null],
+    ['a move by hand, and its source removed before it served', [start([A, B]), reports(B), start([B])], null],
+    ['a report of the new disk, and a start with the old', [reports(C), start([A, B])], null],
+    [
+      'the old disk back, reported before the registration',
+      [start([C, B]), reports(C), reports(A), start([A, B])],
+      null,
+    ],
     ['a directory taken out of log.dirs', [start([B]), reports(B)], since(2)],
     ['a failed directory beside an added one', [start([C, B]), UNFENCED, ...minutePasses], null],
     ['a long recovery before the report', [start([C, B]), ...minutePasses], { ...since(2), unreported: true }],
@@ -93,6 +105,21 @@ describe('emptied', () => {
     ],
   ])('%s', (_case, log, expected) => {
     expect(emptiedIn(imageAfter([OFFLINE, ...log]))).toEqual(expected)
+  })
+
+  test("a killed broker's report of a kept disk counts beside one of the new disk, and an older move does not", () => {
+    const lists = { replicas: [1], isr: [1], removingReplicas: [], addingReplicas: [], directories: [A] }
+    const other = metadataRecord('Partition', {
+      topicId: TOPIC,
+      partitionId: 1,
+      leader: 1,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+      ...lists,
+    })
+    const restart = [change({ partitionId: 1, directories: [C] }), OFFLINE, start([C, B])]
+    expect(emptiedIn(imageAfter([other, reports(B), ...restart]))).toEqual(since(5, 4))
+    expect(emptiedIn(imageAfter([reports(B), other, ...restart]))).toBeNull()
   })
 
   test('the first report of a directory is no replacement', () => {

@@ -167,6 +167,11 @@ export class MetadataReplay {
     const missing = new Set(broker.history.directories.filter((directory) => !logDirs.includes(directory)))
     const fresh = broker.register(record, at)
     if (fresh === null || at === null || logDirs.length === 0) return
+    const { registeredAt } = broker.history
+    for (const { partition, from, to, leaderEpoch } of broker.earlyReports.take()) {
+      if (partition.directoryOn(id) !== to || (logDirs.includes(from) && logDirs.includes(to))) continue
+      partition.ensurePast(id).reassigned({ directory: from, at: registeredAt, leaderEpoch }, to)
+    }
     const homeless: [ReplayedPartition, string][] = []
     for (const partition of this.#partitions()) {
       const directory = partition.directoryOn(id)
@@ -178,7 +183,6 @@ export class MetadataReplay {
     }
     // With fewer new directories than missing ones, one may only have failed. Kafka then creates no log again.
     const isReplaced = fresh.length > 0 && fresh.length >= missing.size
-    const { registeredAt } = broker.history
     for (const directory of missing) broker.noteLeftOut(directory, registeredAt)
     for (const [partition, directory] of homeless) {
       const start = { directory, at: registeredAt, leaderEpoch: partition.state.leaderEpoch }
@@ -188,8 +192,7 @@ export class MetadataReplay {
   }
 
   #setFenced(id: number, fenced: boolean, at: number | null): void {
-    const broker = this.#broker(id)
-    if (broker.registration !== null) broker.registration = { ...broker.registration, fenced }
+    this.#broker(id).setFenced(fenced)
     if (this.#expectedToReport.has(id)) this.#expectedToReport.set(id, fenced ? null : at)
   }
 

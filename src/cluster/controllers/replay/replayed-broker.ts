@@ -1,5 +1,6 @@
 import type { RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import type { BrokerHistory } from '../facts.js'
+import { type DirectoryReport, EarlyReports } from './early-reports.js'
 import type { RegisteredBroker } from './image.js'
 
 /** By Kafka's SecurityProtocol id. */
@@ -21,6 +22,9 @@ export class ReplayedBroker {
   online: readonly string[] = []
   /** False: `history.directories` is from a snapshot, which leaves out those that failed while the broker ran. */
   isStartKnown = false
+  readonly earlyReports = new EarlyReports()
+  /** It has been unfenced since it started. A snapshot does not show that, and it mostly holds. */
+  #hasServed = false
   #incarnation: string | null = null
   readonly #everSeen = new Set<string>()
 
@@ -48,6 +52,7 @@ export class ReplayedBroker {
     }
     this.#incarnation = incarnationId
     this.isStartKnown = at !== null || fenced
+    this.#hasServed = at === null || !fenced
     const registeredAt = at === null ? null : new Date(at)
     const left = logDirs.length === 0 ? [] : directories.map((directory) => ({ directory, at: registeredAt }))
     this.history = {
@@ -57,6 +62,19 @@ export class ReplayedBroker {
       replaced: [...replaced, ...left].filter(({ directory }) => !logDirs.includes(directory)),
     }
     return fresh
+  }
+
+  setFenced(fenced: boolean): void {
+    if (this.registration !== null) this.registration = { ...this.registration, fenced }
+    if (fenced) return
+    this.#hasServed = true
+    // The registered start still runs, so the reports were its own.
+    this.earlyReports.take()
+  }
+
+  noteReport(report: DirectoryReport): void {
+    const hasStopped = this.#hasServed && this.registration?.fenced !== false
+    this.earlyReports.note(report, hasStopped || !this.history.directories.includes(report.to))
   }
 
   /** Notes a directory that holds a replica. A snapshot's registration lacks it if it had failed. */

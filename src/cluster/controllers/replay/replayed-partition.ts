@@ -65,7 +65,7 @@ export class ReplayedPartition {
     const before = this.state
     const keepsLeader = record.leader === LEADER_UNCHANGED
     const replicas = record.replicas ?? before.replicas
-    if (directories !== null) this.#noteReassigned(replicas, directories, brokers)
+    if (directories !== null) this.#noteReassigned(replicas, directories, at, brokers)
     this.#directories = directories ?? (record.replicas === null ? this.#directories : NONE)
     this.#adding = record.addingReplicas ?? this.#adding
     this.#removing = record.removingReplicas ?? this.#removing
@@ -139,18 +139,19 @@ export class ReplayedPartition {
     return broker === null || broker < 0 ? null : { broker, leaderEpoch: null }
   }
 
-  #noteReassigned(replicas: readonly number[], directories: readonly string[], brokers: Brokers): void {
+  #noteReassigned(replicas: readonly number[], directories: readonly string[], at: Date, brokers: Brokers): void {
+    const { leaderEpoch } = this.state
     for (const [index, id] of replicas.entries()) {
-      const [from, to] = [this.directoryOn(id), directories[index]]
-      if (from === to || !isRealDirectory(from)) continue
-      const broker = brokers.get(id)
-      if (broker === undefined || !isRealDirectory(to) || !broker.startedWithout(from)) {
-        this.pastOf(id)?.reassigned(null)
-        continue
+      const [from, to, broker] = [this.directoryOn(id), directories[index], brokers.get(id)]
+      if (from === to || !isRealDirectory(from) || !isRealDirectory(to) || broker === undefined) continue
+      if (broker.startedWithout(from)) {
+        const { registeredAt } = broker.history
+        broker.noteLeftOut(from, registeredAt)
+        this.ensurePast(id).reassigned({ directory: from, at: registeredAt, leaderEpoch }, to)
+      } else {
+        this.pastOf(id)?.reassigned(null, to)
+        broker.noteReport({ partition: this, from, to, leaderEpoch, at: at.getTime() })
       }
-      const at = broker.history.registeredAt
-      broker.noteLeftOut(from, at)
-      this.ensurePast(id).reassigned({ directory: from, at, leaderEpoch: this.state.leaderEpoch })
     }
   }
 

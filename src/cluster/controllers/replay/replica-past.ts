@@ -54,11 +54,14 @@ export class ReplicaPast {
   }
 
   /**
-   * The broker reported the replica in another directory.
+   * The broker reported the replica in the directory `to`.
    * @param start null: the broker started with the earlier directory, so it moved the log
    */
-  reassigned(start: StartWithout | null): void {
-    if (start !== null && this.#refilledFrom !== start.directory) this.#left = [...this.#left, this.#missing ?? start]
+  reassigned(start: StartWithout | null, to: string): void {
+    if (start !== null && this.#refilledFrom !== start.directory) {
+      const returned = this.#left.findIndex(({ directory }) => directory === to)
+      this.#left = returned >= 0 ? this.#left.slice(0, returned) : [...this.#left, this.#missing ?? start]
+    }
     this.#forgetMissing()
     this.#refilledFrom = null
   }
