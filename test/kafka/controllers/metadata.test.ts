@@ -99,7 +99,8 @@ describe.each(['4.4.0', '3.9.2'])('the metadata log of Kafka %s', (version) => {
       logDirsPerBroker: 3,
       config: {
         ...controllerLogins(OPERATIONS.map((operation) => `without_${operation}`)),
-        'broker.session.timeout.ms': '9000',
+        // Longer than a restart takes: on 4.4.0 a broker then reports its new directories before it may register.
+        'broker.session.timeout.ms': '25000',
         'controller.quorum.fetch.timeout.ms': '5000',
         'controller.quorum.election.timeout.ms': '2000',
         'replica.high.watermark.checkpoint.interval.ms': '1000',

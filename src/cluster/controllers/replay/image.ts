@@ -24,7 +24,7 @@ export interface RegisteredBroker {
   readonly fenced: boolean
 }
 
-export interface BrokerListener {
+interface BrokerListener {
   readonly name: string
   readonly host: string
   readonly port: number
