@@ -39,7 +39,9 @@ async function stopped(): Promise<Night> {
   const night = await asked()
   await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', night.target)
   const { stdout } = await night.run('recover', '--dry-run')
-  expect(unwrapped(stdout)).toMatch(/Stop broker 1 for the copy.* Copy orders-0 and orders-1 .* Start broker 1 .* Elect broker 1/)
+  expect(unwrapped(stdout)).toMatch(
+    /Stop broker 1 for the copy.* Copy orders-0 and orders-1 .* Start broker 1 .* Elect broker 1/,
+  )
   await night.simulator.apply({ brokerDown: 1 })
   return night
 }
@@ -112,7 +114,10 @@ describe('undo-copy', () => {
     await expect(undo()).rejects.toMatchObject({ exit: 4 })
     expect(await readFile(join(night.target, SEGMENT))).not.toEqual(before)
     const { exit, stdout } = await undo('--yes', '--json')
-    expect([exit, JSON.parse(stdout).partitions.map(({ outcome }: { outcome: string }) => outcome)]).toEqual([0, ['restored', 'restored']])
+    expect([exit, JSON.parse(stdout).partitions.map(({ outcome }: { outcome: string }) => outcome)]).toEqual([
+      0,
+      ['restored', 'restored'],
+    ])
     expect(await readFile(join(night.target, SEGMENT))).toEqual(before)
     await night.recover()
     expect(await night.next()).toMatchObject({ id: 'start-1' })

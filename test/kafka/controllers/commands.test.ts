@@ -20,7 +20,10 @@ const GRANTED = {
   noLog: ['DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER'],
 }
 
-describe.each(['4.4.0', '3.9.2'])('Kafka %s', (version) => {
+/** The check of each change has time for one version. */
+const VERSIONS = process.env.KAFKA_NEWEST_ONLY === '1' ? ['4.4.0'] : ['4.4.0', '3.9.2']
+
+describe.each(VERSIONS)('Kafka %s', (version) => {
   let kafka: TestCluster
   let site: Site
   let writer: PartitionWriter

@@ -13,7 +13,12 @@ export interface JavaClients {
 /** @param program ShareConsumers is apart because it does not compile against older versions of Kafka */
 export async function startJavaClients(
   version: string,
-  program: 'ConsumersAndTransactions' | 'ShareConsumers' | 'KeyedClients' | 'Auditor' | 'MixedWorkload' = 'ConsumersAndTransactions',
+  program:
+    | 'ConsumersAndTransactions'
+    | 'ShareConsumers'
+    | 'KeyedClients'
+    | 'Auditor'
+    | 'MixedWorkload' = 'ConsumersAndTransactions',
 ): Promise<JavaClients> {
   const source = fileURLToPath(new URL(`java/${program}.java`, import.meta.url))
   const { classpath } = await kafkaJars(version)
