@@ -8,7 +8,7 @@ import type { LocalJob, LocalPerformer, StepOutcome } from './performing.js'
 export async function inspect({ guide, action }: LocalJob<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { broker, mounts } = action
   const { clusterId, topicConfigs } = guide.view.snapshot
-  const dirs = await openLogDirs(mounts, 'stop that broker first')
+  const dirs = await openLogDirs(mounts, 'if it is starting, go on once it is up')
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
   if (other !== undefined) {
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`

@@ -12,7 +12,7 @@ export function inspect(world: World): Draft | null {
   // A copy may have stopped the last broker. Other disks wait, since the record alone does not list all partitions.
   const mayRead = (broker: number): boolean =>
     world.view.isLive || dirsOfTarget(world.incident.progress, broker) !== null
-  const mounted = hosts.find(({ id, disks }) => disks.unreadMounts.length > 0 && mayRead(id))
+  const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && mayRead(host.id) && !usesItsDisks(host))
   const host = mounted ?? hosts.find((candidate) => isToFetch(world, candidate))
   if (host === undefined) return null
   return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
@@ -51,4 +51,9 @@ export function withInspectable(
 /** The metadata of older clusters has no address for a broker that is down, and the record may. Null: neither has. */
 export function lastHostOf(broker: number, { snapshot }: ClusterView, progress: Progress): string | null {
   return [...snapshot.brokers, ...progress.brokers].find(({ id, host }) => id === broker && host !== null)?.host ?? null
+}
+
+/** A fenced broker runs, and holds every directory that has not failed. */
+function usesItsDisks({ state, failedDirs }: Host): boolean {
+  return state === 'fenced' && failedDirs.length === 0
 }

@@ -12,15 +12,20 @@ export function withoutOutdatedReads(before: Incident, after: Incident, view: Cl
   const { progress } = after
   const { snapshot, planning } = view
   const read = before.progress.disks.filter((disk) => disk.readAt !== undefined || disk.read.length > 0)
+  // A broker registers, loads its logs and answers before it is unfenced. Until then it follows no leader, and the
+  // start that a step has asked for must stay the next step.
+  const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
   const isRunning = (id: number): boolean =>
-    isCountedOn(planning.brokers.get(id)) || planning.brokers.get(id) === 'fenced'
+    isCountedOn(planning.brokers.get(id)) || (planning.brokers.get(id) === 'fenced' && id !== starting)
   const returned = before.progress.brokers
     .filter(({ id, state }) => state === 'down' && isRunning(id))
     .map(({ id }) => id)
   if (read.length + returned.length === 0) return after
   const isBack = ({ broker }: HandledDisk): boolean =>
     returned.includes(broker) || !progress.disks.some((disk) => disk.broker === broker)
-  const unseen = read.filter((disk) => !isBack(disk) && hasRunUnseen(disk, before, after, view))
+  const unseen = read.filter(
+    (disk) => !isBack(disk) && hasRunUnseen(disk, before, after, view, disk.broker === starting),
+  )
   const outdated = [...read.filter(isBack), ...unseen]
   const ran = new Set(outdated.map(({ broker }) => broker))
   const partitions = progress.partitions.map((watched) => {
@@ -66,10 +71,11 @@ function hasRunUnseen(
   before: Incident,
   after: Incident,
   view: ClusterView,
+  isStarting: boolean,
 ): boolean {
   const { snapshot, isLive } = view
   const epoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
-  if (epoch !== undefined && brokerEpoch !== undefined) return epoch > brokerEpoch
+  if (epoch !== undefined && brokerEpoch !== undefined && !isStarting) return epoch > brokerEpoch
   const hasExpired = (before.remembered.declarations ?? []).some(
     (fact, index) =>
       fact.broker === broker && fact.phase === 'down' && after.remembered.declarations?.[index]?.phase === 'past',
