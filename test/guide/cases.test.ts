@@ -3,7 +3,7 @@ import { scenarioOf } from '../simulator/client.js'
 import { type Incident, PLAIN_OPERATOR, played } from './incident.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
-import type { Fate, Move } from './world.js'
+import type { Fate, Move, World } from './world.js'
 
 // Whole recoveries to read: a cluster, what happened to it, and the steps that the robot is given. The oracle judges
 // each as it does the seeded ones.
@@ -188,6 +188,13 @@ function incidentOfCase({ partitions, config = {}, history, mountsIntact = false
   return { seed: 0, mode: 'elr', scenario, history, mountsIntact, ...quiet }
 }
 
+/** The first thing that a starting broker does. */
+function register({ cluster }: World, id: number): void {
+  const broker = cluster.brokers.get(id)!
+  broker.brokerEpoch = cluster.metadataLog.end
+  cluster.metadataLog.brokerRegistered(broker)
+}
+
 describe('the steps of a recovery', () => {
   test.each(Object.entries(CASES))('%s', async (_, recovery) => {
     const { steps, failures, story } = await runRobot(incidentOfCase(recovery), modelProgram)
@@ -205,6 +212,45 @@ describe('the steps of a recovery', () => {
     for (const broker of [1, 2]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
     const steps = (await program.steps()).filter(({ kind }) => kind === 'start' || kind === 'elect')
     expect(steps.map(({ id }) => id)).toEqual(order)
+  })
+
+  test.each([
+    ['has registered', (world: World) => register(world, 1)],
+    ['answers, and is still fenced', (world: World) => world.play({ brokerFenced: 1 })],
+  ])('the start of a broker whose disk was read stays the next step once it %s', async (_, begin) => {
+    const world = await played(incidentOfCase({ partitions: [[1], [2]], history: [write(5), kill(1)], steps: '' }))
+    const program = await modelProgram(world, async () => {}, true)
+    onTestFinished(program.close)
+    const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
+    await program.declare({ broker: 1, disks: 'intact', logDir: null, mounted: world.disksOf(1) })
+    await program.run(await next(), false)
+    expect(await next()).toMatchObject({ id: 'start-1' })
+    await begin(world)
+    expect(await next()).toMatchObject({ id: 'start-1' })
+  })
+
+  test('an inspection that shows records only on that disk raises the question for its path again', async () => {
+    const history = [...LAGGING, start(2), fate(3, 'gone'), fate(1, 'readable')]
+    const world = await played(incidentOfCase({ partitions: [[1, 2]], history, steps: '' }))
+    const program = await modelProgram(world, async () => {})
+    onTestFinished(program.close)
+    const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
+    await program.run(await next(), false)
+    await program.declare({ broker: 1, disks: 'readable', logDir: null, mounted: [] })
+    await program.declare({ broker: 3, disks: 'gone', logDir: null, mounted: [] })
+    await program.declare({ broker: 1, disks: 'readable', logDir: null, mounted: [] })
+    expect(await next()).toMatchObject({ kind: 'elect' })
+    await program.inspect(1, world.disksOf(1))
+    expect(await next()).toMatchObject({ question: 'mount', partitions: [{ topic: 't', partition: 0 }] })
+  })
+
+  test('a new broker is asked for if none will return', async () => {
+    const history = [write(5), kill(1), kill(2), kill(3)]
+    const world = await played(incidentOfCase({ partitions: [[1, 2]], history, steps: '' }))
+    const program = await modelProgram(world, async () => {}, true)
+    onTestFinished(program.close)
+    for (const broker of [1, 2, 3]) await program.declare({ broker, disks: 'gone', logDir: null, mounted: [] })
+    expect((await program.steps()).at(-1)?.reason).toMatch(/start a new one/)
   })
 
   test('the restart of a fenced broker raises no question about its disks', async () => {

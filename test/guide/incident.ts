@@ -237,7 +237,10 @@ class History {
         for (const path of failedLogDirs) await this.#play({ fate: { broker, path, is: random.weighted(FATES) } })
         continue
       }
-      const is = random.weighted(FATES)
+      const drawn = random.weighted(FATES)
+      // The robot cannot add a broker.
+      const is = world.dead.size === world.brokers.length - 1 && drawn !== 'emptied' ? 'intact' : drawn
+
       if (is === 'emptied' && logDirs.length > 1 && random.chance(0.6)) {
         await this.#play({ fate: { broker, is: 'intact' } })
         await this.#play({ fate: { broker, path: random.pick(logDirs)!, is } })

@@ -69,7 +69,13 @@ export class ModelSalvages {
       const matters = leader < 0 || missingFrom(logOf(leader, partition.log(leader)!), rangesOf(log)).length > 0
       return [{ state, log, matters }]
     })
-    return { isDone: true, text: `Read ${logs.length} logs.`, events: [{ type: 'diskRead', broker, mounts, logs, at }] }
+    const brokerEpoch = view.snapshot.controllers?.history?.brokers.get(broker)?.epoch
+    const marks = brokerEpoch === undefined ? {} : { brokerEpoch }
+    return {
+      isDone: true,
+      text: `Read ${logs.length} logs.`,
+      events: [{ type: 'diskRead', broker, mounts, logs, marks, at }],
+    }
   }
 
   /** A killed copy has replaced the first half of its logs. */

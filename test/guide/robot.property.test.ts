@@ -31,6 +31,19 @@ test.each(sampleOf(Object.entries(RARE)))('the steps recover an incident in whic
   expect(failures, story).toEqual([])
 })
 
+/** The same for operators who inspect disks, read the controllers or accept copies. */
+const RARE_WITH_SOURCES = {
+  'an inspected follower is given up, is cut, and then leads': 1595,
+  'inspected followers with diverged logs are given up in turn': 2857,
+  'an emptied last leader takes a copy': 4365,
+  "a copy's target is read for a partition that it lost": 1892,
+}
+
+test.each(sampleOf(Object.entries(RARE_WITH_SOURCES)))('the steps recover an incident in which %s', async (_, seed) => {
+  const { failures, story } = await runRobot(await incidentOf(seed), modelProgram)
+  expect(failures, story).toEqual([])
+})
+
 test('the first ready step recovers each incident', { timeout: 90_000 + 500 * SEEDS.length }, async () => {
   const survey = await checkIncidents(SEEDS, async (seed) => runRobot(await incidentOf(seed), modelProgram))
   expect(survey.failed).toBe(0)

@@ -113,6 +113,8 @@ export function chooseLeader(world: World): Draft | null {
   const [first] = left
   if (first === undefined) return null
   const plan = planOf(world, first)
-  const problem = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
+  const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
+  const reason = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
+  const problem = isAnyLeft ? reason : 'no broker will return, so start a new one, with a new id and empty disks'
   return { action: { kind: 'chooseLeader', problem }, partitions: left.map(({ state }) => state) }
 }

@@ -2,6 +2,7 @@ import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
 import type { LostRange } from '../planning/plan.js'
 import { withoutRanges } from '../planning/ranges.js'
 import { type Findings, mayHold, type Risk, type Unsaved } from './finding.js'
+import { ranked } from './findings-offline.js'
 import type { Case, Copy } from './world.js'
 
 /** Salvages of an emptied leader before it is stopped anyway: producers may never pause. */
@@ -17,11 +18,13 @@ export function ledFindings({ state, copies, secured, saves }: Case): Findings {
     const older = rangesOf(held).filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
     return withoutRanges(missingFrom(leaderLog, older), secured)
   }
+  // Stopping the leader is in vain if its log would be chosen again.
+  const wouldReplaceLeader = (copy: Copy): boolean => leader === undefined || ranked(state, [leader, copy])[0] === copy
   const isHolder = (copy: Copy): boolean =>
     mayHold(copy) &&
     !copy.hasFollowed &&
     (!copy.isSuspect || copy.fate === 'unsure') &&
-    (copy.log === null || lostBy(copy).length > 0)
+    (copy.log === null || (lostBy(copy).length > 0 && wouldReplaceLeader(copy)))
   const holders = leader?.isSuspect === true ? away.filter(isHolder) : []
   const written = holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MOST_SAVES
   const unsaved: Unsaved[] = [

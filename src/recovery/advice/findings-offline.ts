@@ -101,7 +101,7 @@ function isLiveEqual({ access, log }: Copy, best: Copy): boolean {
 type Known = Copy & { readonly log: ReplicaLog }
 
 /** Replicas whose logs are known, the best first. A refilled log has the newest epoch, and the fewest records. */
-function ranked(state: PartitionState, copies: readonly Copy[]): Copy[] {
+export function ranked(state: PartitionState, copies: readonly Copy[]): Copy[] {
   const known = copies.filter((copy): copy is Known => copy.log !== null && copy.returns)
   const beganAgain = (log: ReplicaLog): boolean =>
     log.logStartOffset === 0 &&

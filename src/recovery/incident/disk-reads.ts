@@ -1,8 +1,12 @@
+import type { ReplicaLog } from '../../cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { declaredBrokers } from '../missing-brokers/declarations.js'
+import { hasOlderThan } from '../missing-brokers/held-logs.js'
+import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { mergeRanges } from '../planning/ranges.js'
 import { changed } from './change-watched.js'
+import { dirsOfTarget } from './copies.js'
 import type { IncidentEvent } from './event.js'
 import { rangesOf } from './observe-partitions.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
@@ -21,17 +25,25 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     .filter(({ state, matters }) => matters || names.has(partitionName(state)))
     .map((read) => ({ ...read, topic: read.state.topic, partition: read.state.partition }))
 
+  // A log that was emptied, or that a copy may have replaced, does not show what its broker held as leader.
+  const seenEmpty = seenEmptyIndex(incident.remembered.seenEmpty)
+  const isOriginal = (partition: TopicPartition, log: ReplicaLog): boolean => {
+    const seen = seenEmpty(broker, partition)
+    const isRefilled = seen !== undefined && isSurelyEmpty(seen) && !hasOlderThan(seen.leaderEpoch, log)
+    return !isRefilled && dirsOfTarget(progress, broker) === null
+  }
   const partitions = changed(progress, kept, (watched, { state, log, isDamaged }) => {
     if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
     return {
-      ...withoutUnknown(watched, broker, progress),
+      ...(isOriginal(state, log) ? withoutUnknown(watched, broker, progress) : watched),
       state: watched.state ?? state,
       logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...(isDamaged ? { isDamaged } : {}) }],
       held: mergeRanges([...watched.held, ...rangesOf(log)]),
     }
   })
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  const remembered = withoutUnread(incident, broker, whole)
   const found = new Set(whole.map(partitionName))
   const isAllRead =
     !isPartial &&
@@ -42,7 +54,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
       ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
     )
   return {
-    remembered: withoutUnread(incident, broker, whole),
+    remembered: mounts.length === 0 ? withMountUnasked(remembered, broker) : remembered,
     progress: {
       ...progress,
       partitions,
@@ -55,6 +67,15 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
       unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
     },
   }
+}
+
+/** An operator who gave no path may decide otherwise once an inspection shows what only that disk holds. */
+function withMountUnasked(remembered: Incident['remembered'], broker: number): Incident['remembered'] {
+  const declarations = remembered.declarations?.map((fact) => {
+    const { mountAsked: _, ...unasked } = fact
+    return fact.broker === broker ? unasked : fact
+  })
+  return declarations === undefined ? remembered : { ...remembered, declarations }
 }
 
 export function withoutUnknown(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {

@@ -165,7 +165,9 @@ function withLogs(
   const logs = state.replicas.map((broker): SeenLog | undefined => {
     const before = earlier(broker)
     const log = read.find((candidate) => candidate.broker === broker)
-    if (log === undefined) return before
+    // A log that is given up will be cut to its leader's, which is then no sign of a loss on that broker.
+    if (log === undefined) return state.leader !== null && knowledge.disks(broker).isGivenUp ? undefined : before
+
     const grew = before?.leaderEpoch === state.leaderEpoch && log.logEndOffset > before.log.logEndOffset
     const isGrowing =
       state.leader !== null && (grew || (before?.isGrowing === true && before.leaderEpoch === state.leaderEpoch))
