@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { partitionName } from '../cluster/snapshot.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import type { CopyChoice, Step } from '../recovery/advice/step.js'
+import { disksIn } from '../recovery/incident/disks.js'
 import { brokerList } from '../text/wording.js'
 import { record } from './incident-stores.js'
 import type { Guide } from './read-guide.js'
@@ -60,12 +61,18 @@ export async function nameCopyTarget(
 }
 
 /** What the copy needs, and where the broker keeps its logs. */
-export function copyAdvice({ action }: Step, { view: { snapshot } }: Pick<Guide, 'view'>): string {
+export function copyAdvice({ action }: Step, { view: { snapshot }, incident }: Guide): string {
   const [first, ...others] = action.kind === 'declare' ? (action.copy?.targets ?? []) : []
   if (first === undefined) return ''
-  const host = snapshot.brokers.find(({ id }) => id === first.broker)?.host
+  const { host, state } = snapshot.brokers.find(({ id }) => id === first.broker) ?? {}
   const paths = (snapshot.logDirs ?? []).filter(({ broker }) => broker === first.broker).map(({ path }) => path)
-  const where = paths.length === 0 ? '' : ` On ${host ?? 'its host'} they are ${paths.join(', ')}.`
-  const alike = others.length === 0 ? '' : ` Those of ${brokerList(others.map(({ broker }) => broker))} do, too.`
-  return `This machine must be able to write them, and a later step stops that broker for the copy.${where}${alike}`
+  const { mounts } = disksIn(incident)(first.broker)
+  const instead = others.map(({ broker }) => `broker ${broker}`).join(' or ')
+  return [
+    'The copy writes to them, so they must be the disks themselves, not an image.',
+    ...(paths.length === 0 ? [] : [`On ${host ?? 'its host'} they are ${paths.join(',')}.`]),
+    ...(mounts.length === 0 ? [] : [`They were read at ${mounts.join(',')}.`]),
+    ...(state === 'up' ? ['A later step stops that broker.'] : []),
+    ...(instead === '' ? [] : [`You can name those of ${instead} instead.`]),
+  ].join(' ')
 }

@@ -66,7 +66,7 @@ export async function askStatement(
 /** Why and how to make a broker's disk readable on this machine. */
 export function mountAdvice(broker: number | null, disks: DiskState): string {
   const how = 'mount or copy the disk here, read-only'
-  const instead = 'Else run "kafka-recovery inspect" on its host, which shows exactly what it holds.'
+  const instead = 'If you cannot, stop here and run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
   return disks === 'intact'
     ? `If you can, ${how}. Then nothing on it is cut unsaved when broker ${broker} starts. ${instead}`
     : `Keep broker ${broker} stopped, and ${how}. ${instead}`

@@ -27,6 +27,9 @@ export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, 
   }
   output.note(`Restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
   output.note(`  ${namesText(possible, options.all === true)}`)
+  output.note(
+    'This broker then lacks the copied records. They stay on the source disk, and recover saves them from there.',
+  )
   if (refused !== undefined)
     output.note(`It leaves ${counted(check.partitions.length - possible.length, 'log')}: ${refused}`)
   await confirm(context, `undo ${possible.length} broker ${target.broker}`, options.yes === true)

@@ -21,6 +21,10 @@ For a running broker, the state describes its failed directory.
 Not sure whether a disk was replaced? Run "ls -l" in each directory of log.dirs.
 The original disk has partition folders from before the outage.`
 
+const UNDO_HELP = `
+The copied records stay on the source disk, from which recover then saves them.
+A log is not restored once its replica has led or followed since the copy.`
+
 /** A script joins a step's `accept` with commas, and most steps have none. */
 function stepCodes(text: string, before: readonly StepCode[] | undefined): readonly StepCode[] {
   return text === '' ? (before ?? []) : codesAmong(STEP_CODES)(text, before)
@@ -79,7 +83,8 @@ export function guideCommands(program: Command, run: Run): void {
     withAll(withJson(program.command('undo-copy')))
       .description('restore the logs that a copy step displaced on a stopped broker')
       .addArgument(new Argument('<folder>', 'the folder that the copy step named'))
-      .addOption(option('--yes', 'do not ask for confirmation')),
+      .addOption(option('--yes', 'do not ask for confirmation'))
+      .addHelpText('after', UNDO_HELP),
     async () => (await import('../commands/undo-copy.js')).undoCopyCommand,
   )
 }

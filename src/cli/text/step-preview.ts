@@ -4,7 +4,10 @@ import { planOfStep } from '../../guide/perform-elect.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
 import { CODE_MEANINGS } from '../../recovery/advice/text.js'
+import { disksIn } from '../../recovery/incident/disks.js'
+import { missingFrom, rangesOf } from '../../recovery/incident/observe-partitions.js'
 import { costOfStopping } from '../../recovery/missing-brokers/stopping-cost.js'
+import { offsetsIn } from '../../recovery/planning/ranges.js'
 import { bytesText } from '../../text/bytes.js'
 import { brokerList, count, lossText } from '../../text/wording.js'
 import { columns } from './columns.js'
@@ -26,6 +29,8 @@ export function previewLines(step: Step, guide: Guide, options: PreviewOptions):
   return [
     ...detailLines(step, guide, options),
     ...laterLines(step, guide),
+    ...labelled('', keepingText(step, guide), 2, options.width).filter((line) => line.trim() !== ''),
+
     ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
     ...(step.kind === 'save' && step.isOptional ? labelled('', skipCost(step) ?? '', 2, options.width) : []),
   ]
@@ -42,6 +47,23 @@ function laterLines({ kind, partitions }: Step, { steps, incident }: Guide): str
   if (disks.length > 0) return [`  A later step saves what only ${brokerList([...new Set(disks)])} held.`]
   const isSaved = incident.progress.partitions.some((watched) => watched.saved.length > 0 && isAffected(watched))
   return kind === 'recreate' && isSaved ? ['  A later step produces their saved records again.'] : []
+}
+
+/** How to keep what this step, or one that follows from it, gives up. Empty: it gives up no disk. */
+function keepingText(step: Step, { steps, incident }: Guide): string {
+  const names = new Set(step.kind === 'elect' ? step.partitions.map(partitionName) : [])
+  const { action } =
+    steps.find(
+      (other) =>
+        other.kind === 'giveUp' &&
+        (other.id === step.id || other.partitions.some((at) => names.has(partitionName(at)))),
+    ) ?? {}
+  if (action?.kind !== 'giveUp') return ''
+  const state = disksIn(incident)(action.broker).pending.at(-1)?.disks ?? 'intact'
+  if (state !== 'readable' && state !== 'intact') return ''
+  const later =
+    step.kind === 'elect' ? `A later step gives up what only the disk of broker ${action.broker} holds. ` : ''
+  return `${later}To keep that instead, stop here, mount the disk, and run declare --broker ${action.broker} --disks ${state} --log-dir PATH.`
 }
 
 function detailLines({ action, partitions, state }: Step, guide: Guide, options: PreviewOptions): string[] {
@@ -73,10 +95,12 @@ function detailLines({ action, partitions, state }: Step, guide: Guide, options:
       return [
         ...table(
           action.logs,
-          ['ENDS NOW', 'ENDS AFTER', 'SIZE'],
+          ['ENDS NOW', 'ENDS AFTER', 'CUT (SAVED)', 'SIZE'],
           ({ source, displaced }) => [
             count(displaced.logEndOffset),
             count(source.logEndOffset),
+            count(offsetsIn(missingFrom(source, rangesOf(displaced)))),
+
             source.sizeBytes === null ? '?' : bytesText(source.sizeBytes),
           ],
           options,

@@ -242,7 +242,7 @@ export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
   unread: 'A running replica could not be read, and loses what only it holds.',
   unknownEpoch: 'A longer log has no leader epochs, so its loss cannot be worked out.',
   contested: 'A replica loses most of its log. Those records are saved.',
-  betterMissing: 'A replica that cannot lead now probably holds more.',
+  betterMissing: 'A replica that cannot lead now holds more, or probably does.',
   internalTopic: 'Consumer offsets or transactions can go back to an earlier state.',
   salvageIncomplete: 'The last attempt failed. What still cannot be read is given up.',
   readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
