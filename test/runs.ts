@@ -14,9 +14,9 @@ export function someOf<T>(cases: readonly T[]): readonly T[] {
   return cases.filter((_, index) => RUNS > 1 || index % 3 === 0)
 }
 
-/** In `npm test` every third case, beginning with `first`; all elsewhere. Its file belongs in SAMPLED_FILES. */
-export function sampleOf<T>(cases: readonly T[], first = 0): readonly T[] {
-  return cases.filter((_, index) => process.env.TEST_SAMPLE !== '1' || index % 3 === first)
+/** In `npm test` every third case; all elsewhere. Its file belongs in SAMPLED_FILES. */
+export function sampleOf<T>(cases: readonly T[]): readonly T[] {
+  return cases.filter((_, index) => process.env.TEST_SAMPLE !== '1' || index % 3 === 0)
 }
 
 /** Without the cases of these names, that wait for brokers or controllers that never answer: `npm run test:long` has them. */

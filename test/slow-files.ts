@@ -1,11 +1,13 @@
 /**
- * Tests that need Node.js alone and take seconds each. `npm test` leaves them out, and has quicker tests of the same
- * folders. `npm run test:slow` runs them, and `.ci/run` runs both for each change.
+ * Tests that need Node.js alone and take seconds each. `npm test` leaves them out.
+ * `npm run test:slow` runs them, and `.ci/run` runs both for each change.
  */
 export const SLOW_FILES: readonly string[] = [
+  'test/cli/bundle.test.ts',
   'test/cli/commands/incident.test.ts',
   'test/cli/commands/recover.test.ts',
   'test/cli/commands/status.test.ts',
+  'test/cli/completion/bash.test.ts',
   'test/cli/options/given-options.test.ts',
   'test/cluster/fetch-records.test.ts',
   'test/cluster/replica-log-info.test.ts',
@@ -13,9 +15,12 @@ export const SLOW_FILES: readonly string[] = [
   'test/config/tls-settings.test.ts',
   'test/console/app/palette.test.ts',
   'test/console/keys/hints.test.ts',
+  'test/console/painter/update.test.ts',
   'test/console/screens/recovery.test.ts',
   'test/console/screens/views.test.ts',
+  'test/contract/releases.test.ts',
   'test/crash/cluster-store.test.ts',
+  'test/crash/damaged-journal.test.ts',
   'test/faults/campaign.test.ts',
   'test/faults/over-tcp.test.ts',
   'test/guide/oracle.test.ts',
@@ -46,4 +51,4 @@ export const SLOW_FILES: readonly string[] = [
 ]
 
 /** `npm test` runs fewer cases of these than `npm run test:slow`. */
-export const SAMPLED_FILES: readonly string[] = ['test/contract/releases.test.ts', 'test/guide/robot.property.test.ts']
+export const SAMPLED_FILES: readonly string[] = ['test/guide/robot.property.test.ts']

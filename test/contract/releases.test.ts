@@ -6,7 +6,6 @@ import { nodeDraftStorage } from '../../src/recovery/drafts/node-draft-storage.j
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
 import { type Ran, runMain } from '../cli/run-main.js'
-import { sampleOf } from '../runs.js'
 import { CORRECTIONS, withAcknowledgements } from './corrections.js'
 import { readFiles, writeFiles } from './files.js'
 import type { RecordedStory, Recording } from './recording.js'
@@ -56,10 +55,7 @@ describe.each(RELEASES)('release %s', (release) => {
     }
   })
 
-  for (const story of sampleOf(
-    stories.filter(({ steps }) => steps.length > 0),
-    RELEASES.indexOf(release),
-  )) {
+  for (const story of stories.filter(({ steps }) => steps.length > 0)) {
     // macOS has no XDG folders.
     const skipped = process.platform === 'darwin' && 'XDG_STATE_HOME' in story.env
     test.skipIf(skipped)(`exit codes, JSON and effects stay: ${story.name}`, async () => {

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Cluster } from '../../src/cluster/cluster.js'
 import { connectCluster } from '../../src/cluster/connect.js'
 import { epochTimers } from '../../src/lib/clock.js'
-import { incidentOf, played } from './incident.js'
+import { incidentOf, PLAIN_OPERATOR, played } from './incident.js'
 import { modelCluster } from './model-cluster.js'
 import { serve } from './served-world.js'
 import { selectedSeeds } from './survey.js'
@@ -31,7 +31,7 @@ async function factsOf(cluster: Cluster): Promise<unknown> {
 }
 
 test.each(selectedSeeds(8))('the model shows what the wire shows in incident %i', async (seed) => {
-  const incident = await incidentOf(seed)
+  const incident = await incidentOf(seed, PLAIN_OPERATOR)
   const world = await played(incident, new World(incident.scenario, epochTimers))
   const served = await serve(world, async () => {})
   onTestFinished(() => served.close())

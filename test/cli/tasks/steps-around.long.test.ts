@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
-import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'
 import { ACCEPT_ALL, ownFolder, simulators } from '../harness.js'
 import { runInProcess } from '../in-process.js'
 
@@ -27,7 +28,7 @@ async function started(name: string, suffix: string) {
 const closing = (text: string): string => /^(?:DANGER|DO NOW) .*?:$/ms.exec(text)?.[0].replace(/\s+/g, ' ') ?? ''
 
 // Each read of slow-and-silent waits for its timeouts.
-const NAMES = listNamedScenarios().flatMap(({ name }) => (name === 'slow-and-silent' ? [] : [name]))
+const NAMES = scenariosWithBrokers().flatMap(({ name }) => (name === 'slow-and-silent' ? [] : [name]))
 
 test.each(NAMES)('every command gives the first step of status: %s', async (name) => {
   const { server, run, steps } = await started(name, 'same')

@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import type { Step } from '../../../src/recovery/advice/step.js'
-import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { documentOf, ownFolder, recovery, simulators } from '../../cli/harness.js'
+import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'
 import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 
 const folder = ownFolder()
@@ -11,7 +12,7 @@ const simulated = simulators()
 const told = (steps: readonly Step[]) =>
   steps.map(({ id, state, title, reason, accept }) => ({ id, state, title, reason, accept }))
 
-test.each(listNamedScenarios().map(({ name }) => name))('on %s the console has the steps of status', async (name) => {
+test.each(scenariosWithBrokers().map(({ name }) => name))('on %s the console has the steps of status', async (name) => {
   const { events: _, ...scenario } = loadNamedScenario(name)
   const { server } = await simulated(scenario)
   const config = folder.path('client.properties')

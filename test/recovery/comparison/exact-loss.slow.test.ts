@@ -9,7 +9,7 @@ import { planPartitions } from '../../../src/recovery/use-cases/plan-recovery.js
 import type { SimulatedPartition } from '../../../src/simulator/model/partition.js'
 import { epochSpans } from '../../../src/simulator/model/replica-log.js'
 import { memoryPorts } from '../../console/steps-on.js'
-import { incidentOf } from '../../guide/incident.js'
+import { incidentOf, PLAIN_OPERATOR } from '../../guide/incident.js'
 import { modelCluster } from '../../guide/model-cluster.js'
 import { ModelSalvages, mountOf } from '../../guide/model-salvages.js'
 import { nameOf } from '../../guide/records.js'
@@ -20,7 +20,7 @@ const SEEDS = selectedSeeds(Math.ceil(200 * Number(process.env.FC_RUNS ?? 1)))
 
 /** The robot's history without replaced disks, and without the fates that destroy what a disk held. */
 async function outage(seed: number): Promise<World | null> {
-  const { scenario, history } = await incidentOf(seed)
+  const { scenario, history } = await incidentOf(seed, PLAIN_OPERATOR)
   if (history.some((move) => 'replaceLogDir' in move)) return null
   const world = new World(scenario)
   for (const move of history) if (!('fate' in move)) await world.play(move)

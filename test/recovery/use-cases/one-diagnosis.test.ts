@@ -12,10 +12,11 @@ import type { RecoveryPlan } from '../../../src/recovery/planning/plan.js'
 import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
 import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
-import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { readStatus } from '../../read-status.js'
 import { withoutSilent } from '../../runs.js'
+import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'
 import { OPTIONS } from '../live/watched-night.js'
 
 // `status`, `plan` and the console read one cluster in their own ways: what they say of it has to be the same.
@@ -117,7 +118,7 @@ const withoutQuorum = checkScenario(
 )
 
 const scenarios = [
-  ...listNamedScenarios().map(({ name }) => [name, loadNamedScenario(name)] as const),
+  ...scenariosWithBrokers().map(({ name }) => [name, loadNamedScenario(name)] as const),
   ['unmounted volumes', UNMOUNTED] as const,
   ['no quorum', withoutQuorum] as const,
 ]

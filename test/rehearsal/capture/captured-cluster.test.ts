@@ -5,8 +5,9 @@ import { captureCluster } from '../../../src/rehearsal/capture/capture-cluster.j
 import { scenarioText } from '../../../src/rehearsal/capture/scenario-text.js'
 import { openCopy } from '../../../src/rehearsal/open-copy.js'
 import { checkScenario, parseScenario, type Scenario } from '../../../src/simulator/scenario.js'
-import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { someOf } from '../../runs.js'
+import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'
 import { diagnosisOf } from '../diagnosis.js'
 import { ZOOKEEPER } from '../zookeeper.js'
 
@@ -35,7 +36,7 @@ const fromFolder = (folder: string) =>
     )
 const CASES = new URL('../../cases/', import.meta.url)
 const cases = [...fromFolder('scenarios/'), ...fromFolder('reports/')]
-const named = listNamedScenarios().map(({ name }) => [name, loadNamedScenario(name)] as const)
+const named = scenariosWithBrokers().map(({ name }) => [name, loadNamedScenario(name)] as const)
 
 /** A reassignment, missing permissions, and a broker that serves on another listener. */
 const LIMITED = checkScenario(
