@@ -35,6 +35,16 @@ export interface ConsoleFolders {
 
 const REFRESH_MS = 2_000
 
+declare const WebAssembly: { readonly Memory: new (limits: { readonly initial: number }) => object }
+
+/**
+ * Fails before Ink is loaded if WebAssembly gets no address space. Its layout library also loads Node's HTTP client,
+ * whose own failure no one can catch and would end the program with a stack trace.
+ */
+function requireWebAssembly(): void {
+  void new WebAssembly.Memory({ initial: 1 })
+}
+
 /** The console, on a terminal. Without a cluster it offers the saved ones. */
 export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context, options) => {
   if (!namesCluster(options)) return pick(context, options)
@@ -55,6 +65,7 @@ export async function consoleOn(
   demo: DemoHands | null = null,
 ): Promise<number> {
   const { cluster, journals, memory, requestTimeoutMs } = connected
+  requireWebAssembly()
   const [terminal, { openConsole }] = await Promise.all([terminalOf(options), import('../../console/open-console.js')])
   // From here on signals are the console's: it gives the terminal back first.
   interruption.dispose()
@@ -125,6 +136,7 @@ async function terminalOf({ ascii }: ScreenOptions) {
 
 /** The saved clusters on the screen; one that cannot be reached leads back to them, with the reason. */
 async function pick(context: CommandContext, options: ConsoleOptions): Promise<number> {
+  requireWebAssembly()
   const profiles = await new Profiles(stateFolders().profiles).list()
   if (profiles.length === 0) {
     throw new CliError(
