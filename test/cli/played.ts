@@ -42,9 +42,15 @@ export async function played(given: object, ...connection: readonly string[]): P
     await rm(folder, { recursive: true, force: true })
   })
   const bootstrapServer = [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`).join()
-  const server = ['--bootstrap-server', bootstrapServer, ...connection]
+  const bootstrapController = scenario.bootstrapController === true ? simulator.bootstrapControllers : null
+  const controllers = bootstrapController === null ? [] : ['--bootstrap-controller', bootstrapController]
+  const server = ['--bootstrap-server', bootstrapServer, ...controllers, ...connection]
   const timeout = connection.indexOf('--request-timeout-ms')
-  const options = { bootstrapServer, ...(timeout < 0 ? {} : { requestTimeoutMs: Number(connection[timeout + 1]) }) }
+  const options = {
+    bootstrapServer,
+    ...(bootstrapController === null ? {} : { bootstrapController }),
+    ...(timeout < 0 ? {} : { requestTimeoutMs: Number(connection[timeout + 1]) }),
+  }
   const folders = {
     salvages: join(folder, 'saved'),
     salvageIndex: join(folder, 'index'),

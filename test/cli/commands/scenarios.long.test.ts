@@ -11,6 +11,9 @@ const LESSONS: Readonly<Record<string, RegExp>> = {
   'night-shift': /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*60 offsets of internal topics/,
   'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
   'save-first': /Save .*Elect .*Produced 601 records again/,
+  'keep-offsets': /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Cut: 40 offsets, 40 of them saved/,
+  'all-brokers-down':
+    /comes from the controllers.*Start broker 2 .*Elect broker 2 .*Start broker 3 with its empty disks/,
   'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,

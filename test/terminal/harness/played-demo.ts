@@ -40,7 +40,9 @@ export async function pressOn(
   const confirmations: string[] = []
   let keys = 0
   const doneKinds = async (): Promise<string[]> =>
-    (await progress()).timeline.flatMap(({ step }) => (step?.result === 'done' ? [step.kind] : []))
+    (await progress()).timeline.flatMap(({ step }) =>
+      step?.result === 'done' || step?.result === 'skipped' ? [step.kind] : [],
+    )
   const wait = (holds: () => Promise<boolean>): Promise<void> =>
     expect
       .poll(async () => (await holds()) || screen.text(), { timeout: 80_000, interval: 100 })
@@ -140,7 +142,9 @@ async function outcomeOf(name: string, { brokers }: Progress, folder: string): P
     history: true,
     placements: false,
   })
-  const salvages = await readdir(join(folder, 'salvages')).catch(() => [])
+  const salvages = (await readdir(join(folder, 'salvages')).catch(() => [])).filter((entry) =>
+    entry.startsWith('salvage-'),
+  )
   const manifests = await Promise.all(salvages.map((salvage) => readManifest(join(folder, 'salvages', salvage))))
   const twin = await startSimulator({ ...loadNamedScenario(name), events: [] })
   onTestFinished(() => twin.stop())
