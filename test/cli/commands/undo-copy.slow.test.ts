@@ -93,7 +93,7 @@ describe('the steps of a copy', () => {
     expect(await finish(night)).toMatchObject({ cut: 840, saved: 840, produced: 840 })
   })
 
-  test('name the way on when the whole copy is refused', async () => {
+  test('name the next command when the whole copy is refused', async () => {
     const night = await stopped()
     await night.run('recover')
     await rm(join(night.source, 'meta.properties'))

@@ -112,9 +112,9 @@ test('the replay of any history equals the cluster, and calls exactly the emptie
           },
         ])
         expect(image.pendingMoves.get('t-0')?.adding ?? []).toEqual(rest.adding)
-        const told = image.history.partitions.get('t-0')?.replicas.filter(({ emptied }) => emptied !== null) ?? []
-        expect(told.map((replica) => replica.broker).sort()).toEqual([...truth.emptied].sort())
-        emptiedSeen += told.length
+        const reported = image.history.partitions.get('t-0')?.replicas.filter(({ emptied }) => emptied !== null) ?? []
+        expect(reported.map((replica) => replica.broker).sort()).toEqual([...truth.emptied].sort())
+        emptiedSeen += reported.length
       }
     }),
     { numRuns: runs(600) },

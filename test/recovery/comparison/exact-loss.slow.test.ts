@@ -81,7 +81,7 @@ test('with every unavailable disk read, the predicted loss is the true loss', as
       const after = recordsOn(partition, [leader])
       const lost = [...before].filter((id) => !after.has(id)).length
       expect(loss.atLeast, story).toBe(lost)
-      // An empty log cannot be told from one on a replaced disk.
+      // An empty log looks like one on a replaced disk.
       const isReadable = evidence.replicas.every(({ broker }) => recordsOn(partition, [broker]).size > 0)
       if (isReadable || loss.known !== null) expect(loss.known, story).toBe(lost)
       const needsAck = planned.warnings.some(({ code }) => code === 'betterMissing')
