@@ -100,6 +100,11 @@ export interface TopicConfig {
   readonly remoteStorage: boolean | null
 }
 
+/** False also if the topic's settings are unknown. */
+export function isCompacted(config: TopicConfig | undefined): boolean {
+  return config?.cleanupPolicy?.includes('compact') === true
+}
+
 interface QuorumVoter {
   readonly id: number
   readonly logEndOffset: number | null
@@ -144,6 +149,14 @@ export interface ReadProblem {
   /** One line: what, where, what to do. */
   readonly text: string
 }
+
+/** The problems that a list of the brokers shows already. */
+export const SHOWN_WITH_BROKERS: ReadonlySet<ReadProblem['code']> = new Set([
+  'brokerDown',
+  'unreachable',
+  'notOnListener',
+  'fromControllers',
+])
 
 export interface ClusterSnapshot {
   readonly clusterId: string
@@ -221,6 +234,11 @@ export function hasRole(
   { isr, elr, lastKnownElr }: Pick<PartitionState, 'isr' | 'elr' | 'lastKnownElr'>,
 ): boolean {
   return isr.includes(broker) || elr?.includes(broker) === true || lastKnownElr?.includes(broker) === true
+}
+
+/** In sync under another leader: the broker has copied that leader's log. Nothing else proves it. */
+export function isInSyncFollower(broker: number, { leader, isr }: Pick<PartitionState, 'leader' | 'isr'>): boolean {
+  return leader !== null && leader !== broker && isr.includes(broker)
 }
 
 /** The form of most requests: each topic once, with its partitions. Keeps the order of first mention. */

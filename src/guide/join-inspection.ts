@@ -5,7 +5,6 @@ import type { Clock } from '../lib/clock.js'
 import { groupBy } from '../lib/groups.js'
 import { isFetch } from '../recovery/advice/inspect-rules.js'
 import { partitionsText } from '../recovery/advice/text.js'
-import { readRegularFile } from '../recovery/files/input-file.js'
 import type { DiskLog, IncidentEvent } from '../recovery/incident/event.js'
 import { missingFrom, rangesOf } from '../recovery/incident/observe-partitions.js'
 import type { StepSummary } from '../recovery/incident/record.js'
@@ -40,11 +39,6 @@ export interface Joined {
   readonly text: string
   /** One line each: damage, and logs that were left out or not found. */
   readonly notes: readonly string[]
-}
-
-/** @throws InputFileError in one line */
-export async function readInspection(path: string): Promise<Inspection> {
-  return parseInspection(await readRegularFile(path, INSPECTION_BYTES), path)
 }
 
 /**

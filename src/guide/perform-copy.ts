@@ -1,4 +1,4 @@
-import { partitionName } from '../cluster/snapshot.js'
+import { isCompacted, partitionName } from '../cluster/snapshot.js'
 import { isPartOfCopy, type Step } from '../recovery/advice/step.js'
 import { partitionsText } from '../recovery/advice/text.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
@@ -72,7 +72,7 @@ function requestOf({ view }: Guide, action: LocalJob<'copy'>['action'], salvages
     partitions: logs.map(({ displaced, ...log }) => ({
       ...log,
       target: displaced,
-      isCompacted: topicConfigs.get(log.topic)?.cleanupPolicy?.includes('compact') === true,
+      isCompacted: isCompacted(topicConfigs.get(log.topic)),
     })),
     folder: folder ?? newFolder(salvages, 'copy', at),
   }

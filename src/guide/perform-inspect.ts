@@ -1,3 +1,4 @@
+import { isCompacted } from '../cluster/snapshot.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { inspectDirs } from '../salvage/inspection/inspect-dirs.js'
 import { openLogDirs } from '../salvage/log-dir/mounted-log-dir.js'
@@ -16,7 +17,7 @@ export async function inspect({ guide, action }: LocalJob<'inspect'>, performer:
   }
   const inspection = await inspectDirs(dirs, {
     now: performer.clock.now(),
-    isCompacted: (topic) => topicConfigs.get(topic)?.cleanupPolicy?.includes('compact') === true,
+    isCompacted: (topic) => isCompacted(topicConfigs.get(topic)),
     stop: performer.stop,
   })
   const { event, text, notes } = await diskReadOf(guide, inspection, mounts, performer)

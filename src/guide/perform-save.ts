@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
+import { type ClusterSnapshot, isCompacted, type PartitionState, partitionName } from '../cluster/snapshot.js'
 import { freeName } from '../folders/free-name.js'
 import { makeFolder } from '../folders/make-folder.js'
 import type { WantedRecords } from '../recovery/advice/step.js'
@@ -130,7 +130,7 @@ async function openDisk(
       partition,
       leader: Number.NaN,
       leaderLog: { topicId, logStartOffset: 0, logEndOffset: 0, epochs: [], epochCoverage: 'whole' },
-      ...(config?.cleanupPolicy?.includes('compact') === true ? { isCompacted: true } : {}),
+      ...(isCompacted(config) ? { isCompacted: true } : {}),
       ...(config?.remoteStorage === true ? { isTiered: true } : {}),
     }
   })

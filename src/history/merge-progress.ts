@@ -1,7 +1,14 @@
 import { byTopicPartition, partitionName } from '../cluster/snapshot.js'
 import { unionBy } from '../lib/groups.js'
 import { latestRuns } from '../recovery/incident/outdated-reads.js'
-import type { HandledDisk, Progress, SeenLog, TimelineEntry, WatchedPartition } from '../recovery/incident/record.js'
+import {
+  type HandledDisk,
+  type Progress,
+  type SeenLog,
+  type TimelineEntry,
+  type WatchedPartition,
+  wasRead,
+} from '../recovery/incident/record.js'
 import { mergeRanges } from '../recovery/planning/ranges.js'
 
 /** Whether the first incident had finished before the second began. */
@@ -87,7 +94,7 @@ function readTime({ readAt }: HandledDisk): number {
 }
 
 function hasReadDisk({ disks }: Progress, broker: number): boolean {
-  return disks.some((disk) => disk.broker === broker && (disk.readAt !== undefined || disk.read.length > 0))
+  return disks.some((disk) => disk.broker === broker && wasRead(disk))
 }
 
 function mergeWatched(local: WatchedPartition, imported: WatchedPartition): WatchedPartition {

@@ -1,4 +1,4 @@
-import { fromControllersText, partitionName, type ReadProblem } from '../../cluster/snapshot.js'
+import { fromControllersText, partitionName, SHOWN_WITH_BROKERS } from '../../cluster/snapshot.js'
 import { record } from '../../guide/incident-stores.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import { acknowledgeWiped } from '../../recovery/missing-brokers/remembered.js'
@@ -83,14 +83,6 @@ interface Current {
   readonly seen: readonly SeenFailure[]
 }
 
-/** What the lines about the brokers say already. */
-const SHOWN_ABOVE: ReadonlySet<ReadProblem['code']> = new Set([
-  'brokerDown',
-  'unreachable',
-  'notOnListener',
-  'fromControllers',
-])
-
 /** Null: not read this time, which `tolerant` allows. */
 async function readOnce(context: CommandContext, session: GuideSession, tolerant: boolean): Promise<Current | null> {
   try {
@@ -132,7 +124,7 @@ function show(
   }
   const { name, readOnly } = target
   const width = output.columns
-  const problems = snapshot.problems.filter(({ code }) => !SHOWN_ABOVE.has(code))
+  const problems = snapshot.problems.filter(({ code }) => !SHOWN_WITH_BROKERS.has(code))
   const errors = reading.connected === null ? [`${program}: ${messageOf(reading.error)}`] : []
   const above = [...errors, ...new Set(problems.map(({ text }) => `warning: ${text}`))]
   const [heading = '', ...lines]: TextLine[] =

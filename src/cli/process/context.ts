@@ -20,6 +20,9 @@ export type CommandHandler<Options> = (
   args: readonly string[],
 ) => Promise<number>
 
+/** Gives a command its handler. */
+export type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
+
 /**
  * A commander action that loads its handler when it runs. Commander's values are what the program definition beside it says:
  * Options has to follow that definition.

@@ -1,9 +1,7 @@
 import type { Command } from 'commander'
 import { withAll, withJson } from '../options/connection.js'
 import { option, repeatable } from '../options/values.js'
-import type { CommandHandler } from '../process/context.js'
-
-type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
+import type { Run } from '../process/context.js'
 
 /** The commands that work on the disks of a stopped broker, without a cluster. */
 export function diskCommands(program: Command, run: Run): void {

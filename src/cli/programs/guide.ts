@@ -6,9 +6,7 @@ import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable } from '../options/values.js'
-import type { CommandHandler } from '../process/context.js'
-
-type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
+import type { Run } from '../process/context.js'
 
 const DECLARE_HELP = `
 States:

@@ -1,9 +1,7 @@
 import type { Command } from 'commander'
 import { withConnection, withJson } from '../options/connection.js'
 import { option } from '../options/values.js'
-import type { CommandHandler } from '../process/context.js'
-
-type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
+import type { Run } from '../process/context.js'
 
 /** `kafka-recovery incident ...`: the account of an incident, and its handover to a colleague. */
 export function incidentCommands(group: Command, run: Run): void {

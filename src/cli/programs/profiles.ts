@@ -1,7 +1,7 @@
 import { Argument, type Command } from 'commander'
 import { adminConfigOption, bootstrapControllerOption, withJson } from '../options/connection.js'
 import { option, repeatable } from '../options/values.js'
-import type { CommandHandler } from '../process/context.js'
+import type { Run } from '../process/context.js'
 
 /** Of `profiles add`. */
 const REPAIR_COMMANDS_HELP = `
@@ -13,8 +13,6 @@ Never put a secret in a command: let the command read the secret itself.
   --repair-check-disk '["ssh","{host}","sudo dmesg | tail; df {logDir}"]'
 The command of --repair-inspect prints an inspection of all the broker's disks:
   'ssh {host} kafka-recovery inspect --log-dir /data/a --output -'`
-
-type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
 
 /** `profiles`: the saved clusters. */
 export function profileCommands(group: Command, run: Run): void {

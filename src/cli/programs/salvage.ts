@@ -2,9 +2,7 @@ import type { Command } from 'commander'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { withSalvageLimits } from '../options/salvage.js'
 import { integer, milliseconds, option, partitionNumbers, repeatable, topicName } from '../options/values.js'
-import type { CommandHandler } from '../process/context.js'
-
-type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
+import type { Run } from '../process/context.js'
 
 const OFFSET = integer(0, 999_999_999_999_999)
 const ID = integer(0, 2_147_483_647)

@@ -83,7 +83,8 @@ function fixRecord(world: World): Draft | null {
 
 function disableUnclean(world: World): Draft | null {
   const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
-  const restarted = [...repaired.map(({ id }) => id), ...[openCopy(world)?.target.broker ?? []].flat()]
+  const copy = openCopy(world)
+  const restarted = [...repaired.map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
   const { on, unknown } = uncleanTopics(world, [[...brokersToStop(world).keys()], ...restarted.map((id) => [id])])
   const topics = [...on, ...unknown].sort()
   return topics.length === 0

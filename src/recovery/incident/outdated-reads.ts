@@ -1,7 +1,14 @@
 import { isCountedOn, lastLeader, type PartitionState } from '../../cluster/snapshot.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
 import { EPOCHS_OF_A_LEADERSHIP } from './observe-brokers.js'
-import type { HandledDisk, Incident, Progress, SeenLog, WatchedPartition } from './record.js'
+import {
+  type HandledDisk,
+  type Incident,
+  type Progress,
+  type SeenLog,
+  type WatchedPartition,
+  wasRead,
+} from './record.js'
 import type { ClusterView } from './view.js'
 
 /**
@@ -11,7 +18,7 @@ import type { ClusterView } from './view.js'
 export function withoutOutdatedReads(before: Incident, after: Incident, view: ClusterView, at: Date): Incident {
   const { progress } = after
   const { snapshot, planning } = view
-  const read = before.progress.disks.filter((disk) => disk.readAt !== undefined || disk.read.length > 0)
+  const read = before.progress.disks.filter(wasRead)
   // A broker registers, loads its logs and answers before it is unfenced. Until then it follows no leader, and the
   // start that a step has asked for must stay the next step.
   const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null

@@ -94,6 +94,11 @@ export interface HandledDisk {
   readonly brokerEpoch?: number
 }
 
+/** Whether its logs were read, from a mount or an inspection. */
+export function wasRead({ readAt, read }: HandledDisk): boolean {
+  return readAt !== undefined || read.length > 0
+}
+
 /** A broker whose logs are replaced by those of a readable disk. */
 export interface CopyTarget {
   readonly broker: number

@@ -1,4 +1,4 @@
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, isInSyncFollower, partitionName } from '../../cluster/snapshot.js'
 import type { Declaration } from './declarations.js'
 import { type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
 import { type SeenEmptyPartition, seenPartition } from './seen-partition.js'
@@ -30,8 +30,10 @@ export function emptiedByReplacement(
     if (state.isr.length === state.replicas.length && state.leader !== null) continue
     for (const { broker, emptied } of history.partitions.get(partitionName(state))?.replicas ?? []) {
       if (emptied === null || restored.has(broker) || isKnown(broker, state) !== undefined) continue
+      // The brokers' metadata can be newer than what the controllers were read with.
+      if (isInSyncFollower(broker, state)) continue
       // A running broker that has not created the log again still has the directory, as a failed one.
-      if (hasFollowed(broker, state) || (up.has(broker) && state.offlineReplicas.includes(broker))) continue
+      if (up.has(broker) && state.offlineReplicas.includes(broker)) continue
       const entry = found.get(broker) ?? { broker, seenAt: emptied.at ?? readAt, partitions: [], elected: [] }
       found.set(broker, entry)
       const { leaderEpoch } = emptied
@@ -39,9 +41,4 @@ export function emptiedByReplacement(
     }
   }
   return [...found.values()]
-}
-
-/** The brokers' metadata can be newer than what the controllers were read with. */
-function hasFollowed(broker: number, { leader, isr }: PartitionState): boolean {
-  return leader !== null && leader !== broker && isr.includes(broker)
 }

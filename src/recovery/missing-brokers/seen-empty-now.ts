@@ -1,5 +1,12 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
-import { type ClusterSnapshot, hasRole, type PartitionState, partitionName, sameTopic } from '../../cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  hasRole,
+  isInSyncFollower,
+  type PartitionState,
+  partitionName,
+  sameTopic,
+} from '../../cluster/snapshot.js'
 import { isEmptyLog } from '../planning/rank.js'
 import {
   hadRecordsBack,
@@ -206,18 +213,13 @@ function statesOf(
  */
 function isSettled(broker: number, seen: SeenEmptyPartition, state: PartitionState, log: ReplicaLog): boolean {
   if (allInSync(state)) return true
-  if (!isInSync(broker, state)) return false
+  if (!isInSyncFollower(broker, state)) return false
   const held = furthestHeld(seen)
   return hasOlderThan(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
 }
 
 function allInSync({ replicas, isr }: PartitionState): boolean {
   return replicas.every((id) => isr.includes(id))
-}
-
-/** In sync under another leader: it has copied that one's log. Nothing else proves it. */
-function isInSync(broker: number, { leader, isr }: Pick<PartitionState, 'leader' | 'isr'>): boolean {
-  return leader !== null && leader !== broker && isr.includes(broker)
 }
 
 /**

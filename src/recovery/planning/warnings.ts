@@ -1,5 +1,5 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
-import { partitionName } from '../../cluster/snapshot.js'
+import { isCompacted, partitionName } from '../../cluster/snapshot.js'
 import { internalLossWarning, isInternal, systemTopic } from '../../cluster/system-topics.js'
 import { brokerList, count, offsetsText } from '../../text/wording.js'
 import { betterMissingWarning, missingWithMore } from './better-missing.js'
@@ -156,7 +156,7 @@ function aboutTheTopic({ evidence, kafkaWouldElect }: Planned, context: Planning
       text: 'this topic has tiered storage: only local logs are compared, not what is in remote storage',
     })
   }
-  if (config?.cleanupPolicy?.includes('compact')) {
+  if (isCompacted(config)) {
     warnings.push({
       code: 'compacted',
       text: 'this topic is compacted: offsets are not records, and a replica may lack records that another has cleaned',

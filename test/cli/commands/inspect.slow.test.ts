@@ -6,7 +6,7 @@ import { withGuide } from '../../../src/cli/tasks/guide-session.js'
 import { joinPortsOf } from '../../../src/cli/tasks/import-inspection.js'
 import { seenFolder } from '../../../src/cli/tasks/journals.js'
 import type { BrokerHistory } from '../../../src/cluster/controllers/facts.js'
-import { joinInspection, readInspection } from '../../../src/guide/join-inspection.js'
+import { joinInspection, parseInspection } from '../../../src/guide/join-inspection.js'
 import { inspect } from '../../../src/guide/perform-inspect.js'
 import type { LocalPerformer } from '../../../src/guide/performing.js'
 import { type Guide, guideOf } from '../../../src/guide/read-guide.js'
@@ -17,6 +17,8 @@ import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { bin } from '../harness.js'
 import { contextOf, runInProcess } from '../in-process.js'
 import { played, unwrapped } from '../played.js'
+
+const readInspection = (file: string) => parseInspection(readFileSync(file), file)
 
 const offline = (...args: string[]) => runInProcess(['kafka-recovery', ...args])
 
@@ -39,7 +41,7 @@ async function incident() {
     seen: async () => (await progress()).partitions[0]?.logs.find(({ log }) => log.broker === 3),
     /** Another file, with a valid checksum. */
     async edited(change: (inspection: Inspection, logs: InspectedLog[]) => unknown): Promise<string> {
-      const inspection = await readInspection(file)
+      const inspection = readInspection(file)
       change(inspection, logsOf(inspection))
       writeFileSync(`${file}.edited`, JSON.stringify(inspectionDocument(inspection)))
       return `${file}.edited`
@@ -219,7 +221,7 @@ describe('a broker that has run since its disk was read', () => {
     ],
   ])('is judged by the controllers: %s', async (_, marks, history, result) => {
     const night = await incident()
-    const inspection = await readInspection(await night.edited((file) => Object.assign(file.directories[0]!, marks)))
+    const inspection = readInspection(await night.edited((file) => Object.assign(file.directories[0]!, marks)))
     const joined = await night.guided(async (session) => {
       const reading = await session.read()
       return joinInspection(withHistory(reading.guide, history), inspection, joinPortsOf(session, reading)).then(
@@ -246,11 +248,7 @@ describe('a broker that has run since its disk was read', () => {
     const night = await incident()
     await night.guided(async (session) => {
       const reading = await session.read()
-      await joinInspection(
-        withHistory(reading.guide, {}),
-        await readInspection(night.file),
-        joinPortsOf(session, reading),
-      )
+      await joinInspection(withHistory(reading.guide, {}), readInspection(night.file), joinPortsOf(session, reading))
       for (const [epoch, source] of [
         [70, 'disk'],
         [71, 'broker'],

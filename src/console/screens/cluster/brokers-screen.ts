@@ -1,4 +1,4 @@
-import { type Broker, controllerRole, type LogDir, type ReadProblem } from '../../../cluster/snapshot.js'
+import { type Broker, controllerRole, type LogDir, SHOWN_WITH_BROKERS } from '../../../cluster/snapshot.js'
 import { countUp } from '../../../lib/groups.js'
 import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
 import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../recovery/missing-brokers/replaced-disks.js'
@@ -250,17 +250,10 @@ function detailText({ broker, leading, dirs }: BrokerRow, { steps }: ConsoleData
   return `Broker ${broker.id} ${state}. ${advice}${said}`
 }
 
-const TOLD_BY_ROWS: ReadonlySet<ReadProblem['code']> = new Set([
-  'brokerDown',
-  'unreachable',
-  'notOnListener',
-  'fromControllers',
-])
-
 /** What could not be read, one sentence each. */
 function problemLines({ diagnosis, watched }: ConsoleData, width: number): Line[] {
   // Who is down is reported by the rows themselves.
-  const problems = (watched.snapshot?.problems ?? []).filter(({ code }) => !TOLD_BY_ROWS.has(code))
+  const problems = (watched.snapshot?.problems ?? []).filter(({ code }) => !SHOWN_WITH_BROKERS.has(code))
   const told = [...problems.map(({ text }) => text), ...(diagnosis?.problems ?? [])]
   return [...new Set(told)].flatMap((text) =>
     wrapSentence(`Not read: ${text}`, width - 2, '  ').map((line): Line => [' ', span('warning', line)]),
