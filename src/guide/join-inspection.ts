@@ -150,7 +150,10 @@ export async function diskReadOf(
   // While no broker answers, the record knows only some of the partitions.
   const isPartial = absent.length > 0 || (!isLive && replicas.length < logsOf(inspection).length)
   const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
+  // One directory without the marker makes the stop unclean, so a clean one takes all directories to prove.
+  const isClean = directories.every(({ cleanShutdown }) => cleanShutdown !== null)
   const marks = {
+    ...(isClean && isPartial ? {} : { stop: isClean ? ('clean' as const) : ('unclean' as const) }),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
   }

@@ -58,7 +58,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     progress: {
       ...progress,
       partitions,
-      disks: withDisk(progress, broker, (disk) => ({
+      disks: withDisk(progress, broker, ({ stop: _, ...disk }) => ({
         ...disk,
         ...marks,
         readAt: event.at,

@@ -41,8 +41,8 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly logs: readonly DiskLog[]
       /** Some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
-      /** What later shows that the broker has run since. */
-      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch'>
+      /** How the broker stopped, and what later shows that it has run since. */
+      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch' | 'stop'>
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }

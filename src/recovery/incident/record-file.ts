@@ -118,6 +118,7 @@ const disk = z.object({
   readAt: date.exactOptional(),
   inspectedAt: date.exactOptional(),
   brokerEpoch: z.int().exactOptional(),
+  stop: z.enum(['clean', 'unclean']).exactOptional(),
 } satisfies Fields<HandledDisk>)
 
 const copy = z.object({

@@ -1,6 +1,7 @@
 import type { ReplicaLog } from '../../cluster/replica-log.js'
 import type { Broker, PartitionState, TopicPartition } from '../../cluster/snapshot.js'
 import type { Remembered } from '../missing-brokers/remembered.js'
+import type { StopKind } from '../missing-brokers/return-effect.js'
 import type { LostRange } from '../planning/plan.js'
 
 /**
@@ -92,6 +93,8 @@ export interface HandledDisk {
   readonly inspectedAt?: Date
   /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
   readonly brokerEpoch?: number
+  /** The kind of stop that its directories show. Absent: unknown. */
+  readonly stop?: StopKind
 }
 
 /** Whether its logs were read, from a mount or an inspection. */
