@@ -1,0 +1,83 @@
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * An application that runs through an incident: SERVERS TOPIC:PARTITIONS...
+ * A producer with acks=all sends the values 0, 1, 2 ... to each partition, 50 a second, under the key "key (value % 5)". A consumer
+ * group of one member reads them. A line on standard input ends the producer, and the end of the input ends the program. It prints:
+ * acknowledged TOPIC-PARTITION OFFSET VALUE
+ * processed TOPIC-PARTITION OFFSET VALUE
+ * error TEXT       a send or a poll has failed
+ * flushed          the producer has ended, and every send has its answer
+ */
+public final class LiveLoad {
+    private static final int KEYS = 5;
+    private static final int PAUSE_MS = 20;
+    /** Longer than any incident, so that the clients never give up. */
+    private static final int PATIENCE_MS = 900_000;
+
+    private static volatile boolean producing = true;
+
+    public static void main(String[] args) throws Exception {
+        List<TopicPartition> partitions = new ArrayList<>();
+        for (String topic : List.of(args).subList(1, args.length)) {
+            String[] parts = topic.split(":");
+            for (int index = 0; index < Integer.parseInt(parts[1]); index++) partitions.add(new TopicPartition(parts[0], index));
+        }
+        Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", 500, "request.timeout.ms", 10_000);
+        new Thread(() -> produce(new HashMap<>(common), partitions)).start();
+        new Thread(() -> consume(new HashMap<>(common), partitions)).start();
+        while (System.in.read() >= 0) producing = false;
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static void produce(Map<String, Object> config, List<TopicPartition> partitions) {
+        config.putAll(Map.of("acks", "all", "linger.ms", 0, "delivery.timeout.ms", PATIENCE_MS, "max.block.ms", PATIENCE_MS));
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            for (int n = 0; producing; n++) {
+                String value = Integer.toString(n);
+                for (TopicPartition to : partitions) {
+                    producer.send(new ProducerRecord<>(to.topic(), to.partition(), "key " + n % KEYS, value), (sent, error) -> {
+                        if (error == null) System.out.println("acknowledged " + to + " " + sent.offset() + " " + value);
+                        else report(error);
+                    });
+                }
+                Thread.sleep(PAUSE_MS);
+            }
+        } catch (Exception error) {
+            report(error);
+        }
+        System.out.println("flushed");
+    }
+
+    private static void consume(Map<String, Object> config, List<TopicPartition> partitions) {
+        // The member keeps its partitions while the coordinator is away, so only a truncation makes it read a record twice.
+        config.putAll(Map.of("group.id", "load-" + partitions.get(0).topic(), "auto.offset.reset", "earliest",
+            "auto.commit.interval.ms", 200, "session.timeout.ms", PATIENCE_MS, "max.poll.interval.ms", PATIENCE_MS,
+            "heartbeat.interval.ms", 1_000, "fetch.max.wait.ms", 100));
+        var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(partitions.stream().map(TopicPartition::topic).distinct().toList());
+        while (true) {
+            try {
+                for (var record : consumer.poll(Duration.ofMillis(200))) {
+                    System.out.println("processed " + record.topic() + "-" + record.partition() + " " + record.offset() + " " + record.value());
+                }
+            } catch (Exception error) {
+                report(error);
+            }
+        }
+    }
+
+    private static void report(Exception error) {
+        System.out.println("error " + error.toString().replace('\n', ' '));
+    }
+}

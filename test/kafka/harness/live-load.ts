@@ -1,0 +1,96 @@
+import { createInterface } from 'node:readline'
+import { fileURLToPath } from 'node:url'
+import { execa } from 'execa'
+import { onTestFinished } from 'vitest'
+import type { TestCluster, TopicToCreate } from './cluster.js'
+import { kafkaJars } from './jars.js'
+import { type Entry, type FinishedLedger, judge, type Ledger, type Verdict } from './ledger.js'
+import type { Settings } from './server-properties.js'
+import { until } from './until.js'
+
+const SOURCE = fileURLToPath(new URL('java/LiveLoad.java', import.meta.url))
+const JVM_OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
+
+/** For a cluster of three brokers or more: the group's offsets are replicated like the topics, and share their incident. */
+export const REPLICATED_OFFSETS: Settings = { 'offsets.topic.replication.factor': '3' }
+
+/** A Java producer (acks=all, keyed, 50 records a second for each partition) and a consumer group, with their ledger. */
+export interface LiveLoad {
+  /** By partition name, as in `orders-0`. They grow while the clients run. */
+  readonly ledgers: ReadonlyMap<string, Ledger>
+  /** Until so many further records of each partition are acknowledged, and the group has got as far. */
+  untilFlowing(records?: number): Promise<void>
+  /** Ends the clients once they have caught up, and judges the leaders' logs. Every partition has to take writes. */
+  finish(): Promise<Verdict>
+}
+
+/** Starts the clients on topics that exist, and returns when records flow. They end with the test. */
+export async function startLoad(kafka: TestCluster, topics: readonly TopicToCreate[]): Promise<LiveLoad> {
+  const partitions = topics.flatMap(({ name, assignment }) => assignment.map((_, index) => ({ name, index })))
+  const ledgers = new Map<string, Ledger>(
+    partitions.map(({ name, index }) => [`${name}-${index}`, { acknowledged: [], processed: [] }]),
+  )
+  const errors = new Set<string>()
+  let isFlushed = false
+
+  const { classpath } = await kafkaJars(kafka.version)
+  const sizes = topics.map(({ name, assignment }) => `${name}:${assignment.length}`)
+  const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'
+  const java = execa('java', [...JVM_OPTIONS, quiet, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {
+    buffer: false,
+    reject: false,
+    stderr: 'inherit',
+  })
+  createInterface({ input: java.stdout }).on('line', (line) => {
+    const [event, partition = '', offset, value] = line.split(' ')
+    if (event === 'flushed') isFlushed = true
+    else if (event !== 'acknowledged' && event !== 'processed') errors.add(line)
+    else ledgers.get(partition)?.[event].push(...entryOf(offset, value))
+  })
+  const end = async (): Promise<void> => {
+    java.stdin.end()
+    await java
+  }
+  onTestFinished(end)
+
+  function untilEach(what: string, holds: (ledger: Ledger, name: string) => boolean): Promise<void> {
+    return until(what, () => {
+      const behind = [...ledgers].filter(([name, ledger]) => !holds(ledger, name)).map(([name]) => name)
+      return behind.length === 0 ? { done: undefined } : { seen: { behind, errors: [...errors] } }
+    })
+  }
+
+  function untilFlowing(records = 10): Promise<void> {
+    const last = new Map([...ledgers].map(([name, { acknowledged }]) => [name, acknowledged.length + records - 1]))
+    return untilEach('records to flow', ({ acknowledged, processed }, name) => {
+      const wanted = acknowledged[last.get(name) ?? 0]
+      return wanted !== undefined && (processed.at(-1)?.value ?? -1) >= wanted.value
+    })
+  }
+
+  async function finish(): Promise<Verdict> {
+    await untilFlowing()
+    java.stdin.write('\n')
+    await untilEach(
+      'the group to get the last record',
+      ({ acknowledged, processed }) =>
+        isFlushed && (processed.at(-1)?.offset ?? -1) >= (acknowledged.at(-1)?.offset ?? 0),
+    )
+    await end()
+    const finished: FinishedLedger[] = []
+    for (const { name, index } of partitions) {
+      const { acknowledged = [], processed = [] } = ledgers.get(`${name}-${index}`) ?? {}
+      const log = (await kafka.consume(name, index)).flatMap(({ offset, value }) => entryOf(offset, value))
+      finished.push({ acknowledged, processed, log })
+    }
+    return judge(finished)
+  }
+
+  await untilFlowing()
+  return { ledgers, untilFlowing, finish }
+}
+
+/** None for a record of another writer, whose value must not be a number. */
+function entryOf(offset: number | string | undefined, value = ''): Entry[] {
+  return /^\d+$/.test(value) ? [{ offset: Number(offset), value: Number(value) }] : []
+}
