@@ -2,7 +2,7 @@ import type { Timers } from '../lib/clock.js'
 import { generatePartitions } from './generate.js'
 import { Authorizer } from './model/authorizer.js'
 import { SimulatedBroker } from './model/broker.js'
-import { SimulatedCluster } from './model/cluster.js'
+import { quorumLeader, SimulatedCluster } from './model/cluster.js'
 import { contentsOf, SimulatedPartition, type SimulatedTopic } from './model/partition.js'
 import { BYTES_PER_OFFSET, emptyLog, lastEpoch, type ReplicaLog } from './model/replica-log.js'
 import type { GivenLog } from './model/written-records.js'
@@ -21,6 +21,9 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
   const personality = scenario.personality ?? 'stock'
   const elrEnabled = personality !== 'zookeeper' && (scenario.elr ?? true)
   const voters = scenario.quorum?.voters ?? [DEFAULT_CONTROLLER]
+  const stopped = scenario.brokers.filter(({ state, controllerOnly }) => state === 'down' && controllerOnly !== true)
+  const running = new Set(voters.filter((id) => personality === 'zookeeper' || !stopped.some((one) => one.id === id)))
+  const leader = scenario.quorum?.leader ?? voters[0] ?? DEFAULT_CONTROLLER
   const brokers = scenario.brokers.map(
     (broker) =>
       new SimulatedBroker({
@@ -48,8 +51,9 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
     controllerNodes: personality === 'zookeeper' ? [] : voters.map(controllerNode),
     quorum: {
       voters,
+      running,
       uncleanElection: scenario.quorum?.uncleanElection ?? false,
-      leader: scenario.quorum?.leader ?? voters[0] ?? DEFAULT_CONTROLLER,
+      leader: leader < 0 ? -1 : quorumLeader({ voters, running }, leader),
       leaderEpoch: 1,
       requestTimeoutMs: scenario.quorum?.requestTimeoutMs ?? CONTROLLER_TIMEOUT_MS,
     },

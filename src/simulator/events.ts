@@ -1,11 +1,14 @@
 import type { Controller } from './controller/controller.js'
 import type { SimulatedBroker } from './model/broker.js'
-import type { SimulatedCluster, SimulatedQuorum } from './model/cluster.js'
+import { quorumLeader, type SimulatedCluster } from './model/cluster.js'
 import { contentsOf, SimulatedPartition, type SimulatedTopic } from './model/partition.js'
 import { afterStop, emptyLog, withAppended, withRecordsDeleted } from './model/replica-log.js'
 import type { ScenarioEvent } from './scenario/scenario-schema.js'
 
-/** What events do to the outside: ports. */
+/** A broker that finds no quorum exits after this (initial.broker.registration.timeout.ms). */
+const REGISTRATION_TIMEOUT_MS = 60_000
+
+/** What events do to the outside: the ports of brokers, and of `controllerNodes`. */
 export interface BrokerPorts {
   open(broker: SimulatedBroker): Promise<void>
   close(broker: SimulatedBroker): Promise<void>
@@ -24,6 +27,15 @@ export class Events {
   /** Replicas in a new directory that their broker has not reported to the controller yet. */
   readonly #unreported = new Map<number, SimulatedPartition[]>()
 
+  /** Brokers whose process waits for a quorum, with its port closed. */
+  readonly #booting = new Set<SimulatedBroker>()
+  /** How long each supervisor waits before it starts its broker. ms */
+  readonly #supervised = new Map<SimulatedBroker, number>()
+  /** Cancels what happens next to a broker's process by itself: its supervisor's start, or its exit without a quorum. */
+  readonly #due = new Map<SimulatedBroker, () => void>()
+  #last: Promise<void> = Promise.resolve()
+  #isStopped = false
+
   constructor(controller: Controller, ports: BrokerPorts) {
     this.#controller = controller
     this.#ports = ports
@@ -34,7 +46,74 @@ export class Events {
   }
 
   /** @throws Error when a port cannot be opened; nothing for a broker that is there already */
-  async apply(event: ScenarioEvent): Promise<void> {
+  apply(event: ScenarioEvent): Promise<void> {
+    return this.#inTurn(() => this.#apply(event))
+  }
+
+  /** Resolves once the events so far have happened, also those of timers. */
+  settled(): Promise<void> {
+    return this.#last
+  }
+
+  /** No event happens after the one that is under way. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    await this.#last
+    for (const cancel of this.#due.values()) cancel()
+  }
+
+  /** One after the other: an event finds the cluster as the one before left it. */
+  #inTurn(task: () => Promise<void>): Promise<void> {
+    const next = this.#last.then(async () => {
+      if (this.#isStopped) return
+      await task()
+      if (this.#cluster.quorum.leader >= 0) for (const broker of [...this.#booting]) await this.#start(broker)
+    })
+    this.#last = next.catch(() => undefined)
+    return next
+  }
+
+  /** Replaces what is due for the broker's process. `ms` undefined: nothing is. */
+  #schedule(broker: SimulatedBroker, ms?: number, task?: () => Promise<void>): void {
+    this.#due.get(broker)?.()
+    if (ms === undefined || task === undefined) return
+    const run = (): void => void this.#inTurn(task).catch(() => undefined)
+    this.#due.set(broker, this.#cluster.clock.after(ms, run))
+  }
+
+  /** Starts or stops the controller of a combined node, with which the quorum may come or go. */
+  async #setVoter({ id }: SimulatedBroker, runs: boolean): Promise<void> {
+    const { quorum, controllerNodes } = this.#cluster
+    const node = controllerNodes.find((voter) => voter.id === id)
+    if (node === undefined || quorum.running.has(id) === runs) return
+    if (runs) quorum.running.add(id)
+    else quorum.running.delete(id)
+    await (runs ? this.#ports.open(node) : this.#ports.close(node))
+    const leader = quorumLeader(quorum, quorum.leader)
+    if (leader !== quorum.leader) this.#controller.setLeader(leader)
+  }
+
+  async #applyToProcess({ controllerOnly, supervise }: ScenarioEvent): Promise<void> {
+    if (controllerOnly !== undefined) {
+      const host = this.#broker(typeof controllerOnly === 'object' ? controllerOnly.broker : controllerOnly)
+      await this.#stop(host, true, 0)
+      this.#schedule(host)
+      await this.#setVoter(host, true)
+    }
+    if (supervise !== undefined) {
+      const host = this.#broker(supervise.broker)
+      if (supervise.restartAfterMs === undefined) this.#supervised.delete(host)
+      else this.#supervised.set(host, supervise.restartAfterMs)
+      const hasEnded = host.state.current === 'down' || host.stoppedAt !== null
+      if (hasEnded && !this.#booting.has(host) && !this.#cluster.quorum.running.has(host.id)) this.#restartLater(host)
+    }
+  }
+
+  #restartLater(broker: SimulatedBroker): void {
+    this.#schedule(broker, this.#supervised.get(broker), () => this.#start(broker))
+  }
+
+  async #apply(event: ScenarioEvent): Promise<void> {
     const { brokerUp, brokerDown, brokerFenced, brokerCutOff, brokerRestart } = event
     if (brokerDown !== undefined) {
       const {
@@ -63,6 +142,7 @@ export class Events {
       const { broker, fencedAfterMs = 0 } = typeof brokerCutOff === 'object' ? brokerCutOff : { broker: brokerCutOff }
       this.#cutOff(this.#broker(broker), fencedAfterMs)
     }
+    await this.#applyToProcess(event)
     await this.#applyToLogs(event)
     this.#applyToTopicsAndQuorum(event)
   }
@@ -101,7 +181,7 @@ export class Events {
     const { quorum } = this.#cluster
     if (controllerDown === true) this.#controller.setLeader(-1)
     if (controllerUp !== undefined) {
-      this.#controller.setLeader(typeof controllerUp === 'number' ? controllerUp : firstVoter(quorum))
+      this.#controller.setLeader(quorumLeader(quorum, typeof controllerUp === 'number' ? controllerUp : -1))
     }
     if (deleteTopic !== undefined) this.#cluster.removeTopic(deleteTopic)
     if (recreateTopic !== undefined) this.#recreate(recreateTopic)
@@ -115,8 +195,17 @@ export class Events {
 
   /** @param fencedAfterMs how much later the controller notices; a clean stop is announced */
   async #stop(broker: SimulatedBroker, cleanly: boolean, fencedAfterMs: number): Promise<void> {
+    this.#booting.delete(broker)
+    this.#restartLater(broker)
+    // A controlled shutdown hands over its leaderships before the node's controller stops.
+    if (!cleanly) await this.#setVoter(broker, false)
+    await this.#stopBroker(broker, cleanly, fencedAfterMs)
+    await this.#setVoter(broker, false)
+  }
+
+  async #stopBroker(broker: SimulatedBroker, cleanly: boolean, fencedAfterMs: number): Promise<void> {
     const state = broker.state.current
-    if (state === 'down') return
+    if (state === 'down' || broker.stoppedAt !== null) return
     const { clock } = this.#cluster
     broker.stoppedCleanly = cleanly && broker.failedLogDirs.size === 0
     broker.stoppedAt = { end: this.#cluster.metadataEnd.current, at: clock.now() }
@@ -135,13 +224,20 @@ export class Events {
 
   /** Starts it if it is down, and unfences it. */
   async #start(broker: SimulatedBroker): Promise<void> {
-    const state = broker.state.current
     broker.cutOffAt = null
-    if (state === 'up' && broker.stoppedAt === null) return
-    if (!broker.canRun) return
+    const isNewProcess = broker.state.current === 'down' || broker.stoppedAt !== null
+    if ((broker.isUp && !isNewProcess) || !broker.canRun) return
+    await this.#setVoter(broker, true)
+    if (isNewProcess && this.#cluster.quorum.leader < 0) {
+      this.#booting.add(broker)
+      this.#schedule(broker, REGISTRATION_TIMEOUT_MS, () => this.#stop(broker, false, 0))
+      return
+    }
+    this.#booting.delete(broker)
+    this.#schedule(broker)
     await this.#ports.open(broker)
     this.#controller.whenLed(() => {
-      if (state !== 'fenced') this.#register(broker)
+      if (isNewProcess) this.#register(broker)
       const unknown = this.#unknown.get(broker.id)
       if (unknown === undefined) this.#reportDirectories(broker)
       this.#cluster.setBrokerState(broker, 'up')
@@ -172,7 +268,11 @@ export class Events {
   async #fence(broker: SimulatedBroker): Promise<void> {
     const state = broker.state.current
     if (state === 'fenced') return
-    if (state === 'down') await this.#ports.open(broker)
+    if (state === 'down') {
+      this.#schedule(broker)
+      await this.#setVoter(broker, true)
+      await this.#ports.open(broker)
+    }
     this.#controller.whenLed(() => {
       if (state === 'down') this.#register(broker)
       this.#cluster.setBrokerState(broker, 'fenced')
@@ -212,7 +312,7 @@ export class Events {
   async #repairLogDir(broker: SimulatedBroker, path: string): Promise<void> {
     if (broker.isOnline(path)) return
     const state = broker.state.current
-    await this.#stop(broker, true, 0)
+    if (state !== 'down') await this.#stop(broker, true, 0)
     broker.failedLogDirs.delete(path)
     if (state === 'up') await this.#start(broker)
     else if (state === 'fenced') await this.#fence(broker)
@@ -318,8 +418,4 @@ export class Events {
     this.#cluster.addTopic(topic)
     this.#cluster.metadataLog.topicCreated(topic)
   }
-}
-
-function firstVoter({ voters }: SimulatedQuorum): number {
-  return voters[0] ?? -1
 }

@@ -16,6 +16,8 @@ export interface Inspection {
   readonly brokers: ReadonlyMap<number, BrokerState>
   /** -1: no controller leads. */
   readonly controller: number
+  /** The voters whose process runs. */
+  readonly runningVoters: ReadonlySet<number>
   /** Null: no such partition. */
   partition(topic: string, partition: number): InspectedPartition | null
   /** All, one after the other. */
@@ -37,6 +39,7 @@ export function inspect(cluster: SimulatedCluster): Inspection {
   return {
     brokers: new Map([...cluster.brokers.values()].map(({ id, state }) => [id, state.current])),
     controller: cluster.quorum.leader,
+    runningVoters: new Set(cluster.quorum.running),
     partition: look,
     *partitions() {
       for (const partition of cluster.partitions()) {

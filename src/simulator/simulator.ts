@@ -4,7 +4,7 @@ import { Controller } from './controller/controller.js'
 import { Events } from './events.js'
 import { type Inspection, inspect } from './inspect.js'
 import { loadDisk } from './load-disk.js'
-import { HOST } from './model/broker.js'
+import { HOST, type SimulatedBroker } from './model/broker.js'
 import { checkEvent, SIMULATED_PREFIX } from './scenario/scenario-checks.js'
 import { eventSchema, type Scenario, type ScenarioEvent, type ScenarioFault } from './scenario/scenario-schema.js'
 import { replicaLogInfoKey } from './server/api-table.js'
@@ -31,7 +31,7 @@ export interface RunningSimulator {
   readonly clusterId: string
   /** `127.0.0.1:P,...`: the brokers that were up when it started. */
   readonly bootstrapServers: string
-  /** `127.0.0.1:P,...`: every controller, on free ports. They answer with all brokers down. Null: ZooKeeper mode. */
+  /** `127.0.0.1:P,...`: every controller, on free ports. One that is no broker answers with all brokers down. Null: ZooKeeper mode. */
   readonly bootstrapControllers: string | null
   /** The key to configure for GetReplicaLogInfo (`unstable.getReplicaLogInfoApiKey`); null: its brokers do not have it. */
   readonly replicaLogInfoApiKey: number | null
@@ -77,22 +77,24 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
     log?.append(request)
     return options.onRequest?.(request, named)
   }
-  const servers = new Map(
-    [...cluster.brokers.values()].map((broker) => [
-      broker.id,
-      new BrokerServer({ broker, controller, faults, onRequest }),
-    ]),
-  )
   const controllerFaults = new Faults([], () => clock.now() - startedAt)
-  const controllerServers = cluster.controllerNodes.map(
-    (broker) => new BrokerServer({ broker, controller, faults: controllerFaults, onRequest }),
-  )
+  const serverOf = (broker: SimulatedBroker, own: Faults) =>
+    [broker, new BrokerServer({ broker, controller, faults: own, onRequest })] as const
+  const servers = new Map([
+    ...[...cluster.brokers.values()].map((broker) => serverOf(broker, faults)),
+    ...cluster.controllerNodes.map((node) => serverOf(node, controllerFaults)),
+  ])
+  const events = new Events(controller, {
+    open: async (node) => servers.get(node)?.listen(),
+    close: async (node) => servers.get(node)?.close(),
+  })
   const timers = new Set<() => void>()
   const stop = async (): Promise<void> => {
     for (const cancel of timers) cancel()
     timers.clear()
+    await events.stop()
     controller.replication.stop()
-    await Promise.all([...servers.values(), ...controllerServers].map((server) => server.close()))
+    await Promise.all([...servers.values()].map((server) => server.close()))
     log?.close()
   }
   try {
@@ -101,29 +103,21 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       broker.port = port
       if (port > 0) port += 1
       // Brokers that are down take their port too, for when they return, and let it go.
-      await servers.get(broker.id)?.listen()
+      await servers.get(broker)?.listen()
     }
-    for (const server of controllerServers) await server.listen()
+    for (const node of cluster.controllerNodes) await servers.get(node)?.listen()
+    for (const node of cluster.controllerNodes) {
+      if (!cluster.quorum.running.has(node.id)) await servers.get(node)?.close()
+    }
     for (const broker of cluster.brokers.values()) {
-      if (broker.state.current === 'down') await servers.get(broker.id)?.close()
+      if (broker.state.current === 'down') await servers.get(broker)?.close()
     }
   } catch (error) {
     await stop()
     throw error
   }
 
-  const events = new Events(controller, {
-    open: async (broker) => servers.get(broker.id)?.listen(),
-    close: async (broker) => servers.get(broker.id)?.close(),
-  })
   let stopped = false
-  // One after the other: an event finds the cluster as the one before left it.
-  let last: Promise<void> = Promise.resolve()
-  const apply = (event: ScenarioEvent): Promise<void> => {
-    const next = last.then(() => (stopped ? undefined : events.apply(event)))
-    last = next.catch(() => undefined)
-    return next
-  }
   const later = (ms: number, task: () => void): void => {
     const cancel = clock.after(ms, () => {
       timers.delete(cancel)
@@ -132,7 +126,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
     timers.add(cancel)
   }
   for (const { afterMs, ...event } of scenario.events ?? [])
-    later(afterMs, () => void apply(event).catch(() => undefined))
+    later(afterMs, () => void events.apply(event).catch(() => undefined))
   const every = (ms: number, task: () => void): void => {
     const run = (): void => {
       if (cluster.quorum.leader >= 0) task()
@@ -159,12 +153,14 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       const topics = new Map(
         [...cluster.topics.values()].map(({ name, partitions }) => [name, { name, partitionCount: partitions.length }]),
       )
-      checkEvent(happening, 'event', cluster.brokers, topics, (path, problem) => problems.push(`${path}: ${problem}`))
+      checkEvent(happening, 'event', cluster.brokers, topics, cluster.quorum.voters, (path, problem) =>
+        problems.push(`${path}: ${problem}`),
+      )
       if (problems[0] !== undefined) return Promise.reject(new RangeError(problems[0]))
-      return apply(happening)
+      return events.apply(happening)
     },
-    writeDisk: (broker, logDir, into) => last.then(() => writeDisk(cluster, broker, logDir, into)),
-    loadDisk: (broker, logDir, from) => last.then(() => loadDisk(cluster, broker, logDir, from)),
+    writeDisk: (broker, logDir, into) => events.settled().then(() => writeDisk(cluster, broker, logDir, into)),
+    loadDisk: (broker, logDir, from) => events.settled().then(() => loadDisk(cluster, broker, logDir, from)),
     addFault: (fault) => faults.add(fault),
     addControllerFault: (fault) => controllerFaults.add(fault),
     clearFaults() {
@@ -176,7 +172,6 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
     async stop() {
       if (stopped) return
       stopped = true
-      await last
       await stop()
     },
   }

@@ -1,37 +1,8 @@
 import { expect, test } from 'vitest'
-import type { Timers } from '../../src/lib/clock.js'
 import { log, scenarioOf, start } from './client.js'
+import { HandClock } from './hand-clock.js'
 
 // A scenario's events happen at their times, in their order, while it runs: a directory fails, is replaced, is taken out of log.dirs.
-
-/** Moves on only when told. */
-class HandClock implements Timers {
-  #now = 0
-  #timers: { readonly at: number; readonly callback: () => void }[] = []
-
-  now(): number {
-    return this.#now
-  }
-
-  after(ms: number, callback: () => void): () => void {
-    const timer = { at: this.#now + ms, callback }
-    this.#timers.push(timer)
-    return () => {
-      this.#timers = this.#timers.filter((one) => one !== timer)
-    }
-  }
-
-  to(ms: number): void {
-    for (;;) {
-      const [next] = this.#timers.filter(({ at }) => at <= ms).sort((a, b) => a.at - b.at)
-      if (next === undefined) break
-      this.#timers = this.#timers.filter((one) => one !== next)
-      this.#now = next.at
-      next.callback()
-    }
-    this.#now = ms
-  }
-}
 
 test('fail at 20 s, replace at 60 s, caught up at its rate, taken out at 200 s: each at its time and not before', async () => {
   const clock = new HandClock()

@@ -42,6 +42,9 @@ export function scenarioOf(reading: ClusterReading): Scenario {
         id: broker.id,
         ...(broker.rack === null ? {} : { rack: broker.rack }),
         ...stateOf(broker),
+        ...(stateOf(broker).state === 'down' && quorum?.voters.some(({ id, caughtUp }) => id === broker.id && caughtUp)
+          ? { controllerOnly: true }
+          : {}),
         logDirs,
         ...(failedLogDirs.length === 0 ? {} : { failedLogDirs }),
         ...(metadataLogDir === null || failedLogDirs.includes(metadataLogDir) ? {} : { metadataLogDir }),

@@ -18,12 +18,20 @@ export type Personality = (typeof PERSONALITIES)[number]
 
 export interface SimulatedQuorum {
   readonly voters: readonly number[]
+  /** The voters whose process runs. One with a broker's id is a combined node, and stops with that broker. */
+  readonly running: Set<number>
   /** -1: no controller leads; what needs it waits for `requestTimeoutMs` and answers 7. */
   leader: number
   leaderEpoch: number
   readonly requestTimeoutMs: number
   /** unclean.leader.election.enable in the controllers' own files, which no broker reports. */
   readonly uncleanElection: boolean
+}
+
+/** The voter that leads: the wanted one if it runs, else the first that does. -1: no majority runs. */
+export function quorumLeader({ voters, running }: Pick<SimulatedQuorum, 'voters' | 'running'>, wanted: number): number {
+  if (running.size * 2 <= voters.length) return -1
+  return running.has(wanted) ? wanted : (voters.find((id) => running.has(id)) ?? -1)
 }
 
 /** Everything that a cluster is at one moment. Only the controller, the replicas and the events change it. */
@@ -41,7 +49,7 @@ export class SimulatedCluster {
   /** Dynamic settings of brokers, by broker id; '' holds those of all brokers. */
   readonly brokerConfigs = new Map<string, Map<string, string>>()
   readonly quorum: SimulatedQuorum
-  /** The listener of each voter. They answer whatever becomes of the brokers. Empty in ZooKeeper mode. */
+  /** The listener of each voter. It answers while the voter runs. Empty in ZooKeeper mode. */
   readonly controllerNodes: readonly SimulatedBroker[]
   readonly metadataLog: MetadataLog
   /** In ZooKeeper mode the broker that is the controller; null: KRaft, or no broker is up. */

@@ -41,7 +41,11 @@ export function firstMistake(scenario: Scenario, apiNames: ReadonlySet<string>):
   })
   scenario.events?.forEach((event, index) => {
     const { afterMs: _, ...happening } = event
-    checkEvent(happening, `events[${index}]`, brokers, topics, report)
+    checkEvent(happening, `events[${index}]`, brokers, topics, voters ?? [], report)
+  })
+  scenario.brokers.forEach(({ id, state, controllerOnly }, index) => {
+    if (controllerOnly === true && (state !== 'down' || voters?.includes(id) !== true))
+      report(`brokers[${index}].controllerOnly`, 'needs the state down, and the id among quorum.voters')
   })
   return mistakes[0] ?? null
 }
@@ -275,6 +279,7 @@ export function checkEvent(
   at: string,
   brokers: ReadonlyMap<number, { readonly logDirs: readonly string[] }>,
   topics: ReadonlyMap<string, ScenarioTopic>,
+  voters: readonly number[],
   report: Report,
 ): void {
   const kinds = Object.keys(happening)
@@ -282,10 +287,20 @@ export function checkEvent(
     report(at, `needs exactly one of ${EVENT_KINDS.join(', ')}`)
     return
   }
-  for (const kind of ['brokerUp', 'brokerDown', 'brokerFenced', 'brokerCutOff', 'brokerRestart'] as const) {
+  for (const kind of [
+    'brokerUp',
+    'brokerDown',
+    'brokerFenced',
+    'brokerCutOff',
+    'brokerRestart',
+    'controllerOnly',
+    'supervise',
+  ] as const) {
     const named = happening[kind]
     const id = typeof named === 'object' ? named.broker : named
     if (id !== undefined && !brokers.has(id)) report(`${at}.${kind}`, `there is no broker ${id}`)
+    else if (id !== undefined && kind === 'controllerOnly' && !voters.includes(id))
+      report(`${at}.${kind}`, `broker ${id} is not one of quorum.voters`)
   }
   for (const kind of ['failLogDir', 'repairLogDir', 'replaceLogDir', 'removeLogDir'] as const) {
     const named = happening[kind]

@@ -75,6 +75,8 @@ const broker = z.strictObject({
   metadataDelayMs: milliseconds.optional(),
   /** How a broker that is down was stopped: decides, when it returns, whether it stays in the ELR. Default clean. */
   stopped: z.enum(['clean', 'kill']).optional(),
+  /** A voter whose broker is down runs with process.roles=controller. */
+  controllerOnly: z.boolean().optional(),
   /**
    * It serves, but has no address on the listener that clients use: it is in no list of brokers, its port is closed, and what it leads is
    * answered with error 72 (LISTENER_NOT_FOUND).
@@ -118,6 +120,10 @@ export const eventSchema = z.strictObject({
   brokerCutOff: z.union([id, z.strictObject({ broker: id, fencedAfterMs: milliseconds.optional() })]).optional(),
   /** Stops (cleanly, or by kill) and starts at once. */
   brokerRestart: brokerUp.optional(),
+  /** A combined node starts, or restarts cleanly, with process.roles=controller. brokerUp restarts it with both roles. */
+  controllerOnly: brokerOnly.optional(),
+  /** From now on a supervisor starts the broker so long after each stop. Without `restartAfterMs` it does so no more. */
+  supervise: z.strictObject({ broker: id, restartAfterMs: milliseconds.optional() }).optional(),
   failLogDir: directory.optional(),
   /** The cause of the failure is fixed and the data kept. It is online after the next start; a running broker restarts. */
   repairLogDir: directory.optional(),
@@ -135,7 +141,7 @@ export const eventSchema = z.strictObject({
   deleteRecords: z.strictObject({ topic: name, partition: id, offset: z.int().min(0) }).optional(),
   /** No controller leads: requests that need one time out; true: until controllerUp. */
   controllerDown: z.literal(true).optional(),
-  /** A voter leads (by default the first; another one: a controller change). */
+  /** A voter leads, if a majority runs (by default the first; another one: a controller change). */
   controllerUp: z.union([z.literal(true), id]).optional(),
   deleteTopic: name.optional(),
   /** Deleted and created again: same name, same assignments, another topic id, empty logs. */
@@ -233,7 +239,7 @@ export const scenarioSchema = z.strictObject({
   catchUpOffsetsPerSecond: z.number().min(1).optional(),
   quorum: z
     .strictObject({
-      /** Default [3000]: a controller apart from the brokers. */
+      /** Default [3000]: a controller apart from the brokers. A voter with a broker's id stops with that broker. */
       voters: idList.min(1).optional(),
       /** -1: none leads. Default: the first voter. */
       leader: z.int().min(-1).optional(),

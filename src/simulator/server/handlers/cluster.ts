@@ -147,6 +147,7 @@ function quorumPartition(cluster: SimulatedCluster) {
     leaderEpoch: quorum.leaderEpoch,
     highWatermark: end,
     currentVoters: quorum.voters.map((id) => {
+      if (!quorum.running.has(id)) return state(id, -1n, -1n, false)
       const cutOff = cluster.brokers.get(id)
       if (cutOff === undefined || cutOff.cutOffAt === null) return state(id, end, now, id === quorum.leader)
       return state(id, BigInt(cluster.metadataEnd.at(cluster.viewTime(cutOff))), BigInt(cutOff.cutOffAt), false)
