@@ -200,10 +200,18 @@ function copyOf(
     (replica?.kind === 'notRead' && replica.cause === 'offlineLogDir')
   const disks = facts.disks(broker)
   const fate = isAway && reported === null ? disks.fateOf(state, seen) : 'kept'
-  const held = reported ?? (isAway && fate !== 'lost' ? (seen?.log ?? null) : null)
+  const stored = isAway && fate !== 'lost' ? seen : undefined
+  const held = reported ?? stored?.salvageable ?? stored?.log ?? null
   const isOnDisk = reported === null && seen?.source === 'disk' && disks.mounts.length > 0
   const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
-  const log = fate === 'kept' ? (isTrusted ? held : null) : fate === 'unsure' ? null : emptyLog(broker)
+  const log =
+    fate === 'kept'
+      ? isTrusted
+        ? (reported ?? stored?.log ?? null)
+        : null
+      : fate === 'unsure'
+        ? null
+        : emptyLog(broker)
   const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, facts)
   return {
     broker,

@@ -75,6 +75,7 @@ const seenLog = z.object({
   isGrowing: flag,
   hasShrunk: flag,
   isDamaged: flag,
+  salvageable: log.exactOptional(),
 } satisfies Fields<SeenLog>)
 
 const watched = z.object({
@@ -88,6 +89,8 @@ const watched = z.object({
   produced: ranges,
   producedRecords: z.int().min(0),
   unknownOn: ids,
+  lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
+  isUnwritten: flag,
 } satisfies Fields<WatchedPartition>)
 
 const step = z.object({

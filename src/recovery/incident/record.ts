@@ -128,6 +128,8 @@ export interface SeenLog {
   readonly hasShrunk?: true
   /** Its disk shows damage: the log may have held more, and a broker that loads it may keep less. */
   readonly isDamaged?: true
+  /** What can be saved from its disk, where a starting broker loads less: a stray, or batches behind damage. */
+  readonly salvageable?: ReplicaLog
 }
 
 /** A partition whose records may be cut in this incident. */
@@ -154,6 +156,13 @@ export interface WatchedPartition extends TopicPartition {
   readonly producedRecords: number
   /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
   readonly unknownOn: readonly number[]
+  /**
+   * No replica has a record from before `leaderEpoch`, or will bring one back. `at`: when that was first seen.
+   * `brokers`: those that had lost their data. Absent: some replica has one, or may.
+   */
+  readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
+  /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
+  readonly isUnwritten?: true
 }
 
 /** What identifies and describes a step, also after it is done. */

@@ -175,9 +175,12 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
     })
   const seenEmpty = remembered.seenEmpty.filter(({ broker }) => !isOldDiskBack || !brokers.has(broker))
   const kept = (remembered.declarations ?? []).filter((old) => !isReplaced(old))
+  const mounts = new Set(declarations.flatMap((fact) => fact.mounts))
+  // A path that is declared again may have been repaired, or hold another volume now.
+  const disks = progress.disks.map((disk) => ({ ...disk, read: disk.read.filter((path) => !mounts.has(path)) }))
   return {
     remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
-    progress: withoutNamedCopy(progress, brokers),
+    progress: { ...withoutNamedCopy(progress, brokers), disks },
   }
 }
 
