@@ -3,7 +3,7 @@ import { skipCost } from '../../guide/perform.js'
 import { planOfStep } from '../../guide/perform-elect.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
-import { CODE_MEANINGS } from '../../recovery/advice/text.js'
+import { alternativeText, CODE_MEANINGS } from '../../recovery/advice/text.js'
 import { disksIn } from '../../recovery/incident/disks.js'
 import { missingFrom, rangesOf } from '../../recovery/incident/observe-partitions.js'
 import { costOfStopping } from '../../recovery/missing-brokers/stopping-cost.js'
@@ -77,9 +77,12 @@ function detailLines({ action, partitions, state }: Step, guide: Guide, options:
         ({ designatedLeader, loss }) => [`broker ${designatedLeader}`, lossText(loss, 'cell')],
         options,
       )
-      return planned.some(({ loss }) => loss.known === null)
-        ? [...lines, '  ? is what unavailable replicas may hold.']
-        : lines
+      const alternative = alternativeText(action)
+      return [
+        ...lines,
+        ...(planned.some(({ loss }) => loss.known === null) ? ['  ? is what unavailable replicas may hold.'] : []),
+        ...(alternative === null ? [] : labelled('', alternative, 2, options.width)),
+      ]
     }
     case 'recreate':
     case 'reassign':

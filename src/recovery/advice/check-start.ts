@@ -1,11 +1,16 @@
 import { hasRole, type TopicPartition } from '../../cluster/snapshot.js'
+import { addTo } from '../../lib/groups.js'
 import { hasInspection } from '../incident/disk-reads.js'
 import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
 import type { Alarm } from '../missing-brokers/alarm.js'
 import type { LostRange } from '../planning/plan.js'
 import { withoutRanges } from '../planning/ranges.js'
-import { type Danger, mayHold, type Risk } from './finding.js'
+import { isCheaper } from './cost.js'
+import { mayHold, type Risk } from './finding.js'
 import { findingsOf } from './findings.js'
+import { afterStop } from './forecast.js'
+import { candidateOf } from './outlook.js'
+import { pathOf } from './path.js'
 import { uncleanTopics } from './unclean-topics.js'
 import type { Case, Copy, Host, World } from './world.js'
 
@@ -14,9 +19,19 @@ export interface Blocker {
   /**
    * Beside the risks of one partition: noQuorum; record: the incident record cannot be read or kept; unclean: Kafka may
    * elect any replica; danger: `holder` has to be stopped first; doubt: whether `holder` was emptied is unknown;
+   * wipes, waitsFor: another order of steps keeps more of what `holder` has, which runs or is unavailable;
    * onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition.
    */
-  readonly code: Risk['code'] | 'noQuorum' | 'record' | 'unclean' | 'danger' | 'doubt' | 'onlyCopy'
+  readonly code:
+    | Risk['code']
+    | 'wipes'
+    | 'waitsFor'
+    | 'noQuorum'
+    | 'record'
+    | 'unclean'
+    | 'danger'
+    | 'doubt'
+    | 'onlyCopy'
   /** The broker whose records, or whose log, it is about. */
   readonly holder: number | null
   readonly partition: TopicPartition | null
@@ -35,13 +50,32 @@ export function lastResortRanges({ copies, secured }: Case, broker: number): rea
   return held == null ? [] : withoutRanges(rangesOf(held), secured)
 }
 
-/** The running brokers that endanger a partition, without those whose victims are saved or given up. */
-export function dangersOf(world: World, partition: Case): readonly Danger[] {
-  const { dangers } = findingsOf(partition)
-  if (dangers.length === 0) return dangers
-  return dangers.filter(({ holders }) =>
-    holders.some(({ broker, access }) => access !== 'away' || !isHandled(world, partition, broker)),
+const stopsCache = new WeakMap<World, ReadonlyMap<number, readonly Case[]>>()
+
+/** The running brokers that have to be stopped, each with the partitions that it endangers. Followers come first. */
+export function brokersToStop(world: World): ReadonlyMap<number, readonly Case[]> {
+  const known = stopsCache.get(world)
+  if (known !== undefined) return known
+  const found = new Map<number, Case[]>()
+  for (const partition of world.cases) {
+    for (const { broker, holders } of findingsOf(partition).dangers) {
+      const isOpen = holders.some((copy) => copy.access !== 'away' || !isHandled(world, partition, copy.broker))
+      if (isOpen || partition.state.leader === null) addTo(found, broker, partition)
+    }
+  }
+  const stops = new Map([...found].filter(([broker, cases]) => isWorthStopping(world, broker, cases)))
+  stopsCache.set(world, stops)
+  return stops
+}
+
+/** A stop takes more partitions offline, so it has to keep committed records, or to hold an emptied log back. */
+function isWorthStopping(world: World, broker: number, cases: readonly Case[]): boolean {
+  if (cases.some(({ state }) => state.leader !== null)) return true
+  const isEmptied = cases.some(({ copies }) =>
+    copies.some((copy) => copy.broker === broker && (copy.isSuspect || copy.log?.logEndOffset === 0)),
   )
+  const { cost } = pathOf(afterStop(world, broker)).best
+  return isCheaper(cost, pathOf(world).best.cost, isEmptied ? 'tailMoved' : 'mayMove')
 }
 
 function isUnreadHolder(copy: Copy): boolean {
@@ -64,7 +98,7 @@ export function isReadableUnread(world: World, { id, disks }: Host): boolean {
 }
 
 /** The partitions of which a broker's unmounted disk holds unsaved records that the others lack, or may. */
-export function onlyOnDisk({ cases }: World, broker: number): TopicPartition[] {
+export function onlyOnDisk(world: World, broker: number): TopicPartition[] {
   const holdsMore = (partition: Case): boolean => {
     const { state, copies, secured } = partition
     const copy = copies.find((candidate) => candidate.broker === broker)
@@ -72,10 +106,10 @@ export function onlyOnDisk({ cases }: World, broker: number): TopicPartition[] {
     if (state.leader !== null) return copy.isOwed || findingsOf(partition).unsaved.some((entry) => entry.copy === copy)
     if (copy.held === null || !copy.isExact) return true
     const own = withoutRanges(rangesOf(copy.held), secured)
-    const log = findingsOf(partition).candidate?.log
+    const log = candidateOf(world, partition)?.log
     return (log == null ? own : missingFrom(log, own)).length > 0
   }
-  return cases.filter(holdsMore).map(({ state }) => state)
+  return world.cases.filter(holdsMore).map(({ state }) => state)
 }
 
 export function alarmOf({ view }: World, code: Alarm['code']): Alarm | undefined {
@@ -93,25 +127,44 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   const host = world.hosts.get(broker)
   if (host !== undefined && isReadableUnread(world, host))
     blockers.push({ code: 'unreadDisk', holder: broker, partition: null })
+  // Any start makes the controller look at every offline partition.
+  for (const [holder, cases] of brokersToStop(world)) {
+    for (const { state } of cases)
+      if (state.leader === null) blockers.push({ code: 'danger', holder, partition: state })
+  }
+  for (const blocker of dearerThanBest(world, broker)) blockers.push(blocker)
   for (const partition of world.cases) {
     const { state } = partition
-    // Any start makes the controller look at every offline partition.
-    for (const danger of state.leader === null ? dangersOf(world, partition) : []) {
-      blockers.push({ code: 'danger', holder: danger.broker, partition: state })
-    }
-    const { starts, blindLeader } = findingsOf(partition)
-    if (blindLeader !== null) blockers.push({ code: 'silent', holder: blindLeader, partition: state })
+    const { starts, touched } = findingsOf(partition)
+    if (touched?.access === 'silent') blockers.push({ code: 'silent', holder: touched.broker, partition: state })
     const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
     for (const holder of doubtedBrokers(world, partition)) blockers.push({ code: 'doubt', holder, partition: state })
     for (const { code, holder } of [...effect.risks, ...unexplained(world, partition, broker)]) {
       const owner = code === 'emptiedLeader' ? broker : holder
-      const isLifted = (code === 'emptiedLeader' || code === 'unreadDisk') && isHandled(world, partition, owner)
+      const isLifted = code !== 'silent' && code !== 'unsaved' && isHandled(world, partition, owner)
       if (!isLifted) blockers.push({ code, holder, partition: state })
     }
   }
   // Skipping the step that names a silent broker's partitions is the operator's decision to go on without its logs.
   return world.settled.has('chooseLeader') ? blockers.filter(({ code }) => code !== 'silent') : blockers
+}
+
+/** The partitions that lose more if this broker starts now than on the cheapest path, unless others make up for it. */
+function dearerThanBest(world: World, broker: number): Blocker[] {
+  const path = pathOf(world)
+  if (!isCheaper(path.best.cost, path.starting(broker).cost, 'tailMoved')) return []
+  return path.partitions
+    .filter((partition) => isCheaper(path.costOf(partition), path.costStarting(broker, partition), 'tailMoved'))
+    .map((partition): Blocker => {
+      const { state, copies } = partition
+      const isAwaited = (id: number): boolean =>
+        id !== broker && copies.some((copy) => copy.broker === id && copy.access === 'away' && mayHold(copy))
+      const awaited = path.electsNow(partition) ? undefined : path.best.brokers.find(isAwaited)
+      return awaited === undefined
+        ? { code: 'wipes', holder: candidateOf(world, partition)?.broker ?? null, partition: state }
+        : { code: 'waitsFor', holder: awaited, partition: state }
+    })
 }
 
 /**

@@ -1,12 +1,12 @@
 import { hasRole, partitionName } from '../../cluster/snapshot.js'
-import { isInternal } from '../../cluster/system-topics.js'
 import { acknowledgementsOf } from '../confirm/election-policy.js'
 import { ACCEPTABLE_CODES, type PlannedPartition, type SkippedPartition } from '../planning/plan.js'
 import { isPlanned, type LeaderChoice, planPartition } from '../planning/plan-partition.js'
 import type { PlanningContext } from '../planning/planning-context.js'
-import { copyOffers } from './copy-offers.js'
-import { findingsOf } from './findings.js'
-import { lacks } from './findings-offline.js'
+import { lacks, truncatedUnder } from './findings-offline.js'
+import { candidateOf } from './outlook.js'
+import { pathOf } from './path.js'
+import { saveBefore } from './save-rules.js'
 import { type Draft, STEP_CODES, type StepCode } from './step.js'
 import type { Case, Copy, World } from './world.js'
 
@@ -24,13 +24,13 @@ export function leaderChoice(designatedLeader: number): LeaderChoice {
 const plans = new WeakMap<Case, PlannedPartition | SkippedPartition | null>()
 
 /** Null: the state is a forecast, so there are no logs to plan with. */
-function planOf({ view }: World, partition: Case): PlannedPartition | SkippedPartition | null {
+function planOf(world: World, partition: Case): PlannedPartition | SkippedPartition | null {
   const known = plans.get(partition)
   if (known !== undefined) return known
-  const { candidate } = findingsOf(partition)
+  const candidate = candidateOf(world, partition)
   const choice = candidate === null ? undefined : leaderChoice(candidate.broker)
   const plan =
-    partition.evidence === null ? null : planPartition(partition.evidence, stepPlanning(view.planning), choice)
+    partition.evidence === null ? null : planPartition(partition.evidence, stepPlanning(world.view.planning), choice)
   plans.set(partition, plan)
   return plan
 }
@@ -38,18 +38,18 @@ function planOf({ view }: World, partition: Case): PlannedPartition | SkippedPar
 function codesOf(world: World, partition: Case): StepCode[] {
   const { state, copies } = partition
   const plan = planOf(world, partition)
-  const { candidate } = findingsOf(partition)
+  const candidate = candidateOf(world, partition)
   const codes: StepCode[] = []
   if (plan !== null && isPlanned(plan)) {
     codes.push(...acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
     if (plan.loss.all === true) codes.push('empty')
-  } else if (isInternal(state.topic, world.view.planning.internalTopics)) codes.push('internalTopic')
+  } else if (partition.isInternal) codes.push('internalTopic')
   if (copies.some(({ access }) => access === 'silent')) codes.push('unread')
   // A role promises more only of a log that still exists, and was not compared.
   const mayHoldMore = (copy: Copy): boolean =>
     copy.fate === 'readable'
       ? !copy.isExact || candidate?.log == null || lacks(candidate.log, { ...copy, log: copy.held })
-      : copy.log === null || findingsOf(partition).awaited.includes(copy)
+      : copy.log === null || copy.mayHaveGrown || candidate?.log == null || lacks(candidate.log, copy)
   const isBetterMissing = copies.some(
     (copy) => copy.access === 'away' && hasRole(copy.broker, state) && mayHoldMore(copy),
   )
@@ -57,27 +57,27 @@ function codesOf(world: World, partition: Case): StepCode[] {
   return isBetterMissing && candidate !== null ? [...others, 'betterMissing'] : others
 }
 
-export function isElectable(world: World, partition: Case): boolean {
-  if (partition.state.leader !== null || findingsOf(partition).candidate === null) return false
+function isElectable(world: World, partition: Case): boolean {
+  if (candidateOf(world, partition) === null) return false
   const plan = planOf(world, partition)
   return plan === null || isPlanned(plan)
 }
 
-/** Those that need no acknowledgement come first, so that an unattended run brings them back. Null: there are none. */
-export function electDraft(world: World, cases: readonly Case[]): Draft | null {
-  const all = cases.map((partition) => ({ partition, codes: codesOf(world, partition) }))
+/** Those that need no acknowledgement come first, so that an unattended run brings them back. */
+function electDraft(world: World, decided: readonly Case[]): Draft {
+  const all = decided.map((partition) => ({ partition, codes: codesOf(world, partition) }))
   const plain = all.filter(({ codes }) => codes.length === 0)
   const chosen = plain.length > 0 ? plain : all
-  if (chosen.length === 0) return null
   const leaders = chosen.map(({ partition }) => {
-    const { candidate } = findingsOf(partition)
+    const candidate = candidateOf(world, partition)
     const isKnown = partition.copies.every(({ access, log }) => access !== 'live' || log !== null)
     const { topic, partition: index } = partition.state
     return { topic, partition: index, leader: isKnown ? (candidate?.broker ?? null) : null }
   })
   const wanted = new Set(chosen.flatMap(({ codes }) => codes))
+  const cases = chosen.map(({ partition }) => partition)
   return {
-    action: { kind: 'elect', leaders },
+    action: { kind: 'elect', leaders, ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(cases) }) },
     partitions: leaders,
     accept: STEP_CODES.filter((code) => wanted.has(code)),
   }
@@ -93,18 +93,20 @@ export function isAbandoned({ view }: World, { state, copies }: Case): boolean {
   )
 }
 
-/** Elects where no replica that will return may hold more. */
+/** Elects where waiting for a broker gains nothing, once all that the elections truncate is saved. */
 export function electDecided(world: World): Draft | null {
-  const offered = new Set(copyOffers(world).map(({ partition }) => partition))
-  const decided = world.cases.filter(
-    (partition) =>
-      partition.state.leader === null &&
-      !offered.has(partition) &&
-      findingsOf(partition).awaited.length === 0 &&
-      !isAbandoned(world, partition) &&
-      isElectable(world, partition),
+  const path = pathOf(world)
+  const decided = new Set(
+    path.partitions.filter(
+      (partition) => path.electsNow(partition) && !isAbandoned(world, partition) && isElectable(world, partition),
+    ),
   )
-  return electDraft(world, decided)
+  if (decided.size === 0) return null
+  const unsaved = saveBefore(world, (partition) => {
+    const leader = decided.has(partition) ? candidateOf(world, partition) : null
+    return leader === null ? [] : truncatedUnder(partition, [leader.broker], null)
+  })
+  return unsaved ?? electDraft(world, [...decided])
 }
 
 /** What is still offline after every other rule: the reason is the planner's. */

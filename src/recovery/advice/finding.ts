@@ -3,14 +3,14 @@ import { isEmptyLog } from '../planning/rank.js'
 import type { Copy } from './world.js'
 
 /**
- * Why a start would lose records of a partition.
- * wipes: it makes a leader of a log with less than the live replica on `holder`.
- * waitsFor: the same, and `holder` is unavailable. emptiedLeader: it follows `holder`, whose log was emptied.
+ * Why a start has to wait, as far as one partition shows it.
+ * emptiedLeader: it follows `holder`, whose log was emptied.
  * silent: the log on `holder` is unknown although its broker runs, and it would lead or follow a suspect leader.
  * unsaved: records on `holder` can be read and are not saved yet. unreadDisk: those on `holder` cannot be read.
+ * replaces: it makes a leader of an emptied log, which would have to be stopped again while `holder` is unavailable.
  */
 export interface Risk {
-  readonly code: 'wipes' | 'waitsFor' | 'emptiedLeader' | 'silent' | 'unsaved' | 'unreadDisk'
+  readonly code: 'emptiedLeader' | 'silent' | 'unsaved' | 'unreadDisk' | 'replaces'
   readonly holder: number
 }
 
@@ -18,10 +18,8 @@ export interface Risk {
 export interface StartEffect {
   readonly broker: number
   readonly risks: readonly Risk[]
-  /** The replica that may lead then; null: none. */
-  readonly leader: number | null
-  /** It leads before an unread replica is back, which may have a diverged tail (other) or the newest records (last). */
-  readonly passes: 'last' | 'other' | null
+  /** The replicas of which one may lead then. */
+  readonly leaders: readonly number[]
 }
 
 /** Offsets of one replica that no salvage holds yet. */
@@ -41,17 +39,15 @@ export interface Danger {
 
 /** What follows from one partition alone. */
 export interface Findings {
-  /** The live replica to elect. Null: there is none, or the partition has a leader. */
-  readonly candidate: Copy | null
-  /** Unavailable replicas that will return and may hold more than the candidate. */
-  readonly awaited: readonly Copy[]
+  /** The best live replica. Null: there is none, or the partition has a leader. */
+  readonly live: Copy | null
+  /** The running replica that Kafka elects as soon as anything touches the partition. */
+  readonly touched: Copy | null
   readonly dangers: readonly Danger[]
   readonly unsaved: readonly Unsaved[]
   /** The best live log and its equals. An unread replica may become leader, so the newest records of one are saved. */
   readonly exposed: readonly Copy[]
   readonly starts: readonly StartEffect[]
-  /** The running broker that any start makes leader, although its log is unknown. */
-  readonly blindLeader: number | null
 }
 
 /** Whether the replica may hold records that come back with it. */

@@ -40,8 +40,8 @@ export function ledFindings({ state, copies, secured, saves }: Case): Findings {
   // Followers that have copied the emptied log would take its place.
   const cut = copies.filter(({ broker, access }) => access !== 'away' && state.isr.includes(broker))
   return {
-    candidate: null,
-    awaited: [],
+    live: null,
+    touched: null,
     dangers:
       holders.length === 0
         ? []
@@ -51,7 +51,6 @@ export function ledFindings({ state, copies, secured, saves }: Case): Findings {
           })),
     unsaved,
     exposed: [],
-    blindLeader: null,
-    starts: away.map((copy) => ({ broker: copy.broker, risks: risksOf(copy), leader: null, passes: null })),
+    starts: away.map((copy) => ({ broker: copy.broker, risks: risksOf(copy), leaders: [] })),
   }
 }

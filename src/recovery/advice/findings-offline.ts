@@ -1,12 +1,12 @@
 import type { ReplicaLog } from '../../cluster/replica-log.js'
 import { sameEpochs } from '../../cluster/same-reads.js'
-import { hasRole, lastLeader, type PartitionState } from '../../cluster/snapshot.js'
+import { hasRole, type PartitionState } from '../../cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
-import { winnerOfReturn } from '../missing-brokers/return-effect.js'
+import { emptyLog, type StopKind, winnerOfReturn } from '../missing-brokers/return-effect.js'
 import { byEpoch, lossOf } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
-import { type PredictedWinner, predictedWinner } from '../planning/predicted-winner.js'
+import { predictedWinner, winnerOrNull } from '../planning/predicted-winner.js'
 import { mergeRanges, withoutRanges } from '../planning/ranges.js'
 import { isEmptyLog, rankOrder } from '../planning/rank.js'
 import { type Findings, mayHold, type Risk, type StartEffect, type Unsaved } from './finding.js'
@@ -32,18 +32,12 @@ interface Contest {
 export function offlineFindings(partition: Case): Findings {
   const { state, copies, isWatched } = partition
   const contest = contestOf(partition)
-  const { live, best, touched, returning, mayLead } = contest
+  const { live, touched, returning, mayLead } = contest
   const unsaved = copies.map((copy) => unsavedOn(copy, partition, contest)).filter((entry) => entry !== null)
-  const isAwaited = (copy: Copy): boolean => {
-    // A role lets Kafka elect it cleanly, and producers may have written to it since it was read.
-    if (hasRole(copy.broker, state) && !copy.isSuspect && victimsOf(copy, contest).length === 0) return true
-    return mayHold(copy) && (copy.log === null ? !hasRole(copy.broker, state) : copy === best)
-  }
   const isExposed = isWatched && live?.log != null && !isEmptyLog(live.log) && mayLeadUnread(state, contest)
   return {
-    // Kafka elects a replica with a role whatever the order, so an equally good one has to be the choice.
-    candidate: touched?.access === 'live' && victimsOf(touched, contest).length === 0 ? touched : live,
-    awaited: [...returning.keys()].filter(isAwaited),
+    live,
+    touched,
     dangers: mayLead
       .filter(({ access, log }) => access === 'live' && log !== null)
       .map((leader) => ({ broker: leader.broker, holders: victimsOf(leader, contest) }))
@@ -51,7 +45,6 @@ export function offlineFindings(partition: Case): Findings {
     unsaved,
     exposed: isExposed ? [live, ...copies.filter((copy) => copy !== live && isLiveEqual(copy, live))] : [],
     starts: [...returning.keys()].map((copy) => startEffect(copy, partition, contest, unsaved)),
-    blindLeader: touched?.access === 'silent' ? touched.broker : null,
   }
 }
 
@@ -60,17 +53,12 @@ function contestOf({ state, copies }: Case): Contest {
   const live = [...order, ...copies].find(({ access }) => access === 'live') ?? null
   const [first = null] = order
   const away = copies.filter(({ access, returns }) => access === 'away' && returns)
-  const isLive = (broker: number): boolean => copies.some((copy) => copy.broker === broker && copy.access !== 'away')
-  const copyOf = (winner: PredictedWinner): Copy | null =>
-    winner.kind === 'broker' ? (copies.find(({ broker }) => broker === winner.broker) ?? null) : null
-  const leadersAfter = (copy: Copy): Copy[] => {
-    const winners = (['clean', 'unclean'] as const).map((stop) =>
-      winnerOfReturn(state, { broker: copy.broker, stop }, isLive, 'touch'),
-    )
-    return winners.some(({ kind }) => kind === 'unknown') ? [copy] : distinct(winners.map(copyOf))
-  }
-  const touched = copyOf(predictedWinner(state, state.replicas, isLive, 'touch'))
-  const returning = new Map(away.map((copy) => [copy, leadersAfter(copy)]))
+  const alive = copies.filter(({ access }) => access !== 'away')
+  const winner = winnerOrNull(predictedWinner(state, state.replicas, (id) => copyOn(alive, id) !== null, 'touch'))
+  const touched = copyOn(copies, winner)
+  const returning = new Map(
+    away.map((copy) => [copy, distinct(stopsOf(copy).map((stop) => leaderAfterStart(state, alive, copy, stop)))]),
+  )
   return {
     live,
     best: first !== null && live?.log != null && !lacks(live.log, first) ? live : first,
@@ -79,6 +67,26 @@ function contestOf({ state, copies }: Case): Contest {
     touched,
     mayLead: distinct([touched].concat(...returning.values())),
   }
+}
+
+function copyOn(copies: readonly Copy[], broker: number | null): Copy | null {
+  return copies.find((copy) => copy.broker === broker) ?? null
+}
+
+/** The kinds of stop that the replica's broker may have had. */
+export function stopsOf({ stop }: Copy): readonly StopKind[] {
+  return stop === null ? ['clean', 'unclean'] : [stop]
+}
+
+/** The replica that Kafka elects when `started` returns. If the roles are unknown, that one is taken to have one. */
+export function leaderAfterStart(
+  state: PartitionState,
+  alive: readonly Copy[],
+  started: Copy,
+  stop: StopKind,
+): Copy | null {
+  const winner = winnerOfReturn(state, { broker: started.broker, stop }, (id) => copyOn(alive, id) !== null, 'touch')
+  return winner.kind === 'none' ? null : (copyOn(alive, winnerOrNull(winner)) ?? started)
 }
 
 /** Each once, in the order of first mention. For lists this short it is several times faster than a Set. */
@@ -150,70 +158,86 @@ function mayLeadUnread(state: PartitionState, { mayLead, unread }: Contest): boo
   return mayLead.some(({ log }) => log === null) || unread.some(({ broker }) => hasRole(broker, state))
 }
 
-/** The known logs that the steps may let lead. */
-function possibleLeaders(contest: Contest): ReplicaLog[] {
-  const { best, live, mayLead } = contest
-  const harmless = mayLead.filter((copy) => victimsOf(copy, contest).length === 0)
-  return distinct([best, live, ...harmless])
-    .map(({ log }) => log)
-    .filter((log) => log !== null)
+/** The offsets of `copy` that no salvage holds and one of these leaders lacks. `tail`: those that one may lack. */
+function unsavedUnder(
+  leaders: readonly Copy[],
+  copy: Copy,
+  secured: readonly LostRange[],
+  tail: readonly LostRange[] = NONE,
+): Unsaved | null {
+  const { held } = copy
+  const lost = leaders.reduce<readonly LostRange[]>((cut, leader) => {
+    const log = leader.log ?? (leader.isSuspect ? emptyLog(leader.broker) : null)
+    return held === null || log === null || log === held ? cut : cut.concat(lossOf(log, held).ranges)
+  }, NONE)
+  if (lost.length + tail.length === 0) return null
+  const diverged = orNone(withoutRanges(mergeRanges(lost), secured))
+  const doubtful = orNone(withoutRanges(tail, secured.concat(diverged)))
+  return diverged.length + doubtful.length === 0 ? null : { copy, diverged, doubtful }
 }
 
+/** What is truncated at once, and is unsaved, if one of these brokers leads. `started`: it starts for that. */
+export function truncatedUnder(
+  { copies, secured }: Case,
+  brokers: readonly number[],
+  started: number | null,
+): Unsaved[] {
+  const leaders = copies.filter(({ broker }) => brokers.includes(broker))
+  return copies
+    .filter(({ broker, access }) => access !== 'away' || broker === started)
+    .flatMap((copy) => {
+      const others = leaders.filter((leader) => leader !== copy)
+      return unsavedUnder(others, copy, secured) ?? []
+    })
+}
+
+/** What is saved ahead of any decision, because a likely leader lacks it. */
 function unsavedOn(copy: Copy, { state, copies, secured }: Case, contest: Contest): Unsaved | null {
-  const { held, returns, fate, source } = copy
+  const { held, returns, fate, source, access } = copy
   if (held === null) return null
-  const cutBy = (leaders: readonly ReplicaLog[]): readonly LostRange[] =>
-    leaders.reduce<readonly LostRange[]>(
-      (cut, log) => (log.broker === copy.broker ? cut : cut.concat(lossOf(log, held).ranges)),
-      NONE,
-    )
-  const unsaved = (lost: readonly LostRange[], tail: readonly LostRange[] = []): Unsaved | null => {
-    if (lost.length + tail.length === 0) return null
-    const diverged = orNone(withoutRanges(mergeRanges(lost), secured))
-    const doubtful = orNone(withoutRanges(tail, secured.concat(diverged)))
-    return diverged.length + doubtful.length === 0 ? null : { copy, diverged, doubtful }
-  }
-  const leaders = possibleLeaders(contest)
-  if (!returns || fate === 'readable') {
+  const { best, live, mayLead } = contest
+  const isReplaced = !returns || fate === 'readable'
+  const harmless = mayLead.filter((leader) => victimsOf(leader, contest).length === 0)
+  // A disk that returns with its broker can wait until the leader is known.
+  const leaders = distinct([best, access === 'away' && !isReplaced ? null : live, ...harmless]).filter(
+    (leader) => leader.log !== null,
+  )
+  if (isReplaced) {
     if (source !== 'disk') return null
-    if (!copies.some(mayHold)) return unsaved(rangesOf(held))
     // The disk of a broker that stays down can wait for the leader. One that is replaced for a restart cannot.
-    return returns ? unsaved(leaders.length === 0 ? rangesOf(held) : cutBy(leaders)) : null
+    if (!returns && copies.some(mayHold)) return null
+    const isOnlyCopy = leaders.length === 0 || !copies.some(mayHold)
+    return unsavedUnder(isOnlyCopy ? [{ ...copy, log: emptyLog(copy.broker) }] : leaders, copy, secured)
   }
   const mayBeReplaced = copy.isRefilled && holdersOf(contest).length > 0
   const uncommitted = mayBeReplaced ? 0 : mayLeadUnread(state, contest) ? held.highWatermark : null
-  const tail = uncommitted === null || source === null ? [] : byEpoch(held, uncommitted, held.logEndOffset)
-  // The best log gives way to the live one only if no order of steps lets it lead, and `unblock` then sees to it.
-  return unsaved(cutBy(leaders.filter(({ broker }) => copy !== contest.best || broker !== contest.live?.broker)), tail)
+  const tail = uncommitted === null || source === null ? NONE : byEpoch(held, uncommitted, held.logEndOffset)
+  return unsavedUnder(leaders, copy, secured, tail)
 }
 
-function startEffect(copy: Copy, { state, copies }: Case, contest: Contest, unsaved: readonly Unsaved[]): StartEffect {
-  const leaders = contest.returning.get(copy) ?? []
-  const last = lastLeader(state)
-  // The last leader is elected as soon as the ELR is empty, which the start of any other broker can bring about.
-  const leadersSoon = copy.broker === last ? [...leaders, copy] : leaders
-  const victims = distinct(([] as Copy[]).concat(...leadersSoon.map((leader) => victimsOf(leader, contest))))
-  const isSuspect = leadersSoon.some((leader) => leader.isSuspect)
-  const silent = copies.filter((other) => other.access === 'silent' && (isSuspect || leaders.includes(other)))
+function startEffect(copy: Copy, partition: Case, contest: Contest, unsaved: readonly Unsaved[]): StartEffect {
+  const leaders = contest.returning.get(copy) ?? NONE
+  if (leaders.length === 0) return { broker: copy.broker, risks: NONE, leaders: NONE }
+  const brokers = leaders.map(({ broker }) => broker)
+  const suspects = leaders.filter(({ isSuspect }) => isSuspect)
+  const silent = partition.copies.filter(
+    (other) => other.access === 'silent' && (suspects.length > 0 || leaders.includes(other)),
+  )
+  const replaced = distinct(suspects.flatMap((leader) => victimsOf(leader, contest)))
   // Live replicas, and the started one, follow the new leader at once.
   const follows = (other: Copy): boolean =>
-    other === copy ? leaders.some((leader) => leader !== copy) : other.access !== 'away' && leaders.length > 0
-  // A stopped replica whose log is known has to be back, and saved, before an unread one leads.
-  const atStake = leaders.some(({ log }) => log === null)
-    ? [...contest.returning.keys()].filter(mayHold)
-    : contest.unread
-  const passed = leaders.length === 0 ? [] : atStake.filter((other) => other !== copy)
+    other === copy ? leaders.some((leader) => leader !== copy) : other.access !== 'away'
+  const truncated = [...unsaved, ...truncatedUnder(partition, brokers, copy.broker)].map((entry) => entry.copy)
   const risk = (code: Risk['code'], { broker }: Copy): Risk => ({ code, holder: broker })
   return {
     broker: copy.broker,
     risks: [
       ...silent.map((other) => risk('silent', other)),
-      ...victims.map((victim) => risk(victim.access === 'away' ? 'waitsFor' : 'wipes', victim)),
-      ...unsaved
-        .filter(({ copy: other }) => follows(other))
-        .map(({ copy: other }) => risk(other.source === null ? 'unreadDisk' : 'unsaved', other)),
+      ...replaced.filter((other) => !follows(other)).map((other) => risk('replaces', other)),
+      ...distinct(truncated.filter(follows)).map((other) =>
+        risk(other.source === null ? 'unreadDisk' : 'unsaved', other),
+      ),
     ],
-    leader: leaders[0]?.broker ?? null,
-    passes: passed.some(({ broker }) => broker === last) ? 'last' : passed.length > 0 ? 'other' : null,
+    leaders: brokers,
   }
 }

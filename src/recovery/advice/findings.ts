@@ -28,20 +28,19 @@ export function withSecured(partition: Case, ranges: readonly LostRange[]): Case
 const effects = new SharedParts<StartEffect>()
 
 /** Findings are kept for every offline partition, and most of their lists are empty or alike. */
-function sharingParts({ candidate, awaited, dangers, unsaved, exposed, starts, blindLeader }: Findings): Findings {
+function sharingParts({ live, touched, dangers, unsaved, exposed, starts }: Findings): Findings {
   return {
-    candidate,
-    awaited: orNone(awaited),
+    live,
+    touched,
     dangers: orNone(dangers),
     unsaved: orNone(unsaved),
     exposed: orNone(exposed),
     starts: effects.list(starts.map(sharedEffect)),
-    blindLeader,
   }
 }
 
 function sharedEffect(effect: StartEffect): StartEffect {
-  let key = `${effect.broker} ${effect.leader} ${effect.passes}`
+  let key = `${effect.broker} ${effect.leaders}`
   for (const { code, holder } of effect.risks) key += ` ${code} ${holder}`
   return effects.of(key, () => effect)
 }

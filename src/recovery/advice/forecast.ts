@@ -1,8 +1,9 @@
 import { PartitionMap } from '../../cluster/partition-map.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { isInternal } from '../../cluster/system-topics.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
 import { copiesAfterTry } from '../incident/copies.js'
-import { winnerOfReturn } from '../missing-brokers/return-effect.js'
+import { stateAfterReturn, winnerOfReturn } from '../missing-brokers/return-effect.js'
 import { withSecured } from './findings.js'
 import { type Draft, stepKey, type WantedRecords } from './step.js'
 import type { Case, Copy, Host, World } from './world.js'
@@ -173,18 +174,24 @@ function soleCases({ view, cases, hosts }: World, broker: number): Case[] {
           isSuspect: false,
           hasFollowed: false,
           isOwed: false,
+          mayHaveGrown: false,
+          stop: null,
+          awaitsRepair: false,
         }
         return { broker: id, access, returns, fate: 'kept', ...nothing }
       })
       const alone = { ...state, leader: broker, isr: [broker] }
-      return { state: alone, copies, secured: [], saves: 0, evidence: null, isWatched: false, isDoubtful: false }
+      const unwatched = { secured: [], saves: 0, evidence: null, isWatched: false, isDoubtful: false }
+      return { state: alone, copies, ...unwatched, isInternal: isInternal(state.topic, view.planning.internalTopics) }
     })
 }
 
 function afterStart(world: World, broker: number): World {
   const started = (partition: Case): Case => {
     const { state, copies } = partition
-    if (!copies.some((copy) => copy.broker === broker && copy.access === 'away')) return partition
+    const away = copies.find((copy) => copy.broker === broker && copy.access === 'away')
+    if (away === undefined) return partition
+    const returning = { broker, stop: away.stop ?? 'clean' }
     const back = withCopy(partition, broker, (copy) => ({
       ...copy,
       access: 'live',
@@ -192,15 +199,18 @@ function afterStart(world: World, broker: number): World {
       held: copy.log,
       source: copy.log === null ? null : 'broker',
       isOwed: false,
+      mayHaveGrown: false,
+      awaitsRepair: false,
     }))
+    const next = stateAfterReturn(state, returning)
     const online = {
       ...back,
       evidence: null,
-      state: { ...state, offlineReplicas: brokerLists.of(state.offlineReplicas.filter((id) => id !== broker)) },
+      state: { ...next, offlineReplicas: brokerLists.of(next.offlineReplicas) },
     }
     if (typeof state.leader === 'number') return ledBy(online, state.leader)
     const isLive = (id: number): boolean => copies.some((copy) => copy.broker === id && copy.access !== 'away')
-    const winner = winnerOfReturn(state, { broker, stop: 'clean' }, isLive, 'touch')
+    const winner = winnerOfReturn(state, returning, isLive, 'touch')
     return winner.kind === 'broker' && state.leader === null ? ledBy(online, winner.broker) : online
   }
   const up = withHost(world, broker, (host) => ({

@@ -7,22 +7,14 @@ import { neededInSync } from '../missing-brokers/stopping-cost.js'
 import type { LostRange } from '../planning/plan.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../planning/ranges.js'
 import { rankOrder } from '../planning/rank.js'
-import {
-  askForMounts,
-  brokersToRepair,
-  brokersToStop,
-  findReadableDisk,
-  missingHosts,
-  startBroker,
-  stopDangerous,
-  unblock,
-} from './broker-rules.js'
-import { alarmOf, doubtedBrokers } from './check-start.js'
+import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
+import { alarmOf, brokersToStop, doubtedBrokers } from './check-start.js'
 import { openCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { chooseLeader, electDecided } from './elect-rules.js'
 import { inspect } from './inspect-rules.js'
 import { reassign, recreate } from './move-rules.js'
+import { brokersToRepair, missingHosts } from './path.js'
 import { saveFromBrokers, saveFromDisk } from './save-rules.js'
 import { type Draft, type Question, stepKey } from './step.js'
 import { uncleanTopics } from './unclean-topics.js'
@@ -51,7 +43,6 @@ const RULES: readonly Rule[] = [
   saveFromDisk,
   startBroker,
   copyLogs,
-  unblock,
   findReadableDisk,
   recreate,
   reassign,

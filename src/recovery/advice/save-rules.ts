@@ -5,7 +5,7 @@ import { byEpoch, distinctOffsets } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
 import { mergeRanges, withoutRanges } from '../planning/ranges.js'
 import { copyOffers } from './copy-offers.js'
-import { mayHold } from './finding.js'
+import { mayHold, type Unsaved } from './finding.js'
 import { findingsOf } from './findings.js'
 import { MOST_SAVES } from './findings-led.js'
 import type { Draft, WantedRecords } from './step.js'
@@ -33,6 +33,16 @@ interface Wanted {
  */
 type Extent = 'urgent' | 'doubtful' | 'newest'
 
+/** The records of a partition that a step needs saved. */
+type Due = (partition: Case) => readonly Unsaved[]
+
+const AHEAD: Due = (partition) => findingsOf(partition).unsaved
+
+/** Saves what a start or an election would truncate. Null: all of it that is in reach is saved. */
+export function saveBefore(world: World, due: Due): Draft | null {
+  return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
+}
+
 /**
  * The records that running brokers have to give. `toStop`: only those of a broker that is about to be stopped, and
  * without precautions if Kafka may elect it at any moment.
@@ -40,13 +50,14 @@ type Extent = 'urgent' | 'doubtful' | 'newest'
 export function saveFromBrokers(
   world: World,
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
+  due = AHEAD,
 ): Draft | null {
   const extent = toStop?.isUrgent === true ? 'urgent' : 'newest'
   const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Copy): boolean =>
       source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
-    const wanted = wantedFrom(world, isSource, extent)
+    const wanted = wantedFrom(world, isSource, extent, due)
     return toStop === null ? wanted : [...wanted, ...takenAway(world, isSource, extent, wanted)]
   }
   // Reading a broker with a failed directory is a risk, so it gives only what no other broker has.
@@ -89,7 +100,7 @@ function takenAway(
 }
 
 /** The records that a mounted disk has to give, one broker at a time. */
-export function saveFromDisk(world: World): Draft | null {
+export function saveFromDisk(world: World, due = AHEAD): Draft | null {
   for (const { id, disks } of world.hosts.values()) {
     if (disks.mounts.length === 0) continue
     const toCopy = new Set(copyOffers(world).map(({ source }) => source))
@@ -97,6 +108,7 @@ export function saveFromDisk(world: World): Draft | null {
       world,
       (copy) => copy.broker === id && copy.source === 'disk' && !toCopy.has(copy),
       'doubtful',
+      due,
     )
     if (wanted.length > 0) return saveDraft(wanted, { broker: id, mounts: disks.mounts }, [])
   }
@@ -115,13 +127,13 @@ export function saveFromMounts(
   return saveDraft(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
 }
 
-function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Extent): Wanted[] {
+function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Extent, due: Due): Wanted[] {
   const exposedCount =
     extent !== 'newest' ? 0 : world.cases.filter((partition) => findingsOf(partition).exposed.length > 0).length
   const wanted: Wanted[] = []
   for (const partition of world.cases) {
-    const { unsaved, exposed: equals } = findingsOf(partition)
-    const exposed = extent === 'newest' ? equals.find(isSource) : undefined
+    const unsaved = due(partition)
+    const exposed = extent === 'newest' ? findingsOf(partition).exposed.find(isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
     const newest = exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount)
     const entries = unsaved.filter(({ copy }) => isSource(copy))

@@ -3,6 +3,7 @@ import type { TopicPartition } from '../../cluster/snapshot.js'
 import type { Progress, StepSummary } from '../incident/record.js'
 import type { DiskState } from '../missing-brokers/declarations.js'
 import { ACKNOWLEDGED_CODES, type LostRange } from '../planning/plan.js'
+import type { Cost } from './cost.js'
 
 /** What a step can need acknowledged: the codes of an election, and those of the other steps. */
 export const STEP_CODES = [
@@ -95,6 +96,10 @@ export type Action =
       /** The number of partitions that may get a leader, and of those that get a replica to elect. */
       readonly recovers: number
       readonly electable: number
+      /** The partitions that it brings back without any of their records. */
+      readonly emptied: readonly TopicPartition[]
+      /** Whether it follows other leaders with logs that no one has read. */
+      readonly followsUnread: boolean
       /** Whether it may lead a partition of which records were saved. */
       readonly mayCutSaved: boolean
     }
@@ -126,6 +131,11 @@ export type Action =
       readonly kind: 'elect'
       /** `leader` null: it is chosen once an earlier step has made the logs readable. */
       readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
+      /**
+       * The best alternative: these brokers start first, which costs `extra` more. Null: no broker that will return has
+       * a replica of these partitions. Absent: the step is a forecast.
+       */
+      readonly alternative?: { readonly brokers: readonly number[]; readonly extra: Cost } | null
     }
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
   | { readonly kind: 'wait'; readonly until: 'answers' | 'caughtUp' | 'minIsr'; readonly broker: number | null }

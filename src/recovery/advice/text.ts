@@ -2,6 +2,7 @@ import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../text/wording.js'
 import type { DiskState } from '../missing-brokers/declarations.js'
 import type { Blocker } from './check-start.js'
+import { type Harm, worstOf } from './cost.js'
 import type { Action, ChangedDisk, Draft, StateQuestion, Step, StepCode } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
@@ -77,7 +78,10 @@ export function stepWords({ action, partitions }: Draft): Words {
       const leader = only == null || others.length > 0 ? 'the best replica' : `broker ${only}`
       return {
         title: `Elect ${leader} for ${names}.`,
-        reason: 'No better copy can come back first, and Kafka elects none by itself.',
+        reason:
+          action.alternative === null
+            ? 'No broker with another replica will return, so waiting does not help.'
+            : 'Starting the other brokers first would keep no more records.',
       }
     }
     case 'recreate':
@@ -98,6 +102,32 @@ export function stepWords({ action, partitions }: Draft): Words {
         reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
       }
   }
+}
+
+/** What the best alternative to an election would cost. Null: there is none. */
+export function alternativeText({ alternative }: ActionOf<'elect'>): string | null {
+  if (alternative == null) return null
+  const { brokers, extra } = alternative
+  const { harm = 'elections', amount = 0 } = worstOf(extra) ?? {}
+  const [offsets, partitions] = [count(Math.ceil(amount)), counted(Math.ceil(amount), 'more partition')]
+  const same = 'keeps no more records, and the partitions stay offline until then'
+  const costs: Readonly<Record<Harm, string>> = {
+    wiped: `can wipe unsaved logs of ${partitions}`,
+    lost: `loses ${offsets} more committed offsets for good`,
+    replaced: `can make an emptied log the leader of ${partitions}`,
+    passedOver: `can lose committed records of ${partitions} for good`,
+    internalMoved: `truncates ${offsets} more committed offsets of internal topics`,
+    moved: `truncates ${offsets} more committed offsets`,
+    mayMove: `can truncate committed records of ${partitions}`,
+    unflushed: `can lose the newest committed records of ${partitions}`,
+    tailLost: `loses ${offsets} more uncommitted offsets for good`,
+    tailUnread: `can lose uncommitted records of ${partitions}`,
+    tailMoved: `truncates ${offsets} more uncommitted offsets`,
+    remote: same,
+    elections: same,
+  }
+  const order = brokers.length === 1 ? `broker ${brokers.join()}` : `brokers ${brokers.join(', ')}, in this order,`
+  return `Best alternative: start ${order} without this election. That ${costs[harm]}.`
 }
 
 function sentence(text: string): string {
@@ -166,7 +196,8 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
   }
 }
 
-function startWords({ broker, changed, isFenced, recovers, electable, mayCutSaved }: ActionOf<'start'>): Words {
+function startWords(action: ActionOf<'start'>): Words {
+  const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, mayCutSaved } = action
   const change = ({ path, disks }: ChangedDisk): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -180,15 +211,20 @@ function startWords({ broker, changed, isFenced, recovers, electable, mayCutSave
           `its logs of ${recovers === 0 ? counted(electable, 'offline partition') : `${count(electable)} more`} can be compared`,
         ]),
   ]
+  const unread = followsUnread
+    ? '; it truncates what its leaders lack, so after an unclean election declare its disk with --log-dir first'
+    : ''
   return {
     title:
       isFenced && changed.length === 0
         ? `Reconnect broker ${broker} to the controller, or restart it.`
         : `Start broker ${broker} ${how}.`,
-    reason:
-      gains.length === 0
-        ? 'It returns as a follower and copies what it lacks.'
-        : `${sentence(gains.join(', and '))}${mayCutSaved ? ' Replicas may be cut; the saved copies stay.' : ''}`,
+    reason: [
+      ...(emptied.length === 0 ? [] : [`ALL records of ${partitionsText(emptied)} are lost: no other copy exists.`]),
+      ...(gains.length === 0 ? [] : [sentence(gains.join(', and '))]),
+      ...(mayCutSaved ? ['Replicas may be cut; the saved copies stay.'] : []),
+      ...(gains.length + emptied.length > 0 ? [] : [`It returns as a follower and copies what it lacks${unread}.`]),
+    ].join(' '),
   }
 }
 
@@ -288,6 +324,7 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
       doubt: `${holders} may have come back with an emptied log of ${names}`,
       wipes: `${names} would get a leader with less than ${holders}`,
       waitsFor: `${names} would get a leader with less than ${holders} may hold`,
+      replaces: `an emptied log of ${names} would lead before the records on ${holders} are saved`,
       emptiedLeader: `it would cut ${names} to the emptied log of ${holders}`,
       silent: `${holders} did not report the logs of ${names}`,
       onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,

@@ -1,6 +1,7 @@
 import { PartitionMap } from '../../cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
-import { type BrokerState, isCountedOn, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { type BrokerState, hasRole, isCountedOn, type PartitionState, partitionName } from '../../cluster/snapshot.js'
+import { isInternal } from '../../cluster/system-topics.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { type BrokerDisks, disksIn, type Fate } from '../incident/disks.js'
@@ -9,7 +10,7 @@ import type { ClusterView } from '../incident/view.js'
 import { type Declared, declaredBrokers } from '../missing-brokers/declarations.js'
 import { hasOlderThan } from '../missing-brokers/held-logs.js'
 import { beginning, LEAST_EPOCH } from '../missing-brokers/led-to-read.js'
-import { emptyLog } from '../missing-brokers/return-effect.js'
+import { emptyLog, type StopKind } from '../missing-brokers/return-effect.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { cutByStart } from '../missing-brokers/unread-disks.js'
 import type { LostRange } from '../planning/plan.js'
@@ -39,6 +40,12 @@ export interface Copy {
   readonly hasFollowed: boolean
   /** It may hold records that no one has read and that the leader lacks. */
   readonly isOwed: boolean
+  /** `log` was read while the partition took writes, and its broker has stopped since. */
+  readonly mayHaveGrown: boolean
+  /** How its broker stopped. Null: unknown. */
+  readonly stop: StopKind | null
+  /** It returns only after work on a failed directory of its broker. */
+  readonly awaitsRepair: boolean
 }
 
 /** A partition that some step may be about. */
@@ -55,6 +62,7 @@ export interface Case {
   readonly isWatched: boolean
   /** Its leader's log, or that of the replica that would lead, may have been emptied. */
   readonly isDoubtful: boolean
+  readonly isInternal: boolean
 }
 
 export interface Host {
@@ -171,6 +179,7 @@ function caseOf(state: PartitionState, watched: WatchedPartition | undefined, fa
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
     isWatched: watched !== undefined,
+    isInternal: isInternal(state.topic, facts.view.planning.internalTopics),
     isDoubtful:
       facts.doubtful.has(name) || copies.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
   }
@@ -231,6 +240,10 @@ function copyOf(
       fate !== 'lost' &&
       !isOnDisk &&
       ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (isRefilled && seen?.isGrowing === true)),
+    mayHaveGrown:
+      reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
+    stop: isAway ? disks.stop : null,
+    awaitsRepair: isAway && disks.failedDirs.length > 0,
   }
 }
 

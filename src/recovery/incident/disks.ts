@@ -1,5 +1,6 @@
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { type Declaration, type DiskState, isPending } from '../missing-brokers/declarations.js'
+import type { StopKind } from '../missing-brokers/return-effect.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { dirsOfTarget } from './copies.js'
 import type { Incident, SeenLog } from './record.js'
@@ -19,6 +20,8 @@ export interface BrokerDisks {
   readonly returns: boolean
   /** It was stopped by a step, so its logs are as they were last read. */
   readonly isAsLastRead: boolean
+  /** The kind of stop that its next start reports to the controller. Null: unknown. */
+  readonly stop: StopKind | null
   readonly failedDirs: readonly string[]
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
@@ -82,6 +85,8 @@ function disksOf(
     pending,
     returns: whole === undefined || whole.disks === 'intact' || whole.disks === 'emptied',
     isAsLastRead: whole?.by === 'stop',
+    // A new or repaired directory has no marker of a clean stop, and one that is left out is not asked for it.
+    stop: handled?.stop === 'clean' && changed.size + failed.size > 0 ? null : (handled?.stop ?? null),
     failedDirs: [...failed.keys()],
     mounts,
     unreadMounts: mounts.filter((path) => handled?.read.includes(path) !== true),
