@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Command, Option } from 'commander'
 import { expect, test } from 'vitest'
@@ -6,8 +6,9 @@ import { fullName } from '../../src/cli/programs/ignored-options.js'
 import { commandsOf, requiredWords } from '../cli/in-process.js'
 import { writeConsoleFiles } from './console-files.js'
 import { readFiles, writeFiles } from './files.js'
+import { GUIDED_SCENARIOS, GUIDED_STORIES } from './guided-stories.js'
 import type { Call, ClusterEvent, RecordedCommand, RecordedStory, Recording } from './recording.js'
-import { shapeOf, valueAt } from './shape.js'
+import { shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { OWN_SCENARIOS, type Run, STORIES, type Story } from './stories.js'
 import { type Write, watchWrites } from './writes.js'
@@ -23,10 +24,11 @@ const { kafkaUncleanRecovery } = await load('cli/programs/kafka-unclean-recovery
 const { listNamedScenarios, loadNamedScenario } = await load('simulator/scenarios/named.js')
 const { ACKNOWLEDGED_CODES, ACCEPTABLE_CODES } = await load('recovery/planning/plan.js')
 const codes: string = (ACKNOWLEDGED_CODES ?? ACCEPTABLE_CODES).join()
+const { STEP_CODES = [] } = await load('recovery/advice/step.js').catch(() => ({}))
 const commands = [kafkaRecovery, kafkaUncleanRecovery]
   .flatMap(commandsOf)
   .filter((command) => command.commands.length === 0 || command.options.length > 0)
-const scenarios: Record<string, object> = { ...OWN_SCENARIOS }
+const scenarios: Record<string, object> = { ...OWN_SCENARIOS, ...GUIDED_SCENARIOS }
 for (const { name } of listNamedScenarios()) scenarios[name] = loadNamedScenario(name)
 
 const SAMPLES: Readonly<Record<string, readonly string[]>> = {
@@ -36,7 +38,8 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--wait-for-better': ['90s', '10m', '1h'],
 }
 
-function usesOf({ long = '', short, required, argChoices }: Option): string[] {
+function usesOf({ long = '', short, required, argChoices }: Option, command: Command): string[] {
+  if (long === '--accept' && command.name() === 'recover') return [`${long} ${STEP_CODES.join()}`]
   if (!required) return short === undefined ? [long] : [long, short]
   return (argChoices ?? SAMPLES[long] ?? ['1']).map((value) => `${long} ${value}`)
 }
@@ -47,7 +50,10 @@ function recordCommand(command: Command): RecordedCommand[] {
   const [first = '', ...rest] = requiredWords(command)
   return (registeredArguments[0]?.argChoices ?? [first]).map((choice) => ({
     line: [fullName(command), choice, ...rest].join(' ').trim(),
-    accepts: [...options.flatMap(usesOf), ...(registeredArguments.at(-1)?.variadic ? ['t-0 t-1'] : [])],
+    accepts: [
+      ...options.flatMap((option) => usesOf(option, command)),
+      ...(registeredArguments.at(-1)?.variadic ? ['t-0 t-1'] : []),
+    ],
     defaults: Object.fromEntries(options.map(({ long, defaultValue }) => [long, defaultValue])),
   }))
 }
@@ -55,6 +61,8 @@ function recordCommand(command: Command): RecordedCommand[] {
 function isOffered(step: Run | ClusterEvent): boolean {
   if (!('line' in step)) return true
   const command = commands.findLast((candidate) => step.line.startsWith(`${fullName(candidate)} `))!
+  // An unknown command is found as the program itself.
+  if (command.commands.length > 0 && command.parent === null) return false
   return wordsOf(step.line).every((word) => !word.startsWith('--') || command.options.some(({ long }) => long === word))
 }
 
@@ -68,8 +76,16 @@ async function recordStory({
 }: Story): Promise<RecordedStory> {
   let onRequest = (_api: string) => {}
   const stage = await setStage(scenarios[scenario]!, env, { onRequest: ({ api }) => onRequest(api) })
+  /** The release chooses the name of a copy's folder. */
+  const filled = (line: string) =>
+    line
+      .replace('$CODES', codes)
+      .replace(
+        '$COPY',
+        () => `$WORK/saved/${readdirSync(join(stage.work, 'saved')).find((name) => name.startsWith('copy-'))}`,
+      )
   const execute = async ({ line, killAt, stdout }: Run) => {
-    const child = startExecutable(root, stage.words(line.replace('$CODES', codes)))
+    const child = startExecutable(root, stage.words(filled(line)))
     let seen = 0
     onRequest = (api) => {
       if (api === killAt?.[0] && ++seen === killAt[1]) child.kill('SIGKILL')
@@ -80,18 +96,21 @@ async function recordStory({
   }
 
   writeFiles(stage.work, inputs, stage.fill)
+  for (const broker of story.disks ?? [])
+    await stage.simulator.writeDisk(broker, '/d', join(stage.work, `disks/${broker}`))
   const history: (Write | ClusterEvent)[] = []
   const stopWatching = watchWrites(stage.simulator, (write) => history.push(write))
   for (const step of before) {
     if ('line' in step) {
       const { signal, exitCode, stdout, stderr } = await execute(step)
-      expect(signal ?? exitCode, `${step.line}\n${stdout}\n${stderr}`).toBe(step.killAt ? 'SIGKILL' : 0)
+      expect(signal ?? exitCode, `${step.line}\n${stdout}\n${stderr}`).toBe(step.killAt ? 'SIGKILL' : (step.exit ?? 0))
     } else {
       history.push(step)
-      await stage.simulator.apply(step)
+      await stage.apply(step)
     }
   }
   stopWatching()
+  if (story.onAnotherMachine) rmSync(join(stage.work, 'home'), { recursive: true })
   if (story.consoleFiles) await writeConsoleFiles(root, stage.work)
   const files = readFiles(stage.work, stage.anonymize)
 
@@ -102,13 +121,13 @@ async function recordStory({
       const document = lastDocument(stage.anonymize(stdout))
       const values = Object.fromEntries((step.values ?? []).map((path) => [path, valueAt(document, path)]))
       expect(Object.values(values), `${step.line}\n${stdout}`).not.toContain(undefined)
-      steps.push({ line: step.line.replace('$CODES', codes), exit: exitCode!, shape: shapeOf(document), values })
+      steps.push({ line: filled(step.line), exit: exitCode!, shape: withoutAdvice(shapeOf(document)), values })
     } else {
       steps.push(step)
-      await stage.simulator.apply(step)
+      await stage.apply(step)
     }
   }
-  return { name, scenario, env, history, files, steps, cluster: stage.cluster() }
+  return { name, scenario, env, history, files, steps, cluster: stage.cluster(), segments: stage.segments() }
 }
 
 /** JSON with a line for each member down to this depth: small, and still fit for a diff. */
@@ -121,7 +140,7 @@ function jsonLines(value: unknown, depth: number): string {
   return `${flat.at(0)}\n${members.join(',\n')}\n${flat.at(-1)}`
 }
 
-const offered = STORIES.filter(({ before = [] }) => before.every(isOffered))
+const offered = [...STORIES, ...GUIDED_STORIES].filter(({ before = [] }) => before.every(isOffered))
 const stories: RecordedStory[] = []
 
 test.each(offered)('records $name', async (story) => {

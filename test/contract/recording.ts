@@ -5,7 +5,10 @@ import type { Write } from './writes.js'
 
 // The format of the files in releases/. In all of their text $WORK is a scratch folder and $SERVERS the cluster.
 
-export type ClusterEvent = Parameters<RunningSimulator['apply']>[0]
+/** `startFrom`: the broker starts with the files in this folder as its log directory. */
+export type ClusterEvent =
+  | Parameters<RunningSimulator['apply']>[0]
+  | { readonly startFrom: readonly [broker: number, logDir: string, folder: string] }
 
 /** One run of a released executable. */
 export interface Call {
@@ -27,6 +30,8 @@ export interface RecordedStory {
   readonly steps: readonly (Call | ClusterEvent)[]
   /** Leader, assignment and log end of each partition after the last step. */
   readonly cluster: readonly string[]
+  /** SHA-256 of each segment below `disks/` after the last step. */
+  readonly segments?: Readonly<Record<string, string>>
 }
 
 export interface RecordedCommand {

@@ -8,12 +8,13 @@ import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process
 import { type Ran, runMain } from '../cli/run-main.js'
 import { CORRECTIONS, withAcknowledgements } from './corrections.js'
 import { readFiles, writeFiles } from './files.js'
+import { contentsOf, readerOf } from './readers.js'
 import type { RecordedStory, Recording } from './recording.js'
-import { missingFrom, shapeOf, valueAt } from './shape.js'
+import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
 
-const RELEASES = ['22750e41', 'a1a74a9f']
+const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a']
 const FOLDER = new URL('releases/', import.meta.url)
 
 /** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
@@ -36,8 +37,7 @@ describe.each(RELEASES)('release %s', (release) => {
   async function restored({ scenario, env, files, history }: RecordedStory) {
     const stage = await setStage(scenarios[scenario]!, env)
     writeFiles(stage.work, files, stage.fill)
-    for (const past of history)
-      await ('frame' in past ? replayWrite(stage.simulator, past) : stage.simulator.apply(past))
+    for (const past of history) await ('frame' in past ? replayWrite(stage.simulator, past) : stage.apply(past))
     return stage
   }
 
@@ -48,7 +48,9 @@ describe.each(RELEASES)('release %s', (release) => {
       // The program itself takes any word, to suggest a command.
       if (line.includes(' ')) expect(command.parent, line).not.toBeNull()
       for (const words of ['', ...accepts]) {
-        await expect(parseOnly(wordsOf(`${line} ${words}`)), `${line} ${words}`).resolves.toBeDefined()
+        // The line already has a value for each required option.
+        const given = `${line.replace(new RegExp(` ${words.split(' ')[0]} \\S+`), '')} ${words}`
+        await expect(parseOnly(wordsOf(given)), given).resolves.toBeDefined()
       }
       const now = Object.fromEntries(command.options.map(({ long, defaultValue }) => [long, defaultValue]))
       expect(now, line).toMatchObject(defaults)
@@ -56,13 +58,13 @@ describe.each(RELEASES)('release %s', (release) => {
   })
 
   for (const story of stories.filter(({ steps }) => steps.length > 0)) {
-    // macOS has no XDG folders.
-    const skipped = process.platform === 'darwin' && 'XDG_STATE_HOME' in story.env
+    // macOS has no XDG folders, and cannot exchange two folders.
+    const skipped = process.platform === 'darwin' && ('XDG_STATE_HOME' in story.env || story.name.includes('copy'))
     test.skipIf(skipped)(`exit codes, JSON and effects stay: ${story.name}`, async () => {
       const stage = await restored(story)
       for (const step of story.steps) {
         if (!('line' in step)) {
-          await stage.simulator.apply(step)
+          await stage.apply(step)
           continue
         }
         const { exit, stdout, stderr } = await execute(stage.words(withAcknowledgements(release, step.line)))
@@ -80,6 +82,20 @@ describe.each(RELEASES)('release %s', (release) => {
         expect.soft(values, step.line).toMatchObject(step.values)
       }
       expect(stage.cluster()).toEqual(story.cluster)
+      expect(stage.segments()).toEqual(story.segments ?? {})
+    })
+  }
+
+  for (const story of stories.filter(({ files }) =>
+    Object.keys(files).some((path) => /incident|export|inspection/.test(path)),
+  )) {
+    test(`the files of the guided recovery open whole: ${story.name}`, async () => {
+      const { work } = await restored(story)
+      for (const path of Object.keys(story.files)) {
+        const file = join(work, path)
+        const opened = await readerOf(path)?.(file)
+        if (opened !== undefined) expect.soft(opened, path).toMatchObject(contentsOf(file))
+      }
     })
   }
 
@@ -123,4 +139,11 @@ test('additions keep the contract; a removed key, another type or a renamed code
   expect(missing({ leader: 1, code: 'blocked' })).toEqual(['$.rows.*.error'])
   expect(missing({ ...row, leader: '1' })).toEqual(['$.rows.*.leader:number'])
   expect(missing({ ...row, code: 'stopped' })).toEqual(['$.rows.*.code=blocked'])
+})
+
+test('other steps keep the contract; a step without a key or with a renamed state breaks it', () => {
+  const released = withoutAdvice(shapeOf({ steps: [{ kind: 'elect', state: 'ready' }] }))
+  const missing = (step: object) => missingFrom({ steps: [step] }, released)
+  expect(missing({ kind: 'start', state: 'ready' })).toEqual([])
+  expect(missing({ state: 'next' })).toEqual(['$.steps.*.kind:string', '$.steps.*.state=ready'])
 })

@@ -25,6 +25,17 @@ export function shapeOf(document: unknown): Shape {
   return Object.fromEntries([...members].map(([path, found]) => [path, [...found].join(' ')]))
 }
 
+/** Which steps are advised, and in which order, may improve: of lists of steps only keys and types are promised. */
+export function withoutAdvice(shape: Shape): Shape {
+  return Object.fromEntries(
+    Object.entries(shape).flatMap(([path, members]) => {
+      if (!/^\$\.(steps|performed|timeline)\.\*/.test(path)) return [[path, members]]
+      const types = members.split(' ').map((text) => text.replace(/^(?!state=|result=)(.*)=.*/, '$1:string'))
+      return [[path, [...new Set(types)].join(' ')]]
+    }),
+  )
+}
+
 /** Keys, types and codes of `released` that `document` lacks. */
 export function missingFrom(document: unknown, released: Shape): string[] {
   const current = shapeOf(document)

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -6,6 +6,8 @@ import { onTestFinished, vi } from 'vitest'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import type { SimulatorOptions } from '../../src/simulator/simulator.js'
 import { start } from '../simulator/client.js'
+import { sha256 } from './files.js'
+import type { ClusterEvent } from './recording.js'
 
 /** A simulated cluster, a scratch folder and an environment that last for one test. */
 export async function setStage(scenario: object, env: Readonly<Record<string, string>>, options?: SimulatorOptions) {
@@ -20,6 +22,8 @@ export async function setStage(scenario: object, env: Readonly<Record<string, st
     ['$SERVERS', simulator.bootstrapServers],
     ...[...simulator.ports].map(([id, port]): [string, string] => [`$BROKER(${id})`, `127.0.0.1:${port}`]),
     ['"host":"$HOST"', `"host":"${hostname()}"`],
+    // Still a number, and that of no socket.
+    ...[...simulator.ports].map(([id, port]): [string, string] => [`"port":-${id},`, `"port":${port},`]),
   ]
   const fill = (text: string) => placeholders.reduce((result, [name, value]) => result.replaceAll(name, value), text)
   const variables = { KAFKA_RECOVERY_HOME: '$WORK/home', SUDO_USER: 'operator', ...env }
@@ -33,6 +37,18 @@ export async function setStage(scenario: object, env: Readonly<Record<string, st
       placeholders
         .reduce((result, [name, value]) => result.replaceAll(value, name), text)
         .replace(/"bootId":"[^"]*"/g, '"bootId":"an earlier boot"'),
+    async apply(event: ClusterEvent): Promise<void> {
+      if (!('startFrom' in event)) return simulator.apply(event)
+      const [broker, logDir, folder] = event.startFrom
+      await simulator.loadDisk(broker, logDir, fill(folder))
+      await simulator.apply({ brokerUp: broker })
+    },
+    segments: () =>
+      Object.fromEntries(
+        readdirSync(work, { recursive: true, encoding: 'utf8' })
+          .filter((path) => /^disks\/.*\.log$/.test(path))
+          .map((path) => [path, sha256(readFileSync(join(work, path)))]),
+      ),
     words: (line: string) => wordsOf(line).map(fill),
     cluster: () =>
       [...simulator.inspect().partitions()].map(

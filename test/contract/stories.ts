@@ -10,6 +10,8 @@ export interface Run {
   readonly values?: readonly string[]
   /** Kills the program when the cluster receives this request for the nth time. */
   readonly killAt?: readonly [api: string, nth: number]
+  /** In `before`: the exit code that the release has to give. Default 0. */
+  readonly exit?: number
   /** Redirects stdout to this file. */
   readonly stdout?: string
 }
@@ -19,20 +21,24 @@ export interface Story {
   readonly scenario: string
   readonly env?: Readonly<Record<string, string>>
   readonly inputs?: Files
+  /** Brokers whose log directory is written to $WORK/disks/ID first. */
+  readonly disks?: readonly number[]
   /** Only the release runs these; the test starts from the files and the cluster that they leave. */
   readonly before?: readonly (Run | ClusterEvent)[]
   /** After `before`, also stores what the release's console would: see console-files.ts. */
   readonly consoleFiles?: true
+  /** After `before`, the state folder is removed. */
+  readonly onAnotherMachine?: true
   readonly steps: readonly (Run | ClusterEvent)[]
 }
 
-const log = (logEndOffset: number, ...later: number[][]) => ({
+export const log = (logEndOffset: number, ...later: number[][]) => ({
   logDir: '/d',
   logStartOffset: 0,
   logEndOffset,
   epochs: [[0, 0], ...later],
 })
-const offline = { assignment: [3, 1, 2], leader: -1, leaderEpoch: 3, isr: [], elr: [3], lastKnownElr: [3] }
+export const offline = { assignment: [3, 1, 2], leader: -1, leaderEpoch: 3, isr: [], elr: [3], lastKnownElr: [3] }
 
 /** Broker 2 is the best of t-0, and electing it cuts 12 records of broker 1: several batches, when produced again. */
 const diverged = {
@@ -53,8 +59,8 @@ const diverged = {
 /** Beside those that come with the release. */
 export const OWN_SCENARIOS: Readonly<Record<string, object>> = { diverged }
 
-const local = (words: string, ...values: string[]): Run => ({ line: `kafka-recovery ${words} --json`, values })
-const run = (words: string, ...values: string[]): Run => local(`${words} --bootstrap-server $SERVERS`, ...values)
+export const local = (words: string, ...values: string[]): Run => ({ line: `kafka-recovery ${words} --json`, values })
+export const run = (words: string, ...values: string[]): Run => local(`${words} --bootstrap-server $SERVERS`, ...values)
 const unclean = (words: string): Run => ({ line: `kafka-unclean-recovery ${words} --bootstrap-server $SERVERS --json` })
 
 const ALL = '--all-offline-partitions'

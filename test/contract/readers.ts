@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { parseExport } from '../../src/history/export-file.js'
+import { progressOf, progressText } from '../../src/recovery/incident/record-file.js'
+import { rememberedOf, rememberedText } from '../../src/recovery/missing-brokers/seen-empty-file.js'
+import { seenPlacementsOf, seenPlacementsText } from '../../src/repair/seen-placements-file.js'
+import { readEntries, readHeader } from '../../src/salvage/copy/journal.js'
+import { parseInspection } from '../../src/salvage/inspection/inspection-file.js'
+
+// No command prints all of these files. What the program keeps of one, written again, shows that nothing was dropped.
+
+type Reader = (file: string) => object | null | Promise<object | null>
+
+function progress(bytes: Buffer): object {
+  const { clusterId, value } = progressOf(bytes)!
+  return JSON.parse(progressText(clusterId, value))
+}
+
+function remembered(bytes: Buffer): object {
+  const stored = rememberedOf(bytes, 'released')!
+  return JSON.parse(rememberedText(stored.clusterId, stored.remembered))
+}
+
+function placements(bytes: Buffer): object {
+  const { clusterId } = JSON.parse(bytes.toString())
+  return JSON.parse(seenPlacementsText(clusterId, seenPlacementsOf(bytes, clusterId)!))
+}
+
+function exported(file: string): object {
+  const parts = parseExport(readFileSync(file), file)
+  const bytes = (part: object) => Buffer.from(JSON.stringify(part))
+  return {
+    ...parts,
+    incident: progress(bytes(parts.incident)),
+    seenEmpty: remembered(bytes(parts.seenEmpty)),
+    placements: placements(bytes(parts.placements)),
+  }
+}
+
+const READERS: readonly [RegExp, Reader][] = [
+  [/\/seen\/incident-.*\.json$/, (file) => progress(readFileSync(file))],
+  [/\/seen\/seen-empty-.*\.json$/, (file) => remembered(readFileSync(file))],
+  [/\/seen\/seen-placements-.*\.json$/, (file) => placements(readFileSync(file))],
+  [/^export\.json$/, exported],
+  [/^inspection\.json$/, (file) => parseInspection(readFileSync(file), file)],
+  [/\/copy\.json$/, (file) => readHeader(dirname(file))],
+  [
+    /\/journal\.json$/,
+    async (file) =>
+      (await readEntries(dirname(dirname(file)))).find(({ topic, partition }) =>
+        dirname(file).endsWith(`/${topic}-${partition}`),
+      ) ?? null,
+  ],
+]
+
+/** `path`: relative to the scratch folder. */
+export function readerOf(path: string): Reader | undefined {
+  return READERS.find(([pattern]) => pattern.test(path))?.[1]
+}
+
+/** Without the keys that only identify and protect the file. */
+export function contentsOf(file: string): object {
+  const { kind, format, placementsVersion, sha256, checksum, ...contents } = JSON.parse(readFileSync(file, 'utf8'))
+  return contents
+}
