@@ -60,11 +60,12 @@ function endsBefore(
  *   end that repeats shows such answers, and they are dropped; so is an answer for E = 0, which no further answer can confirm.
  * - A leader notes its epoch at its log end when it takes over, also when it never writes: epochs that end where the one before
  *   them ends are empty and left out. A first repeat at the log end only means that, and the walk goes on.
- * - The newest epoch must end at the log end that was read beside it; else the log moved meanwhile.
+ * - Producers append between any two requests, so the log is described as of the answer that gave its newest epoch. Only an end
+ *   below the one that was read before shows a truncation.
  */
 export class EpochSearch {
   readonly #start: number
-  readonly #end: number
+  #end: number
   /** Null: the log starts below the first entry of its history. */
   readonly #first: number | null
   #phase: Phase
@@ -111,7 +112,12 @@ export class EpochSearch {
     return this.#phase === 'find last' || this.#phase === 'walk down' ? this.#probe : null
   }
 
-  /** The log changed while it was read: read start and end again, and search again. */
+  /** The log end to which the history belongs. */
+  get end(): number {
+    return this.#end
+  }
+
+  /** The log was truncated while it was read: read start and end again, and search again. */
   get moved(): boolean {
     return this.#phase === 'moved'
   }
@@ -167,9 +173,10 @@ export class EpochSearch {
     if (last === undefined) {
       // Records, but error 1 for every E: no epochs are kept.
       this.#phase = 'done'
-    } else if (last.endOffset !== this.#end) {
+    } else if (last.endOffset < this.#end) {
       this.#phase = 'moved'
     } else {
+      this.#end = last.endOffset
       this.#phase = 'walk down'
       this.#goBelow(last.epoch)
     }

@@ -23,7 +23,7 @@ import type { ReplicaNotRead } from './replica-log.js'
 import type { IdentifiedPartition } from './replica-log-info.js'
 import type { PartitionState } from './snapshot.js'
 
-/** How often a log that moves is read again before it is called moving. */
+/** How often a log that is truncated meanwhile is read again before it is called moving. */
 const ATTEMPTS_AT_MOVING_LOGS = 3
 /** So long GetReplicaLogInfo may take beside ListOffsets: it is only a short cut. ms */
 const REPLICA_LOG_INFO_SOON_MS = 500
@@ -103,18 +103,19 @@ async function readOnce(
   const reportsEpochs = (await link.versionFor(Fetch, remainingTime(options))) !== null
   const moved = await (reportsEpochs ? searchEpochs : searchEpochsInRecords)(link, readings, options, fail)
   await eachInSlices(readings.values(), sharedSlices, 64, (reading) => {
-    const { partition, start, end, search, recordSearch, highWatermark } = reading
-    if (start === null || end === null || search === null) return
+    const { partition, start, search, recordSearch, highWatermark } = reading
+    if (start === null || search === null) return
     const { lastWrittenEpoch, epochs, epochCoverage } = (recordSearch ?? search).result()
     results.set(partition, {
       kind: 'read',
       broker,
       logStartOffset: start,
-      logEndOffset: end,
+      logEndOffset: search.end,
       lastWrittenEpoch,
       epochs,
       epochCoverage,
-      highWatermark,
+      // It may come from a later answer than the end.
+      highWatermark: highWatermark === null ? null : Math.min(highWatermark, search.end),
       sizeBytes: null,
       logDir: null,
     })

@@ -22,6 +22,8 @@ export interface Played {
   readonly server: readonly string[]
   /** The names of the requests so far that change the cluster. */
   readonly writes: readonly string[]
+  /** From now on each answer waits for this, so that something can happen between any two requests. */
+  beforeEachRequest(happen: (api: string) => Promise<void>): void
   run(...args: readonly string[]): Promise<Result>
   /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
   walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
@@ -31,9 +33,15 @@ export async function played(given: object, ...connection: readonly string[]): P
   const scenario = checkScenario(given, 'test')
   const folder = await mkdtemp(join(tmpdir(), 'cli-test-'))
   const writes: string[] = []
+  const hooks: ((api: string) => Promise<void>)[] = []
   const simulator = await startSimulator(
     { ...scenario, events: [] },
-    { onRequest: ({ api }) => void (WRITES.includes(api) && writes.push(api)) },
+    {
+      onRequest({ api }) {
+        if (WRITES.includes(api)) writes.push(api)
+        return hooks.length === 0 ? undefined : Promise.all(hooks.map((happen) => happen(api)))
+      },
+    },
   )
   vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, 'home'))
   onTestFinished(async () => {
@@ -61,6 +69,7 @@ export async function played(given: object, ...connection: readonly string[]): P
     folder,
     server,
     writes,
+    beforeEachRequest: (happen) => void hooks.push(happen),
     run: (...args) => runInProcess(['kafka-recovery', ...args, ...server]),
     walk(before = async () => true, operator = {}) {
       const said: string[] = []

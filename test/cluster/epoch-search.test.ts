@@ -211,10 +211,26 @@ describe('EpochSearch', () => {
     expect(run({ start: 10, end: 15, cache: [{ epoch: 40, startOffset: 10 }] }, 40).probes).toBe(1)
   })
 
-  it('says that the log moved when its newest epoch does not end at the log end that was read', () => {
+  it('says that the log moved when its newest epoch ends below the log end that was read', () => {
     const log = { start: 0, end: 80, cache: [{ epoch: 2, startOffset: 0 }] }
-    const search = new EpochSearch(0, 70, 3, 2)
+    const search = new EpochSearch(0, 90, 3, 2)
     for (let probe = search.probe(); probe !== null; probe = search.probe()) search.accept(brokerAnswer(log, probe))
     expect(search.moved).toBe(true)
+  })
+
+  it('describes a log that grows before every answer as it was at one moment', () => {
+    const written = logs.filter(({ log }) => log.end > log.start)
+    fc.assert(
+      fc.property(written, fc.integer({ min: 1, max: 9 }), ({ log, leaderEpoch }, appended) => {
+        const search = new EpochSearch(log.start, log.end, leaderEpoch, firstEpoch(log))
+        const growing = { ...log }
+        for (let probe = search.probe(); probe !== null; probe = search.probe()) {
+          growing.end += appended
+          search.accept(brokerAnswer(growing, probe))
+        }
+        expect(search.end).toBeGreaterThan(log.end)
+        expect(run({ ...log, end: search.end }, leaderEpoch)).toMatchObject({ ...search.result(), moved: search.moved })
+      }),
+    )
   })
 })
