@@ -70,9 +70,9 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
     const exit =
       waitForBetter === undefined
         ? await electOnce(planned, options)
-        : await electWhenBetter(context, connected, planned, options, waitForBetter, (some, given) =>
+        : await electWhenBetter(context, connected, planned, options, waitForBetter, async (some, given) =>
             // Some may have got a leader while others were waited for.
-            electOnce(withoutLed(some), given),
+            electOnce(await withoutLed(connected.cluster, some, planningOptions(options).durationMs), given),
           )
     const rest =
       isUnfinished && path !== undefined
@@ -125,7 +125,7 @@ async function plannedOf(
     }
     const planned = await savedPlanFor(context, connected, file.plan, planningOptions(options))
     noteProblems(context.output, planned.snapshot.problems)
-    return withoutLed(planned)
+    return withoutLed(connected.cluster, planned, planningOptions(options).durationMs)
   }
   const choices = new Map(
     file.partitions.map((entry) => [

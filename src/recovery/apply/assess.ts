@@ -12,6 +12,7 @@ import { acceptableAsLeader, predictedWinner } from '../planning/predicted-winne
 import { changedSince } from '../planning/stale.js'
 import { plannedDuringMove } from '../planning/warnings.js'
 import type { Candidate, Verdict } from './candidate.js'
+import { otherLeaderText } from './other-leaders.js'
 import type { Reading } from './reading.js'
 import { keepsTarget, sameMembers, sameOrder } from './restore-guard.js'
 import type { Run } from './run.js'
@@ -110,12 +111,11 @@ export function verdictOnState(candidate: Candidate, state: PartitionState): Ver
 }
 
 function verdictOnLeader({ planned, touched }: Candidate, leader: Exclude<PartitionLeader, null>): Verdict {
-  const { designatedLeader, byHand } = planned
+  const { designatedLeader } = planned
   if (leader === designatedLeader) return { kind: touched ? 'elected' : 'alreadyHasLeader', leader }
-  if (!touched && !byHand) return { kind: 'alreadyHasLeader', leader: knownLeader(leader) }
   const text = touched
     ? `${leaderText(leader)} became leader instead of broker ${designatedLeader}`
-    : `${leaderText(leader)} leads it, not broker ${designatedLeader} that was chosen by hand`
+    : otherLeaderText(leader, planned)
   return { kind: 'failed', code: 'otherLeader', text, leader: knownLeader(leader) }
 }
 

@@ -2,9 +2,9 @@ import { errorText } from '../../text/error-text.js'
 import type { PlannedPartition } from '../planning/plan.js'
 import { Candidate, undecided, type Verdict } from './candidate.js'
 import { electStep } from './elect-step.js'
-import { confirmHandovers } from './handover.js'
 import { correctByLaterState, findLeadersOfStale } from './later-state.js'
 import { type Elected, electedAmong } from './measure.js'
+import { judgeOtherLeaders } from './other-leaders.js'
 import type { PartitionOutcome } from './outcome.js'
 import { outcomeOf } from './partition-outcome.js'
 import { readAgain } from './read-again.js'
@@ -50,8 +50,8 @@ export async function runBatch(run: Run, planned: readonly PlannedPartition[], b
       run,
       candidates.filter((one) => one.touched && !orders.states.has(one.name)),
     )
-    await confirmHandovers(run, candidates)
     await findLeadersOfStale(run, candidates)
+    await judgeOtherLeaders(run, candidates)
   }
   return {
     outcomes: candidates.map((one) => outcomeOf(one, orders.results.get(one.name))),

@@ -1,37 +1,71 @@
-import { knownLeader, type PartitionState, partitionName } from '../../cluster/snapshot.js'
-import { errorText } from '../../text/error-text.js'
+import type { Cluster } from '../../cluster/cluster.js'
+import {
+  knownLeader,
+  leaderText,
+  type PartitionLeader,
+  type PartitionState,
+  partitionName,
+} from '../../cluster/snapshot.js'
+import type { PlannedPartition } from '../planning/plan.js'
 import type { Candidate } from './candidate.js'
 import { measuredLoss } from './measured-loss.js'
 import type { Run } from './run.js'
 
-/**
- * A reassignment that removes the elected replica hands the leadership on when it completes, possibly before the first
- * look. The metadata is then the same as after the election of another replica, so the new leader's log decides: the
- * election succeeded if it holds all records of the chosen one. Never rejects.
- */
-export async function confirmHandovers(run: Run, candidates: readonly Candidate[]): Promise<void> {
-  const successors = candidates.flatMap((candidate) => successorOf(candidate) ?? [])
-  if (successors.length === 0) return
-  try {
-    const options = { durationMs: run.options.recoveryDurationMs, history: true, placements: false }
-    const evidences = await run.cluster.readReplicaLogs(successors, options)
-    const logs = new Map(evidences.map(({ state, replicas: [log] }) => [partitionName(state), log]))
-    for (const candidate of candidates) {
-      const log = logs.get(candidate.name)
-      if (log?.kind !== 'read') continue
-      const { evidence, designatedLeader: leader } = candidate.planned
-      const chosen = { ...evidence, replicas: evidence.replicas.filter(({ broker }) => broker === leader) }
-      if (measuredLoss(chosen, log) === 0) candidate.verdict = { kind: 'elected', leader }
-    }
-  } catch (error) {
-    run.emit({ type: 'notice', text: `the logs of the new leaders could not be read: ${errorText(error)}` })
-  }
+/** A planned partition, and a state of it in which another broker than the designated one leads. */
+export interface OtherwiseLed {
+  readonly planned: PlannedPartition
+  readonly state: PartitionState
 }
 
-/** Its state narrowed to the leader, if another broker leads since its reassignment removed the chosen replica. */
-function successorOf({ verdict, attempts, target, planned, lastState }: Candidate): PartitionState | null {
-  if (verdict?.kind !== 'failed' || verdict.code !== 'otherLeader' || attempts === 0) return null
-  if (target === null || target.includes(planned.designatedLeader) || lastState === null) return null
-  const leader = knownLeader(lastState.leader)
-  return leader === null ? null : { ...lastState, replicas: [leader] }
+/** Why a leader that came before any request was sent is the wrong one. */
+export function otherLeaderText(
+  leader: Exclude<PartitionLeader, null>,
+  { designatedLeader, byHand }: PlannedPartition,
+): string {
+  const why = byHand ? ' that was chosen by hand' : ', and may lack its records'
+  return `${leaderText(leader)} leads it, not broker ${designatedLeader}${why}`
+}
+
+/**
+ * The names of the partitions whose leader holds all records of the designated one. The metadata is the same after the
+ * return of the best replica and of an emptied one, so only the log can tell. One that cannot be read proves nothing.
+ */
+export async function ledWithoutLoss(
+  cluster: Pick<Cluster, 'readReplicaLogs'>,
+  partitions: readonly OtherwiseLed[],
+  durationMs: number,
+): Promise<ReadonlySet<string>> {
+  const leaders = partitions.flatMap(({ state }) => {
+    const leader = knownLeader(state.leader)
+    return leader === null ? [] : [{ ...state, replicas: [leader] }]
+  })
+  const options = { durationMs, history: true, placements: false }
+  const read = leaders.length === 0 ? [] : await cluster.readReplicaLogs(leaders, options).catch(() => [])
+  const logs = new Map(read.map(({ state, replicas: [log] }) => [partitionName(state), log]))
+  const harmless = partitions.filter(({ planned: { evidence, designatedLeader }, state }) => {
+    const log = logs.get(partitionName(state))
+    const designated = evidence.replicas.filter(({ broker }) => broker === designatedLeader)
+    return log?.kind === 'read' && measuredLoss({ ...evidence, replicas: designated }, log) === 0
+  })
+  return new Set(harmless.map(({ state }) => partitionName(state)))
+}
+
+/**
+ * Another leader is a failure, unless it costs no record and came in one of two ways: by itself before anything was
+ * sent, or from a reassignment that removed the elected replica before the first look. Never rejects.
+ */
+export async function judgeOtherLeaders(run: Run, candidates: readonly Candidate[]): Promise<void> {
+  const doubts = candidates.flatMap((candidate) => {
+    const { verdict, planned, touched, attempts, target, lastState: state } = candidate
+    if (verdict?.kind !== 'failed' || verdict.code !== 'otherLeader' || state === null) return []
+    const isHandover = attempts > 0 && target !== null && !target.includes(planned.designatedLeader)
+    return isHandover || !(touched || planned.byHand) ? [{ candidate, planned, state }] : []
+  })
+  const harmless = await ledWithoutLoss(run.cluster, doubts, run.options.recoveryDurationMs)
+  for (const { candidate, planned, state } of doubts) {
+    if (!harmless.has(candidate.name)) continue
+    candidate.verdict = candidate.touched
+      ? { kind: 'elected', leader: planned.designatedLeader }
+      : { kind: 'alreadyHasLeader', leader: knownLeader(state.leader) }
+  }
 }

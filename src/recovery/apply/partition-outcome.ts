@@ -86,15 +86,15 @@ export function outcomeNotAttempted(planned: PlannedPartition, why: { code: stri
  * @param now its state when the plan is applied: a broker may have returned since it was made. Absent: it was not reported
  */
 export function outcomeOfSkipped(planned: SkippedPartition, now?: PartitionState): PartitionOutcome {
-  const skipped = skippedNow(planned, now)
-  const { topic, partition, code, leader, chosenByHand = null } = skipped
+  const skipped = planned.insteadOf === undefined ? skippedNow(planned, now) : planned
+  const { topic, partition, code, leader, chosenByHand, insteadOf = null } = skipped
   const done = isLedAsWanted(skipped)
   const other = code === 'hasLeader' && !done
   const unknown = code === 'unknownTopic' || code === 'unknownPartition'
   const outcome = {
     topic,
     partition,
-    designatedLeader: other ? chosenByHand : null,
+    designatedLeader: other ? (chosenByHand ?? insteadOf) : null,
     attempts: 0,
     loss: { predicted: null, committed: null, measured: null },
   }

@@ -151,6 +151,8 @@ export interface SkippedPartition {
   readonly leader: number | null
   /** The leader that a person or a plan file named; absent: none. */
   readonly chosenByHand?: number
+  /** For hasLeader: the planned leader, if the present one is not known to hold its records. */
+  readonly insteadOf?: number
   /** Null where nothing was read (unknownTopic, ...). */
   readonly evidence: PartitionEvidence | null
   readonly ranking: readonly RankedReplica[]
@@ -175,6 +177,6 @@ export interface RecoveryPlan {
 }
 
 /** It has a leader, and that one is wanted: nothing is left to do. A leader chosen by hand is wanted for itself. */
-export function isLedAsWanted({ code, leader, chosenByHand }: SkippedPartition): boolean {
-  return code === 'hasLeader' && (chosenByHand === undefined || chosenByHand === leader)
+export function isLedAsWanted({ code, leader, chosenByHand, insteadOf }: SkippedPartition): boolean {
+  return code === 'hasLeader' && (chosenByHand ?? insteadOf ?? leader) === leader
 }

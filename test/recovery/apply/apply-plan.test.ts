@@ -112,7 +112,7 @@ describe('when nothing goes wrong', () => {
 describe('what changed since the plan', () => {
   const changes: [string, (fake: FakeCluster) => void, string][] = [
     ['the last leader came back', (fake) => fake.brokerUp(1), 'alreadyHasLeader'],
-    ['it got a leader by itself', (fake) => fake.leaderAppears('t-0', 2), 'alreadyHasLeader'],
+    ['a shorter log leads by itself', (fake) => fake.leaderAppears('t-0', 2), 'failed'],
     [
       'the topic was made anew',
       (fake) => fake.change(fake.partition('t-0'), { topicId: 'BBBBBBBBBBBBBBBBBBBBBB' }),
@@ -178,14 +178,14 @@ describe('what happens between reading the states and reading the logs', () => {
   const grown = { logStartOffset: 0, logEndOffset: 130, epochs: [{ epoch: 6, startOffset: 120 }] }
   const happenings: [string, (fake: FakeCluster) => void, object][] = [
     ['the last leader comes back', (fake) => fake.brokerUp(1), { result: 'alreadyHasLeader', leader: 1 }],
-    ['it gets a leader', (fake) => fake.leaderAppears('t-0', 2), { result: 'alreadyHasLeader', leader: 2 }],
+    ['a shorter log leads', (fake) => fake.leaderAppears('t-0', 2), { code: 'otherLeader', leader: 2 }],
     [
       'it gets a leader that writes',
       (fake) => {
         fake.leaderAppears('t-0', 2)
         Object.assign(fake.partition('t-0'), { logs: new Map([[2, grown]]) })
       },
-      { result: 'alreadyHasLeader', leader: 2 },
+      { code: 'otherLeader', leader: 2 },
     ],
     ['the topic is gone', (fake) => fake.remove('t-0'), { result: 'stale', leader: null }],
     ['the chosen broker goes away', (fake) => fake.brokerDown(3), { result: 'stale', leader: null }],
