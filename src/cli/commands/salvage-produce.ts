@@ -80,7 +80,8 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
     if (maySend) {
       await interruption.whileReading(cluster.refuseMixedClusters())
       for (const line of lines) output.note(line)
-      await confirm(context, `produce ${plan.records} ${confirmedName(name, snapshot.clusterId)}`, options.yes === true)
+      const phrase = `produce ${plan.records} ${confirmedName(name, snapshot.clusterId)}`
+      if (plan.records > 0) await confirm(context, phrase, options.yes === true)
     }
     const report = await produceWithProgress(context, connected, plan)
     for (const { salvage, isNamed } of plan.folders) {

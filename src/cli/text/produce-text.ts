@@ -33,12 +33,16 @@ const LISTED = 3
 export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
   const { routes, finished, internal, records, folders, choice } = plan
   const incomplete = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
+  const blocked = routes.filter(({ history }) => history === null).map(({ saved }) => saved)
   return [
     `To produce to ${choice.to ?? 'their own topics'}: ${counted(records, 'record')} of ${counted(routes.length, 'partition')}: ${namesText(
       routes.map(({ saved }) => saved),
       all,
     )}`,
-    'They keep their keys, values, headers and order, and come after all that is there now.',
+    ...(blocked.length === 0 ? [] : [`Not counted, because nothing can be sent now: ${namesText(blocked, all)}`]),
+    ...(records === 0
+      ? []
+      : ['They keep their keys, values, headers and order, and come after all that is there now.']),
     ...plan.pendingFolders.map(
       (folder) =>
         `${folder} holds more records of these partitions. Name that folder too, to produce all in their original order.`,

@@ -58,7 +58,7 @@ const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
 
 type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
 
-/** Produces what one partition lacks. It compares again, since the topic may have changed after the preview. */
+/** Produces what one partition lacks. It compares again, since the topic may have changed, but never sends more than the preview counted. */
 export class PartitionProducer {
   private readonly target: Target
   private choice: RecordChoice | null = null
@@ -103,8 +103,15 @@ export class PartitionProducer {
     const choice = new RecordChoice(history, state, this.options.clock.now().getTime())
     this.choice = choice
     const missing = missingRecords(target, history, state, choice)
+    let records = 0
     for await (const batch of readyBatches(missing, history.limits?.maxMessageBytes ?? null)) {
       this.refuseStopped()
+      records += batch.records.length
+      if (records > this.planned.records) {
+        throw new ProduceError(
+          `the topic lacks more than the ${counted(this.planned.records, 'record')} of the preview`,
+        )
+      }
       if (await this.send(batch, await this.numberingOf(batch, history))) continue
       // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
       await this.journalCheck('checked', await this.verify(history, state))
