@@ -8,7 +8,6 @@ import { electionRefusal } from '../recovery/confirm/election-refusal.js'
 import type { ClusterView } from '../recovery/incident/view.js'
 import { findRestorable, unfinishedOn } from '../recovery/journal/found.js'
 import { applyNotingDisks, keepUnreadDisks } from '../recovery/missing-brokers/unread-disks-memory.js'
-import { leadershipOf, NO_PLACEMENT } from '../recovery/planning/equal-logs.js'
 import { makePlan } from '../recovery/planning/make-plan.js'
 import type { RecoveryPlan } from '../recovery/planning/plan.js'
 import { rankReplicas } from '../recovery/planning/rank.js'
@@ -16,6 +15,7 @@ import { RefusedError } from '../recovery/refused.js'
 import { RESTORE_DEFAULTS, restoreOrders } from '../recovery/restore/restore.js'
 import { count, counted } from '../text/wording.js'
 import type { Job, Performer, StepOutcome } from './performing.js'
+import { savedForElection } from './saved-for-election.js'
 
 /** How often an election that Kafka answers with a retriable error is sent. */
 const ELECTION_ATTEMPTS = 3
@@ -30,7 +30,7 @@ export function planOfStep(
     const evidence = logs.get(partitionName(partition))
     return evidence === undefined || leader === null ? [] : [{ evidence, leader }]
   })
-  // Where the step follows the rank, the plan may spread the leaders over equal logs.
+  // Only a leader that the rank does not put first is a choice by hand.
   const overruling = chosen.filter(
     ({ evidence, leader }) => rankReplicas(evidence, context).eligible[0]?.broker !== leader,
   )
@@ -42,7 +42,6 @@ export function planOfStep(
     now: snapshot.readAt,
     planId: randomUUID(),
     choices: new Map(overruling.map(({ evidence, leader }) => [partitionName(evidence.state), leaderChoice(leader)])),
-    spread: { ...leadershipOf(snapshot), placement: NO_PLACEMENT },
   })
 }
 
@@ -58,6 +57,7 @@ export async function elect({ guide, action }: Job<'elect'>, performer: Performe
   })
   if (refusal !== null) throw new RefusedError('step', refusal.text)
   const plan = planOfStep(view, action)
+  const salvage = await savedForElection(plan, guide.incident.progress)
   const options = {
     context: stepPlanning(view.planning),
     mode: capabilities.mode,
@@ -66,23 +66,31 @@ export async function elect({ guide, action }: Job<'elect'>, performer: Performe
     recoveryDurationMs: requestTimeoutMs,
     requestTimeoutMs,
     timeLimitMs: null,
-    salvageFolder: null,
+    salvageFolder: salvage?.folder ?? null,
     stop,
   }
   const report = await applyNotingDisks(memory, plan, () =>
     runPlan(cluster, plan, { journals, clock }, options, (event) => performer.onEvent({ type: 'election', event })),
   )
-  const run = { clusterName: performer.clusterName, report, plan, salvage: null, endedAt: clock.now() }
+  const run = { clusterName: performer.clusterName, report, plan, salvage, endedAt: clock.now() }
   const kept = await keepRun(performer.folders.reports, run)
   await keepUnreadDisks(memory, plan, report, 'path' in kept ? kept.path : null)
-  const open = report.outcome.filter((outcome) => !isDone(outcome))
+  const open = report.outcome.filter(
+    ({ result, leader, designatedLeader }) => !isDone({ result }) || leader !== designatedLeader,
+  )
   const total = action.leaders.length
   const led = report.outcome.length - open.length
   return {
     isDone: led === total,
-    text: `${led === total ? counted(total, 'partition') : `${count(led)} of ${counted(total, 'partition')}`} ${total === 1 ? 'has' : 'have'} a leader.`,
+    text:
+      led === total
+        ? `${counted(total, 'partition')} ${total === 1 ? 'has' : 'have'} a leader.`
+        : `The intended broker leads ${count(led)} of ${counted(total, 'partition')}.`,
     notes: [
-      ...open.map((outcome) => `${partitionName(outcome)}: ${outcome.error ?? outcome.result}`),
+      ...open.map(
+        (outcome) =>
+          `${partitionName(outcome)}: ${outcome.error ?? `broker ${outcome.leader} leads it already, and lacks nothing`}`,
+      ),
       ...('problem' in kept ? [`the report could not be kept: ${kept.problem}`] : []),
     ],
     election: { plan, report },

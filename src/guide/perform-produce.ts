@@ -2,13 +2,14 @@ import { partitionName } from '../cluster/snapshot.js'
 import { runInSlices, sharedSlices } from '../lib/slices.js'
 import { advising } from '../recovery/advice/advise.js'
 import { toProduce } from '../recovery/advice/rules.js'
+import type { Step } from '../recovery/advice/step.js'
 import { hangingTransactions } from '../recovery/consumers/hanging-transactions.js'
 import { rememberedSalvages, rememberSalvage } from '../salvage/produce/known-salvages.js'
 import { findingsIn, produceSaved } from '../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../salvage/produce/produce-plan.js'
 import { counted } from '../text/wording.js'
-import type { Job, Performer, StepOutcome } from './performing.js'
-import type { Guide } from './read-guide.js'
+import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
+import type { Guide, LiveGuide } from './read-guide.js'
 
 /** The steps as they would be if producing had never been skipped: the operator may change their mind. */
 export async function withProduceOffered<Read extends Guide>(guide: Read): Promise<Read> {
@@ -19,8 +20,19 @@ export async function withProduceOffered<Read extends Guide>(guide: Read): Promi
   return { ...guide, ...(await runInSlices(advising(guide.view, unskipped), sharedSlices)) }
 }
 
+/** What a replay would send. Undefined: the step is of another kind, or no broker answers. */
+export async function previewOfReplay(
+  guide: Guide | LiveGuide,
+  step: Step,
+  { cluster, ...ports }: Pick<LocalPerformer, 'cluster' | 'clock' | 'folders'>,
+): Promise<ProducePlan | undefined> {
+  const { action } = step
+  if (action.kind !== 'produce' || cluster === null || !('situation' in guide)) return undefined
+  return planOfProduce({ guide, step, action }, { ...ports, cluster })
+}
+
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
-export function planOfProduce(
+function planOfProduce(
   { guide, step, action }: Job<'produce'>,
   { cluster, clock, folders }: Pick<Performer, 'cluster' | 'clock' | 'folders'>,
 ): Promise<ProducePlan> {
@@ -36,8 +48,16 @@ export function planOfProduce(
   return planProduce(cluster, guide.view.snapshot.clusterId, action.folders, choice, { clock, knownSalvages })
 }
 
+function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
+  const shown = new Map(previewed.routes.map(({ to, records }) => [partitionName(to), records]))
+  return {
+    ...plan,
+    routes: plan.routes.map((route) => ({ ...route, records: shown.get(partitionName(route.to)) ?? 0 })),
+  }
+}
+
 export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
-  const { cluster, clock, journals, requestTimeoutMs, stop, folders } = performer
+  const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { view, incident } = job.guide
   const plan = await planOfProduce(job, performer)
   let done = 0
@@ -47,7 +67,7 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
   }
   const report = await produceSaved(
     cluster,
-    plan,
+    previewed === undefined ? plan : cappedBy(previewed, plan),
     { clock, processes: journals.processes },
     { requestTimeoutMs, stop, onStored },
   )

@@ -6,6 +6,7 @@ import { readUncleanOverrides, setUncleanOverrides } from '../recovery/apply/unc
 import type { IncidentEvent } from '../recovery/incident/event.js'
 import { acknowledgeWiped } from '../recovery/missing-brokers/remembered.js'
 import { RefusedError } from '../recovery/refused.js'
+import type { ProducePlan } from '../salvage/produce/produce-plan.js'
 import { errorText } from '../text/error-text.js'
 import { counted, readOnlyText, shareText } from '../text/wording.js'
 import { type IncidentStores, record } from './incident-stores.js'
@@ -33,11 +34,14 @@ export function writesToCluster({ kind }: Step): boolean {
   return WRITING.has(kind)
 }
 
-/** What the operator types to confirm a step on the cluster of this name. Null: the step does not change the cluster. */
-export function phraseOf(step: Step, clusterName: string): string | null {
+/**
+ * What the operator types to confirm a step on the cluster of this name. Null: the step does not change the cluster.
+ * Only the preview of a replay shows whether anything is left to send: producers may have sent the truncated records again.
+ */
+export function phraseOf(step: Step, clusterName: string, previewed?: ProducePlan): string | null {
   const { action, kind, partitions } = step
   const changed = 'topics' in action ? action.topics : 'settings' in action ? action.settings : partitions
-  return writesToCluster(step) ? `${kind} ${changed.length} ${clusterName}` : null
+  return writesToCluster(step) && previewed?.records !== 0 ? `${kind} ${changed.length} ${clusterName}` : null
 }
 
 /** The confirmed step in a fresh reading. Null: it is no longer next, or now goes beyond what was confirmed. */

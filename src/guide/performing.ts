@@ -39,6 +39,8 @@ export interface Performer extends IncidentStores {
   /** For each broker; null: no limit. */
   readonly maxBytesPerSecond: number | null
   readonly accepted: ReadonlySet<StepCode>
+  /** What the operator was shown of a replay: no partition gets more records. Absent: nothing was shown. */
+  readonly previewed?: ProducePlan | undefined
   readonly stop: AbortSignal
   readonly onEvent: (event: StepEvent) => void
 }

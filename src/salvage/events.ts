@@ -33,6 +33,8 @@ export interface SalvagedPartition extends TopicPartition {
 
 export interface SalvageReport {
   readonly folder: string
+  /** Guided steps save into a new folder each time: the further ones that `partitions` sums up. Absent: none. */
+  readonly otherFolders?: readonly string[]
   /** Brokers that were not read because a log directory of theirs has failed, or may have: reading them has to be accepted. */
   readonly failingBrokers: readonly number[]
   readonly partitions: readonly SalvagedPartition[]

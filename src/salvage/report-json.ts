@@ -3,9 +3,9 @@ import type { SalvageReport } from './events.js'
 import { salvageTotals } from './report.js'
 
 /** docs/commands.md: what `salvage take` prints, and `elect` beside its outcome. Times are ms since 1970. */
-export function salvageToJson({ folder, failingBrokers, partitions, durationMs }: SalvageReport) {
+export function salvageToJson({ folder, otherFolders, failingBrokers, partitions, durationMs }: SalvageReport) {
   const { someNotRead: _, ...totals } = salvageTotals({ partitions })
-  return { folder, ...totals, failingBrokers, partitions, durationMs }
+  return { folder, ...(otherFolders && { otherFolders }), ...totals, failingBrokers, partitions, durationMs }
 }
 
 const whole = z.int().min(0)
@@ -13,6 +13,7 @@ const whole = z.int().min(0)
 /** Reads back what salvageToJson wrote; the totals are worked out again. */
 export const salvageFromJson = z.object({
   folder: z.string(),
+  otherFolders: z.array(z.string()).exactOptional(),
   failingBrokers: z.array(whole),
   partitions: z.array(
     z.object({

@@ -1,6 +1,6 @@
 import type { DemoHands, StepTools } from '../../console/model/services.js'
 import { previewOfCopy } from '../../guide/perform-copy.js'
-import { planOfProduce } from '../../guide/perform-produce.js'
+import { previewOfReplay } from '../../guide/perform-produce.js'
 import { systemClock } from '../../lib/clock.js'
 import { plannedText } from '../text/produce-text.js'
 import { previewLines } from '../text/step-preview.js'
@@ -25,17 +25,16 @@ export function stepToolsFor(
     account: (clusterId, progress) =>
       accountIn({ reports: folders.reports, seen: connected.recordFolder }, clusterId, progress),
     hostCommand: (step, guide) => hostCommandOf(step, guide, { ...connected, connect: async () => connected }),
-    async preview(step, guide, width) {
-      const { action } = step
+    async preview(step, guide, width, replay) {
       const all = step.partitions.length <= LISTED
       const copying = await previewOfCopy(guide, step, folders.salvages)
       const lines = [
         ...previewLines(step, guide, { width, all }),
         ...copying.flatMap((line) => labelled('', line, 2, width)),
       ]
-      if (action.kind !== 'produce' || !('situation' in guide)) return lines
-      const { cluster } = connected
-      const plan = await planOfProduce({ guide, step, action }, { cluster, clock: systemClock, folders })
+      const plan =
+        replay ?? (await previewOfReplay(guide, step, { cluster: connected.cluster, clock: systemClock, folders }))
+      if (plan === undefined) return lines
       return [...plannedText(plan, { all }).flatMap((line) => labelled('', line, 2, width)), ...lines]
     },
   }

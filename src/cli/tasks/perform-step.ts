@@ -6,14 +6,14 @@ import type { CommandContext } from '../process/context.js'
 import type { GuideSession, Reading } from './guide-session.js'
 import { type Progress, startProgress } from './progress.js'
 
-export type PerformOptions = Pick<Performer, 'folders' | 'maxBytesPerSecond'>
+export type PerformOptions = Pick<Performer, 'folders' | 'maxBytesPerSecond' | 'previewed'>
 
 /** Does a confirmed step with its progress on stderr. A signal lets it end in order. */
 export async function performWithProgress(
   { output, interruption }: CommandContext,
   { ports, target }: GuideSession,
   { step, reading }: { readonly step: Step; readonly reading: Reading },
-  { folders, maxBytesPerSecond }: PerformOptions,
+  { folders, maxBytesPerSecond, previewed }: PerformOptions,
 ): Promise<StepOutcome> {
   if (reading.connected === null && !isLocal(step)) throw reading.error
   const cluster = reading.connected?.cluster ?? null
@@ -34,6 +34,7 @@ export async function performWithProgress(
       readOnly,
       requestTimeoutMs,
       maxBytesPerSecond,
+      previewed,
       stop: interruption.signal,
       accepted: new Set(step.accept),
       onEvent: (event) => show(progress, step, event, output.stderrColumns !== null),

@@ -1,18 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { partitionName } from '../../cluster/snapshot.js'
 import { declare } from '../../guide/declare.js'
 import { phraseOf, skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
 import { previewOfCopy } from '../../guide/perform-copy.js'
-import { planOfProduce } from '../../guide/perform-produce.js'
+import { previewOfReplay } from '../../guide/perform-produce.js'
 import type { StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { isFetch } from '../../recovery/advice/inspect-rules.js'
 import type { Step } from '../../recovery/advice/step.js'
+import { partitionsText } from '../../recovery/advice/text.js'
 import { confirmedName } from '../../recovery/confirm/election-policy.js'
 import { RefusedError } from '../../recovery/refused.js'
 import type { RunOptions } from '../../repair/run-command.js'
 import { fetchInspection } from '../../repair/use-cases/fetch-inspection.js'
-import { type HostCommand, runHostStep } from '../../repair/use-cases/run-host-step.js'
+import { awaitedCommand, commandPhrase, type HostCommand, runHostStep } from '../../repair/use-cases/run-host-step.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import { commandLines } from '../../text/command-text.js'
 import { counted, readOnlyText } from '../../text/wording.js'
 import type { CommandContext } from '../process/context.js'
@@ -70,19 +73,42 @@ export class Walk {
   async toEnd(first: Reading): Promise<{ readonly reading: Reading; readonly turn: Turn }> {
     for (let reading = first; ; reading = await this.session.read()) {
       const [step] = reading.guide.steps
-      const turn = step === undefined ? null : await this.take(step, reading)
-      if (turn !== 'next') return { reading, turn: turn ?? 'next' }
+      if (step === undefined) return { reading, turn: this.#closingTurn() }
+      const turn = await this.take(step, reading, false)
+      if (turn !== 'next') return { reading, turn }
     }
   }
 
-  /** One turn at a ready step. It may only wait a moment for it. */
-  async take(step: Step, reading: Reading): Promise<Turn> {
+  /** The steps after a wrong leader are taken at once. Unless one of them elects the intended broker, the walk has failed. */
+  #closingTurn(): Turn {
+    const outcomes = this.performed.flatMap(({ outcome }) => outcome.election?.report.outcome ?? [])
+    const last = new Map(outcomes.map((outcome) => [partitionName(outcome), outcome]))
+    const wrong = [...last.values()].filter(({ code }) => code === 'otherLeader')
+    if (wrong.length === 0) return 'next'
+    const text = `Failed: another broker than the intended one became the leader of ${partitionsText(wrong)}.`
+    this.say('', ...labelled('', text, 0, this.#width))
+    return 'failed'
+  }
+
+  /** One turn at a ready step. It may only wait a moment for it. `isNamed`: the operator has asked for this very step. */
+  async take(step: Step, reading: Reading, isNamed = true): Promise<Turn> {
     this.#show(step, reading)
     const { action } = step
     if (isFetch(action)) return this.#onHost(step, reading)
     if (step.args !== null) return this.#perform(step, reading)
     if (action.kind === 'declare') return this.#declare(step, reading)
-    if (action.kind !== 'wait' && !this.#awaited.has(step.id)) return this.#onHost(step, reading)
+    if (action.kind !== 'wait' && !this.#awaited.has(step.id)) {
+      const ran = awaitedCommand(step, reading.guide)
+      if (ran === null) return this.#onHost(step, reading)
+      // A script that was killed names the step again, and means no second command while the first may still work.
+      const isOverdue = Date.now() - ran.at.getTime() > this.options.timeLimitMs
+      const isRepeated = isNamed && (isOverdue || this.operator.deliberates)
+      this.#tell(
+        isRepeated ? ran.text : `${ran.text} Waiting for its effect. If it had none, run recover --step ${step.id}.`,
+      )
+      if (isRepeated) return this.#onHost(step, reading)
+      this.#awaited.add(step.id)
+    }
     const waitedMs = performance.now() - (this.#shown?.sinceMs ?? 0)
     if (!this.operator.deliberates && waitedMs > this.options.timeLimitMs) return 'timedOut'
     await this.context.interruption.whileReading(sleep(this.options.pollMs))
@@ -113,7 +139,7 @@ export class Walk {
     const last = this.#shown?.step
     if (last?.id === step.id) return
     const wasAwaited = last !== undefined && this.#awaited.delete(last.id)
-    if (wasAwaited && last.kind === 'start' && isStillDown(last, guide)) {
+    if (wasAwaited && last.kind === 'start' && isStillDown(last, guide) && awaitedCommand(last, guide) === null) {
       this.say({ text: `The cluster has changed: do not start broker ${last.broker} yet.`, look: 'alarm' })
     }
     this.#shown = { step, sinceMs: performance.now() }
@@ -190,11 +216,11 @@ export class Walk {
     const awaitsRepair = step.kind === 'start' && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
     if (!isPresent && (command === null || awaitsRepair)) return 'byHand'
     let latest = reading
-    if (command !== null || (step.kind === 'stop' && step.isOptional)) {
+    if (command !== null || (step.kind === 'stop' && step.accept.length > 0)) {
       await this.preview(step, reading)
       if (command !== null)
         this.say('  Your profile runs, on this machine:', ...commandLines(command.argv, this.#width))
-      const confirmed = await this.#confirmed(step, reading, command && `${command.name} broker ${step.broker}`)
+      const confirmed = await this.#confirmed(step, reading, command && commandPhrase(command, step, guide))
       if (typeof confirmed === 'string') return confirmed
       latest = confirmed.reading
     }
@@ -243,13 +269,13 @@ export class Walk {
   async #perform(shown: Step, first: Reading): Promise<Turn> {
     const { target } = this.session
     const { clusterId } = first.guide.view.snapshot
-    await this.preview(shown, first)
+    const previewed = await this.preview(shown, first)
     if (writesToCluster(shown) && target.readOnly) throw new CliError(EXIT.refused, readOnlyText('nothing is changed'))
-    const phrase = phraseOf(shown, confirmedName(target.name, clusterId))
+    const phrase = phraseOf(shown, confirmedName(target.name, clusterId), previewed)
     const confirmed = await this.#confirmed(shown, first, phrase)
     if (typeof confirmed === 'string') return confirmed
     const { step } = confirmed
-    const outcome = await performWithProgress(this.context, this.session, confirmed, this.options)
+    const outcome = await performWithProgress(this.context, this.session, confirmed, { ...this.options, previewed })
     this.#report(step, outcome)
     if (outcome.isDone) return 'next'
     // A partition that changed meanwhile is no failure, and the next reading shows it. A second time it is one.
@@ -257,17 +283,15 @@ export class Walk {
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
   }
 
-  /** What the step would change. Sends nothing that writes. */
-  async preview(step: Step, reading: Reading): Promise<void> {
-    const { all } = this.options
-    const { action } = step
-    if (action.kind === 'produce' && reading.connected !== null) {
-      const performer = { cluster: reading.connected.cluster, clock: systemClock, folders: this.options.folders }
-      const planning = planOfProduce({ guide: reading.guide, step, action }, performer)
-      for (const line of plannedText(await this.context.interruption.whileReading(planning), { all })) this.#tell(line)
-    }
+  /** What the step would change. Sends nothing that writes. Resolves to the plan of a replay. */
+  async preview(step: Step, reading: Reading): Promise<ProducePlan | undefined> {
+    const { all, folders } = this.options
+    const ports = { cluster: reading.connected?.cluster ?? null, clock: systemClock, folders }
+    const replay = await this.context.interruption.whileReading(previewOfReplay(reading.guide, step, ports))
+    if (replay !== undefined) for (const line of plannedText(replay, { all })) this.#tell(line)
     if (!this.#isBrief) this.say(...previewLines(step, reading.guide, { width: this.#width, all }))
-    for (const line of await previewOfCopy(reading.guide, step, this.options.folders.salvages)) this.#tell(line)
+    for (const line of await previewOfCopy(reading.guide, step, folders.salvages)) this.#tell(line)
+    return replay
   }
 }
 

@@ -16,6 +16,7 @@ import type { Repair, RepairTarget } from '../../repair/reading.js'
 import type { RepairMethod } from '../../repair/repair-step.js'
 import type { RunRecords } from '../../repair/run-records.js'
 import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
 import type { ReadAccount } from './saved-state.js'
@@ -73,7 +74,7 @@ export interface StepTools {
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
   /** What the step changes, and what its codes mean. Sends nothing that writes. */
-  preview(step: Step, guide: Guide | LiveGuide, width: number): Promise<readonly string[]>
+  preview(step: Step, guide: Guide | LiveGuide, width: number, replay?: ProducePlan): Promise<readonly string[]>
   /** The account of an incident, with this machine's reports. */
   account(clusterId: string, progress: Progress): Promise<ReadAccount>
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */

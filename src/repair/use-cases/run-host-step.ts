@@ -1,6 +1,7 @@
 import { type IncidentStores, record } from '../../guide/incident-stores.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Step } from '../../recovery/advice/step.js'
+import { utcText } from '../../text/wording.js'
 import { endText, runCommand, succeeded } from '../run-command.js'
 
 /** The profile's command for a step on a broker's host. */
@@ -24,6 +25,26 @@ export async function runHostStep(
   const text = `The ${name} command: ${endText(result)}.`
   if (!succeeded(result)) await note('failed', text)
   return { isDone: succeeded(result), text }
+}
+
+/**
+ * The profile's command that was run for this stop or start, by any run, if it has not failed and the cluster has not
+ * shown its effect. A second one could restart a broker that is loading its logs. Null: there is none.
+ */
+export function awaitedCommand(
+  { kind, broker }: Step,
+  { incident }: Guide,
+): { readonly at: Date; readonly text: string } | null {
+  const last = incident.progress.timeline.findLast(
+    ({ step }) => step?.broker === broker && (step.kind === 'stop' || step.kind === 'start'),
+  )
+  if (last?.step?.kind !== kind || last.step.result !== 'begun') return null
+  return { at: last.at, text: `The profile's command for this step ran at ${utcText(last.at)}.` }
+}
+
+/** What the operator types to run a command. */
+export function commandPhrase({ name }: HostCommand, step: Step, guide: Guide): string {
+  return `${name} broker ${step.broker}${awaitedCommand(step, guide) === null ? '' : ' again'}`
 }
 
 /** The timeline's entry for the beginning of a command. */
