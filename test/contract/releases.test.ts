@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, inject, test } from 'vitest'
+import { describe, expect, inject, onTestFinished, test, vi } from 'vitest'
 import { fullName } from '../../src/cli/programs/ignored-options.js'
 import { nodeDraftStorage } from '../../src/recovery/drafts/node-draft-storage.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
 import { type Ran, runMain } from '../cli/run-main.js'
 import { CORRECTIONS, withAcknowledgements } from './corrections.js'
-import { readFiles, writeFiles } from './files.js'
+import { type Files, readFiles, writeFiles } from './files.js'
 import { contentsOf, readerOf } from './readers.js'
 import type { RecordedStory, Recording } from './recording.js'
 import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
@@ -29,12 +29,23 @@ function withoutProse(json: string): object {
   return JSON.parse(json, (key, value) => (/^(text|reason|error)$/.test(key) ? undefined : value))
 }
 
+const isOfIncident = (path: string) => /incident|export|inspection/.test(path)
+
+/** Parts of an incident record expire, so the test's clock runs on from the last time in the files. */
+function continueFromLastTime(files: Files): void {
+  const times = JSON.stringify(files).match(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/g) ?? []
+  const now = Math.max(...times.map(Date.parse)) + 1_000
+  vi.useFakeTimers({ now, toFake: ['Date'], shouldAdvanceTime: true, advanceTimeDelta: 1 })
+  onTestFinished(() => void vi.useRealTimers())
+}
+
 describe.each(RELEASES)('release %s', (release) => {
   const { commands, scenarios, stories }: Recording = JSON.parse(
     readFileSync(new URL(`${release}.json`, FOLDER), 'utf8'),
   )
 
   async function restored({ scenario, env, files, history }: RecordedStory) {
+    if (Object.keys(files).some(isOfIncident)) continueFromLastTime(files)
     const stage = await setStage(scenarios[scenario]!, env)
     writeFiles(stage.work, files, stage.fill)
     for (const past of history) await ('frame' in past ? replayWrite(stage.simulator, past) : stage.apply(past))
@@ -86,9 +97,7 @@ describe.each(RELEASES)('release %s', (release) => {
     })
   }
 
-  for (const story of stories.filter(({ files }) =>
-    Object.keys(files).some((path) => /incident|export|inspection/.test(path)),
-  )) {
+  for (const story of stories.filter(({ files }) => Object.keys(files).some(isOfIncident))) {
     test(`the files of the guided recovery open whole: ${story.name}`, async () => {
       const { work } = await restored(story)
       for (const path of Object.keys(story.files)) {
