@@ -27,6 +27,8 @@ export interface BrokerConfig {
   readonly metadataLogDir: string | null
   /** `broker`, `controller`; empty in ZooKeeper mode. */
   readonly processRoles: readonly string[]
+  /** The ids in controller.quorum.voters. Absent: it is not set, as with a dynamic quorum. */
+  readonly voters?: readonly number[]
 }
 
 export type BrokerConfigRead =

@@ -4,7 +4,7 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerConfigRead } from './answers.js'
 import type { ClusterSession } from './session.js'
 
-const KEYS = ['log.dirs', 'log.dir', 'metadata.log.dir', 'process.roles'] as const
+const KEYS = ['log.dirs', 'log.dir', 'metadata.log.dir', 'process.roles', 'controller.quorum.voters'] as const
 
 /**
  * DescribeConfigs of BROKER N, which only broker N answers (measured on 4.4.0: another one answers 42). Needs DESCRIBE_CONFIGS on the
@@ -37,7 +37,11 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
     const processRoles = listOf('process.roles')
     const [named] = listOf('metadata.log.dir')
     const metadataLogDir = processRoles.length === 0 ? null : (named ?? logDirs[0] ?? null)
-    return { kind: 'read', config: { logDirs, metadataLogDir, processRoles } }
+    const voters = listOf('controller.quorum.voters').flatMap((voter) => /^\d+(?=@)/.exec(voter)?.map(Number) ?? [])
+    return {
+      kind: 'read',
+      config: { logDirs, metadataLogDir, processRoles, ...(voters.length === 0 ? {} : { voters }) },
+    }
   } catch (error) {
     if (!(error instanceof TransportError)) throw error
     return notRead(`the configuration of broker ${broker} is not known: ${error.message}`)

@@ -4,10 +4,12 @@ import { type Broker, type ClusterSnapshot, type PartitionState, partitionName }
 import { runInSlices, sharedSlices } from '../lib/slices.js'
 import { advising } from '../recovery/advice/advise.js'
 import { withInspectable } from '../recovery/advice/inspect-rules.js'
+import { nodesAskedBy } from '../recovery/advice/safeguards.js'
 import type { Advice } from '../recovery/advice/step.js'
 import { readMoveTargets } from '../recovery/apply/move-replicas.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../recovery/comparison/disk-logs.js'
 import type { IncidentEvent } from '../recovery/incident/event.js'
+import { hasNoQuorum } from '../recovery/incident/observe-nodes.js'
 import { WATCH_LIMIT } from '../recovery/incident/observe-partitions.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../recovery/incident/record.js'
 import { isOpen, observing, update } from '../recovery/incident/update.js'
@@ -23,7 +25,7 @@ import { readConsistently, type SituationCluster, takeSnapshot } from '../recove
 import { errorText } from '../text/error-text.js'
 import { type IncidentStores, recordApplied, recordedLogs } from './incident-stores.js'
 
-export type GuideCluster = SituationCluster & Pick<Cluster, 'capabilities' | 'pendingMoves'>
+export type GuideCluster = SituationCluster & Pick<Cluster, 'capabilities' | 'pendingMoves' | 'brokerConfig'>
 
 /** What the guide needs of this machine. */
 export interface GuidePorts extends IncidentStores {
@@ -34,6 +36,8 @@ export interface GuidePorts extends IncidentStores {
   hasSalvage(folder: string): Promise<boolean>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
+  /** How long a protective stop must be seen to hold. Absent: the default. ms */
+  readonly holdMs?: number
 }
 
 export interface GuideOptions {
@@ -81,12 +85,13 @@ export async function readGuide(cluster: GuideCluster, ports: GuidePorts, option
     ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
   )
   const capabilities = offered ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
-  const [moveTargets, left, missingFolders] = await Promise.all([
+  const [moveTargets, left, missingFolders, voters] = await Promise.all([
     capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
       ? readMoveTargets(cluster, mayMove).catch(() => NO_MOVES)
       : NO_MOVES,
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports),
+    configuredVoters(cluster, snapshot),
   ])
   const view: ClusterView = {
     snapshot,
@@ -105,6 +110,7 @@ export async function readGuide(cluster: GuideCluster, ports: GuidePorts, option
     },
     moveTargets,
     ...left,
+    ...voters,
     missingFolders,
   }
   const guide = await guideOf(
@@ -123,17 +129,28 @@ export async function readGuide(cluster: GuideCluster, ports: GuidePorts, option
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
 
+/** Without a quorum no controller names the voters, while a broker still reports its own configuration. */
+async function configuredVoters(
+  cluster: GuideCluster,
+  snapshot: ClusterSnapshot,
+): Promise<Pick<ClusterView, 'configuredVoters'>> {
+  const broker = hasNoQuorum(snapshot) ? snapshot.brokers.find(({ state }) => state === 'up') : undefined
+  const read = broker === undefined ? null : await cluster.brokerConfig(broker.id)
+  return read?.kind === 'read' && read.config.voters !== undefined ? { configuredVoters: read.config.voters } : {}
+}
+
 /** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */
 export async function guideOf(
   read: ClusterView,
   before: Incident,
-  ports: IncidentStores & Pick<GuidePorts, 'servers' | 'canInspect'>,
+  ports: IncidentStores & Pick<GuidePorts, 'servers' | 'canInspect' | 'holdMs'>,
   trouble: string | null = null,
 ): Promise<Guide> {
   const at = read.snapshot.readAt
   const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
   const incident = await runInSlices(observing(before, observed), sharedSlices)
-  const view = withInspectable(withDiskLogs(read, incident), incident.progress, ports.canInspect)
+  const held = ports.holdMs === undefined ? read : { ...read, holdMs: ports.holdMs }
+  const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const advise = (from: ClusterView): Promise<Advice> => runInSlices(advising(from, incident), sharedSlices)
   const troubled = async (problem: string): Promise<Guide> => {
     const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`
@@ -147,7 +164,12 @@ export async function guideOf(
   if (advice.steps.length === 0 && !isOpen(before.progress)) {
     return { ...advice, view, incident: { ...incident, progress: before.progress } }
   }
-  const advised: IncidentEvent = { type: 'advised', next: advice.steps[0] ?? null, at }
+  const advised: IncidentEvent = {
+    type: 'advised',
+    next: advice.steps[0] ?? null,
+    nodes: nodesAskedBy(advice.steps),
+    at,
+  }
   const applied = { before, after: update(incident, advised) }
   return recordApplied(ports, view.snapshot.clusterId, [observed, advised], applied).then(
     (recorded) => ({ ...advice, view, incident: recorded }),

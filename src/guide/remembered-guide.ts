@@ -20,7 +20,7 @@ function rememberedView(incident: Incident, clusterId: string, readAt: Date): Cl
   const stopped = new Set((remembered.declarations ?? []).filter(({ by }) => by === 'stop').map(({ broker }) => broker))
   const snapshot: ClusterSnapshot = {
     clusterId,
-    simulated: false,
+    simulated: clusterId.startsWith('SIMULATED'),
     controller: null,
     readAt,
     brokers: progress.brokers.map((broker) => ({ ...broker, state: 'down' })),

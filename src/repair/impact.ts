@@ -4,10 +4,13 @@ import {
   hasRole,
   type PartitionState,
   partitionName,
-  type Quorum,
   type TopicConfig,
   type TopicPartition,
 } from '../cluster/snapshot.js'
+import { countVoters, endsQuorum, votersOf } from '../recovery/advice/quorum-rules.js'
+import { CONTROLLER_ONLY } from '../recovery/advice/text.js'
+import { hasNoQuorum } from '../recovery/incident/observe-nodes.js'
+import type { Voter } from '../recovery/incident/record.js'
 import { outcomeOfStart, type StartOutcome } from '../recovery/missing-brokers/if-started.js'
 import { effectOfReturn, isHarmful } from '../recovery/missing-brokers/return-effect.js'
 import { neededInSync } from '../recovery/missing-brokers/stopping-cost.js'
@@ -67,9 +70,19 @@ export interface ImpactInput {
   /** Of every topic that the broker is in sync for. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   readonly config: SeenBroker | null
+  /** As the incident record has them. */
+  readonly voters?: readonly Voter[] | undefined
 }
 
-export function restartImpact({ broker, path, snapshot, affected, topicConfigs, config }: ImpactInput): RestartImpact {
+export function restartImpact({
+  broker,
+  path,
+  snapshot,
+  affected,
+  topicConfigs,
+  config,
+  voters,
+}: ImpactInput): RestartImpact {
   const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   const lost = lostAlready(broker, path, snapshot, affected)
   const away = brokers.get(broker) !== 'up'
@@ -92,7 +105,7 @@ export function restartImpact({ broker, path, snapshot, affected, topicConfigs, 
     }
   }
   const uncleanly = maybeElectedUncleanly(new Set([broker]), snapshot.partitions, { brokers, topicConfigs })
-  const quorum = quorumImpact(broker, snapshot, config)
+  const quorum = quorumImpact(broker, snapshot, config, voters)
   const metadataLog = config === null ? null : config.metadataLogDir === path
   const context = { brokers: new Map([...brokers, [broker, 'down' as const]]), topicConfigs }
   const emptiedLeads = affected.flatMap((one) => {
@@ -113,7 +126,7 @@ export function restartImpact({ broker, path, snapshot, affected, topicConfigs, 
     quorum,
     metadataLog,
     emptiedLeads,
-    noGoAhead: whyNoGoAhead(broker, path, away, quorum, metadataLog),
+    noGoAhead: whyNoGoAhead(broker, path, away, hasNoQuorum(snapshot) ? 'lost' : quorum, metadataLog),
   }
 }
 
@@ -166,7 +179,13 @@ function withoutBroker(
   return effects
 }
 
-function quorumImpact(broker: number, { quorum, problems }: ClusterSnapshot, config: SeenBroker | null): QuorumImpact {
+function quorumImpact(
+  broker: number,
+  snapshot: ClusterSnapshot,
+  config: SeenBroker | null,
+  known: ImpactInput['voters'],
+): QuorumImpact {
+  const { quorum, problems } = snapshot
   const isVoter = quorum?.voters.some(({ id }) => id === broker) ?? null
   if (isVoter === false || (isVoter === null && config !== null && !config.processRoles.includes('controller'))) {
     return { kind: 'none' }
@@ -176,32 +195,29 @@ function quorumImpact(broker: number, { quorum, problems }: ClusterSnapshot, con
       problems.find(({ code }) => code === 'noQuorum')?.text ?? 'DescribeQuorum was not answered or is not allowed'
     return { kind: 'unknown', reason: why }
   }
-  return quorumWithout(broker, quorum)
-}
-
-function quorumWithout(broker: number, { voters }: Quorum): QuorumImpact {
-  const needed = Math.floor(voters.length / 2) + 1
-  if (voters.some(({ caughtUp }) => caughtUp === undefined)) {
+  if (quorum.voters.some(({ caughtUp }) => caughtUp === undefined)) {
     return { kind: 'unknown', reason: 'which controllers are alive was not reported' }
   }
-  const caughtUp = voters.filter((voter) => voter.caughtUp === true)
-  const left = caughtUp.filter(({ id }) => id !== broker).length
-  return { kind: 'member', voters: voters.length, caughtUp: caughtUp.length, needed, falls: left < needed }
+  const voters = votersOf(snapshot, known)
+  const { running, needed } = countVoters(voters)
+  return { kind: 'member', voters: voters.size, caughtUp: running.length, needed, falls: endsQuorum(voters, broker) }
 }
 
 function whyNoGoAhead(
   broker: number,
   path: string,
   away: boolean,
-  quorum: QuorumImpact,
+  quorum: QuorumImpact | 'lost',
   metadataLog: boolean | null,
 ): string | null {
   if (metadataLog === true) {
     return `No go-ahead: ${path} holds the metadata log of broker ${broker} (metadata.log.dir). This is no repair of a data directory: follow Kafka's documentation for the loss of a metadata log, with the controllers first`
   }
   if (away) return null
+  if (quorum === 'lost')
+    return `No go-ahead: the controllers have no quorum, and broker ${broker} would not start again. Bring the quorum back first`
   if (quorum.kind === 'member' && quorum.falls) {
-    return `No go-ahead: broker ${broker} is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them alive, and ${quorum.needed} are needed: without it nothing can be elected. Bring back the other controllers first`
+    return `No go-ahead: broker ${broker} is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them alive, and ${quorum.needed} are needed: without it nothing can be elected. Bring back another controller first, or let recover restart this one as a controller only. ${CONTROLLER_ONLY.replace(/\.$/, '')}`
   }
   return null
 }

@@ -10,7 +10,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, whileConnected } from '../tasks/connected.js'
 import { stepToolsFor } from '../tasks/console-steps.js'
-import { guidePortsOf } from '../tasks/guide-session.js'
+import { DEMO_PORTS, guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
 import { connectionWords, startedAs } from '../text/command-line.js'
 
@@ -78,7 +78,7 @@ export async function consoleOn(
     reportsFolder: folders.reports,
     salvagesFolder: folders.salvages,
     memory,
-    guidePorts: guidePortsOf(connected),
+    guidePorts: { ...guidePortsOf(connected), ...(demo === null ? {} : DEMO_PORTS) },
     stepTools: stepToolsFor(
       connected,
       {

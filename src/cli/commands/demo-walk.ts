@@ -14,7 +14,7 @@ import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { demoOperator, type Stage } from '../tasks/demo-operator.js'
-import { type GuideSession, liveGuideOf, withGuide } from '../tasks/guide-session.js'
+import { DEMO_PORTS, type GuideSession, liveGuideOf, withGuide } from '../tasks/guide-session.js'
 import { type Performed, Walk, type WalkOptions } from '../tasks/walk.js'
 import { endLines, offlineIn } from '../text/recover-text.js'
 import { factLines } from '../text/status-screen.js'
@@ -22,7 +22,7 @@ import { labelled, screenWidth } from '../text/steps-text.js'
 
 /** `recover` on a simulated cluster, with an operator who plays the part. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {
-  return withGuide(context, connection, (session) => play(context, session, stage), stage.folder)
+  return withGuide(context, connection, (session) => play(context, session, stage), stage.folder, DEMO_PORTS)
 }
 
 async function play(context: CommandContext, session: GuideSession, stage: Stage): Promise<number> {

@@ -17,6 +17,8 @@ export interface StepJson {
   readonly question?: string
   readonly logDir?: string | null
   readonly disks?: readonly { readonly path: string | null; readonly disks: string }[]
+  readonly controllerOnly?: readonly number[]
+  readonly restoreRoles?: true
 }
 
 export function stepsToJson({ done, steps }: Advice): StepJson[] {
@@ -31,6 +33,8 @@ export function stepsToJson({ done, steps }: Advice): StepJson[] {
         optional: isOptional,
         ...(action.kind === 'declare' ? { question: action.question, logDir: action.logDir } : {}),
         ...(action.kind === 'start' ? { disks: action.changed } : {}),
+        ...('controllerOnly' in action ? { controllerOnly: action.controllerOnly } : {}),
+        ...('restoreRoles' in action ? { restoreRoles: action.restoreRoles } : {}),
       }),
     ),
   ]

@@ -115,12 +115,14 @@ async function loadHostDisks(stage: Stage, broker: number): Promise<void> {
 
 async function onHost(stage: Stage, { action }: Step): Promise<void> {
   const { simulator } = stage
-  if (action.kind === 'restoreQuorum') return simulator.apply({ controllerUp: true })
   if (action.kind === 'stop') {
+    await simulator.apply({ supervise: { broker: action.broker } })
     await simulator.apply({ brokerDown: action.broker })
     if (action.cause === 'copy') await writeHostDisks(stage, action.broker)
   }
-
+  for (const node of 'controllerOnly' in action ? action.controllerOnly : [])
+    await simulator.apply({ controllerOnly: node })
+  if (action.kind === 'restoreQuorum') return simulator.apply({ controllerUp: true })
   if (action.kind !== 'start') return
   const { broker, changed } = action
   const { logDirs, state } = brokerOf(stage, broker)

@@ -1,6 +1,7 @@
 import { NoBrokerReachableError, onlyIfAllDown } from '../../cluster/connections.js'
 import { fromControllersText } from '../../cluster/snapshot.js'
 import { type Endpoint, endpointText } from '../../config/endpoint.js'
+import { configuredHoldMs } from '../../config/hold-time.js'
 import { nodeGuidePorts } from '../../guide/node-ports.js'
 import { type Guide, type GuideOptions, type GuidePorts, type LiveGuide, readGuide } from '../../guide/read-guide.js'
 import { rememberedGuide } from '../../guide/remembered-guide.js'
@@ -48,21 +49,30 @@ export function guideFor(connected: Connected, options: Partial<GuideOptions> = 
   return readGuide(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }
 
+/** The demo stops the simulated brokers itself, and so knows that its stops hold. */
+export const DEMO_PORTS = { holdMs: 0 } as const
+
 export function guidePortsOf(target: Omit<Target, 'connect'>): GuidePorts & DeclarePorts {
   const { memory, journals, servers, recordFolder } = target
   const ports = nodeGuidePorts({ folder: recordFolder, memory, journals, servers })
-  return { ...ports, canInspect: (broker) => inspectCommandOf(target, broker) !== null }
+  const holdMs = configuredHoldMs()
+  return {
+    ...ports,
+    ...(holdMs === null ? {} : { holdMs }),
+    canInspect: (broker) => inspectCommandOf(target, broker) !== null,
+  }
 }
 
-/** `stateFolder`: for journals and the record, instead of this user's. */
+/** `stateFolder`: for journals and the record, instead of this user's. `own` replaces the ports of this machine. */
 export async function withGuide<T>(
   context: CommandContext,
   options: ConnectionOptions,
   use: (session: GuideSession) => Promise<T>,
   stateFolder?: string,
+  own: Partial<GuidePorts> = {},
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
-  const ports = guidePortsOf(target)
+  const ports = { ...guidePortsOf(target), ...own }
   const folder = target.recordFolder
   let connected: Connected | null = null
   const readLive = async (others: readonly Endpoint[]): Promise<Reading> => {

@@ -12,7 +12,7 @@ import { bytesText } from '../../text/bytes.js'
 import { brokerList, count, lossText } from '../../text/wording.js'
 import { columns } from './columns.js'
 import { listsEach, namesText } from './grouping.js'
-import { labelled } from './steps-text.js'
+import { labelled, nodeAdvice } from './steps-text.js'
 import { counted, ids } from './words.js'
 
 /** Rows of a preview without --all. */
@@ -93,7 +93,10 @@ function detailLines({ action, partitions, state }: Step, guide: Guide, options:
           : []),
       ]
     case 'stop':
-      return action.cause === 'copy' ? labelled('', stopCostText(action.broker, guide), 2, options.width) : []
+      return [
+        ...(action.cause === 'copy' ? [stopCostText(action.broker, guide)] : []),
+        ...nodeAdvice(action, guide.view),
+      ].flatMap((text) => labelled('', text, 2, options.width))
     case 'copy':
       return [
         ...table(

@@ -1,6 +1,6 @@
 import type { Guide } from '../../guide/read-guide.js'
-import type { Step } from '../../recovery/advice/step.js'
-import { ANSWERS } from '../../recovery/advice/text.js'
+import type { Action, Step } from '../../recovery/advice/step.js'
+import { ANSWERS, CONTROLLER_ONLY } from '../../recovery/advice/text.js'
 import { displayWidth } from '../../text/display-width.js'
 import { brokerList, count, counted } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
@@ -93,9 +93,11 @@ export function dangerLines({ steps }: Pick<Guide, 'steps'>, width: number): Tex
 
 /** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
 export function hostAdvice({ action, accept }: Step, { view }: Pick<Guide, 'view'>): string {
+  if (action.kind === 'restoreQuorum')
+    return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY}`
   if (action.kind !== 'stop' && action.kind !== 'start') return ''
   const host = view.snapshot.brokers.find(({ id }) => id === action.broker)?.host
-  const where = host ? `Its host is ${host}.` : ''
+  const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, view)].join(' ')
   if (action.kind === 'start') {
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
     const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
@@ -104,6 +106,28 @@ export function hostAdvice({ action, accept }: Step, { view }: Pick<Guide, 'view
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
   return `${where} ${hold}${pause}${action.cause === 'repair' || action.cause === 'copy' ? '' : ' Start no other broker.'}`.trim()
+}
+
+/** How to keep the node's vote, and to keep its supervisor from undoing a stop. */
+export function nodeAdvice(
+  action: Action & { readonly kind: 'stop' | 'start' },
+  { snapshot, isLive }: Guide['view'],
+): string[] {
+  const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY]
+  if (action.kind === 'start') {
+    const restore = 'Put its process.roles, listeners and log.dirs back, unless it is starting with them already.'
+    return action.restoreRoles ? [...roles, restore] : roles
+  }
+  const lock = 'A controller locks its metadata directory: if the copy writes there, leave the node stopped instead.'
+  const hold =
+    'To hold it down, use "systemctl stop", pause the Kubernetes operator and remove the pod for good, or move meta.properties out of a log directory, unless the start script formats.'
+  const unknown = 'The voters cannot be read: if it is one, check first that a majority runs without it.'
+  return [
+    ...roles,
+    ...(roles.length > 0 && action.cause === 'copy' ? [lock] : []),
+    ...(action.returns === undefined ? [] : [hold]),
+    ...(isLive && snapshot.controller === null ? [unknown] : []),
+  ]
 }
 
 /** The danger, then the next step and the command that leads through it. It belongs at the end, next to the prompt. */

@@ -38,6 +38,8 @@ const REST_FACTOR = 4
 const LONGEST_REST_MS = 30_000
 /** ms */
 const RETRY_MS = 5_000
+/** Between two readings during a wait, while no broker answers and so no snapshot prompts one. ms */
+const WAIT_MS = 1_000
 
 /** Stands for the diagnosis while the cluster does not answer. */
 const LOST = Symbol('lost')
@@ -148,7 +150,8 @@ class FollowedSteps implements LiveSteps {
     this.#basis = advised.problem === null && !this.#isSnapshotOld ? basis : null
     await this.#noteRecord(clusterId)
     this.#tell()
-    this.#rest(advised.problem === null ? restMs : Math.max(restMs, RETRY_MS))
+    const leastMs = advised.problem !== null ? RETRY_MS : isLost && guide?.steps[0]?.kind === 'wait' ? WAIT_MS : 0
+    this.#rest(Math.max(restMs, leastMs))
   }
 
   async #noteRecord(clusterId: string): Promise<void> {
@@ -168,8 +171,9 @@ class FollowedSteps implements LiveSteps {
     const { snapshot } = this.sources.watcher.current()
     const basis = this.#basis
     if (basis === null || basis.diagnosis !== this.#diagnosis()) return true
-    if (basis.snapshot === snapshot) return false
-    return basis.snapshot?.partitions !== snapshot?.partitions || this.#shown.guide?.steps[0]?.kind === 'wait'
+    const isWaiting = this.#shown.guide?.steps[0]?.kind === 'wait'
+    if (basis.snapshot === snapshot) return isWaiting && basis.diagnosis === LOST
+    return basis.snapshot?.partitions !== snapshot?.partitions || isWaiting
   }
 
   async #read(known: Omit<GuideOptions, 'durationMs'>): Promise<Guide | LiveGuide> {

@@ -2,13 +2,23 @@ import type { Incident, StepSummary } from '../incident/record.js'
 import { update } from '../incident/update.js'
 import type { ClusterView } from '../incident/view.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
-import { type Blocker, blockersOf } from './check-start.js'
+import { alarmOf, type Blocker, blockersOf } from './check-start.js'
 import { mayHold } from './finding.js'
 import { findingsOf } from './findings.js'
 import { after, afterStop } from './forecast.js'
+import { unheldFor, unheldIn } from './hold-rules.js'
 import { isFetch } from './inspect-rules.js'
-import { nextDrafts } from './rules.js'
-import { type Action, type Advice, type ChangedDisk, type Draft, isPartOfCopy, type Step, stepKey } from './step.js'
+import { nodesAfter, nodesOf, safeDrafts } from './safeguards.js'
+import {
+  type Action,
+  type Advice,
+  type ChangedDisk,
+  type Draft,
+  isPartOfCopy,
+  isProtective,
+  type Step,
+  stepKey,
+} from './step.js'
 import { stepWords } from './text.js'
 import { type Case, describing, STRIDE, type World, worldOf } from './world.js'
 
@@ -54,10 +64,11 @@ export function* advising(view: ClusterView, incident: Incident): Generator<void
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
   let world = yield* describing(view, incident, skippedKeys(incident))
+  let nodes = nodesOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
     yield* examining(world)
-    const drafts = nextDrafts(world)
+    const drafts = safeDrafts(world, nodes)
     if (drafts.length === 0) break
 
     const state = steps.length === 0 ? 'ready' : 'blocked'
@@ -66,8 +77,11 @@ export function* advising(view: ClusterView, incident: Incident): Generator<void
       usedIds.add(id)
       steps.push(stepOf(draft, id, state, failed.has(id)))
       yield
+      nodes = nodesAfter(world, nodes, draft)
       world = after(world, draft)
     }
+    // Without a quorum the metadata may be stale, and no forecast can rest on it.
+    if (alarmOf(world, 'noQuorum') !== undefined) break
   }
   return { done, steps }
 }
@@ -106,7 +120,11 @@ export function checkStart(
   const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
   const world = worldOf(view, assumed, skippedKeys(incident))
   const isRunning = world.hosts.get(broker)?.state === 'up'
-  const blockers = blockersOf(isRunning ? afterStop(world, broker) : world, broker)
+  const unheld = unheldFor(world, unheldIn(world), broker)
+  const blockers: readonly Blocker[] = [
+    ...blockersOf(isRunning ? afterStop(world, broker) : world, broker),
+    ...(unheld === null ? [] : [{ code: 'unheld', holder: unheld, partition: null } as const]),
+  ]
   if (changed.every(({ disks }) => disks === 'intact')) return blockers
   // A declaration reports a loss that has happened. A change that is only proposed would cause it.
   const hasCopy = ({ copies }: Case): boolean => copies.some(mayHold)
@@ -166,7 +184,7 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     kind,
     state,
     ...stepWords(draft),
-    broker: brokerOf(action),
+    broker: kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : brokerOf(action),
     partitions: draft.partitions,
     action,
     // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
@@ -174,9 +192,6 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
     isOptional:
       OPTIONAL.has(kind) || isRepair || isFetch(action) || isPartOfCopy(action) || accept.includes('readFailingBroker'),
-    isUrgent:
-      (kind === 'stop' && !isRepair && !isPartOfCopy(action)) ||
-      (kind === 'disableUnclean' && action.isKnownOn) ||
-      kind === 'acknowledgeWiped',
+    isUrgent: isProtective(action) || (kind === 'disableUnclean' && action.isKnownOn) || kind === 'acknowledgeWiped',
   }
 }

@@ -20,7 +20,8 @@ export interface Blocker {
    * Beside the risks of one partition: noQuorum; record: the incident record cannot be read or kept; unclean: Kafka may
    * elect any replica; danger: `holder` has to be stopped first; doubt: whether `holder` was emptied is unknown;
    * wipes, waitsFor: another order of steps keeps more of what `holder` has, which runs or is unavailable;
-   * onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition.
+   * onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition; unheld: the stop of
+   * `holder` is not yet seen to hold.
    */
   readonly code:
     | Risk['code']
@@ -32,6 +33,7 @@ export interface Blocker {
     | 'danger'
     | 'doubt'
     | 'onlyCopy'
+    | 'unheld'
   /** The broker whose records, or whose log, it is about. */
   readonly holder: number | null
   readonly partition: TopicPartition | null

@@ -72,11 +72,12 @@ export function after(before: World, { action, partitions }: Draft): World {
     }
     case 'disableUnclean':
       return { ...world, settings: [...world.settings, ...action.topics.map((topic) => ({ topic, before: null }))] }
+    case 'fixRecord':
+      return {
+        ...world,
+        view: { ...world.view, alarms: world.view.alarms.filter(({ code }) => code !== 'memoryFails') },
+      }
     case 'restoreQuorum':
-    case 'fixRecord': {
-      const code = action.kind === 'fixRecord' ? 'memoryFails' : 'noQuorum'
-      return { ...world, view: { ...world.view, alarms: world.view.alarms.filter((alarm) => alarm.code !== code) } }
-    }
     case 'restoreUnclean':
     case 'restoreAssignments':
     case 'acknowledgeWiped':

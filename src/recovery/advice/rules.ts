@@ -25,7 +25,6 @@ type Rule = (world: World) => Draft | readonly Draft[] | null
 
 /** The order of a recovery. The first rule that has a step gives the next one. */
 const RULES: readonly Rule[] = [
-  restoreQuorum,
   fixRecord,
   // Records can be lost at any moment.
   disableUnclean,
@@ -60,11 +59,6 @@ export function nextDrafts(world: World): readonly Draft[] {
     if (drafts.length > 0) return drafts
   }
   return []
-}
-
-function restoreQuorum(world: World): Draft | null {
-  const alarm = alarmOf(world, 'noQuorum')
-  return alarm === undefined ? null : { action: { kind: 'restoreQuorum', problem: alarm.text }, partitions: [] }
 }
 
 function fixRecord(world: World): Draft | null {

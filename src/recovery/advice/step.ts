@@ -14,7 +14,8 @@ export const STEP_CODES = [
   'recreateEmpty',
   'fewerReplicas',
   'stopForCopy',
-
+  'endQuorum',
+  'supervised',
   'wiped',
 ] as const
 export type StepCode = (typeof STEP_CODES)[number]
@@ -67,7 +68,16 @@ export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy'
 
 /** What a step does. Front ends show it and perform it, and decide nothing. */
 export type Action =
-  | { readonly kind: 'restoreQuorum' | 'fixRecord' | 'chooseLeader'; readonly problem: string }
+  | { readonly kind: 'fixRecord' | 'chooseLeader'; readonly problem: string }
+  | {
+      readonly kind: 'restoreQuorum'
+      readonly problem: string
+      /** The combined nodes to start as controllers only, and the others that would do. Empty: none is known. */
+      readonly controllerOnly: readonly number[]
+      readonly others: readonly number[]
+      /** The brokers that run, and would not come back from a restart. */
+      readonly survivors: readonly number[]
+    }
   | { readonly kind: 'restoreAssignments' | 'acknowledgeWiped' }
   | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
   | { readonly kind: 'restoreUnclean'; readonly settings: Progress['settings'] }
@@ -87,6 +97,10 @@ export type Action =
       readonly endangered: { readonly brokers: readonly number[]; readonly offsets: number; readonly isEmpty: boolean }
       /** The number of partitions that lose their leader until it returns. */
       readonly goOffline: number
+      /** The broker's own node, if the quorum needs it to start again as a controller only. */
+      readonly controllerOnly?: readonly number[]
+      /** How often it has come back from this stop although no step started it. Absent: never. */
+      readonly returns?: number
     }
   | {
       readonly kind: 'start'
@@ -102,6 +116,10 @@ export type Action =
       readonly followsUnread: boolean
       /** Whether it may lead a partition of which records were saved. */
       readonly mayCutSaved: boolean
+      /** Other nodes that have to run first, as controllers only, for it to find a quorum. */
+      readonly controllerOnly?: readonly number[]
+      /** Its node runs as a controller only, and is restarted with both roles. */
+      readonly restoreRoles?: true
     }
   | { readonly kind: 'inspect'; readonly broker: number; readonly mounts: readonly string[] }
   | {
@@ -139,6 +157,7 @@ export type Action =
     }
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
   | { readonly kind: 'wait'; readonly until: 'answers' | 'caughtUp' | 'minIsr'; readonly broker: number | null }
+  | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 
 /** A step as a rule gives it, before it has an id and words. */
@@ -173,8 +192,20 @@ export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
   if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
-  if (action.kind === 'wait') return `wait-${action.broker ?? action.until}`
+  if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
+}
+
+/** Whether the step stops a broker whose log would make others truncate theirs. */
+export function isProtective(
+  action: Action,
+): action is Action & { readonly kind: 'stop'; readonly cause: 'mayLead' | 'leads' } {
+  return action.kind === 'stop' && (action.cause === 'mayLead' || action.cause === 'leads')
+}
+
+/** Whether a step on a host ends a process, at a cost that has to be acknowledged first. */
+export function takesDown({ kind, accept }: Step): boolean {
+  return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
 }
 
 /** Whether the step belongs to a copy. All of these are optional, and skipping one declines the copy. */

@@ -23,7 +23,7 @@ export function stepWords({ action, partitions }: Draft): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
     case 'restoreQuorum':
-      return { title: 'Bring the controller quorum back.', reason: sentence(action.problem) }
+      return quorumWords(action)
     case 'fixRecord':
       return { title: 'Fix the incident record.', reason: sentence(action.problem) }
     case 'chooseLeader':
@@ -53,9 +53,9 @@ export function stepWords({ action, partitions }: Draft): Words {
     case 'declare':
       return declareWords(action, partitions)
     case 'stop':
-      return stopWords(action, names)
+      return withNodeWords(action, stopWords(action, names))
     case 'start':
-      return startWords(action)
+      return withNodeWords(action, startWords(action))
     case 'inspect':
       return {
         title: `Read the logs on the ${action.mounts.length === 0 ? 'host' : 'disk'} of broker ${action.broker}.`,
@@ -132,6 +132,53 @@ export function alternativeText({ alternative }: ActionOf<'elect'>): string | nu
 
 function sentence(text: string): string {
   return `${capitalized(text).replace(/\.$/, '')}.`
+}
+
+/** "node 1 as a controller only", "nodes 1, 2 as controllers only". */
+function controllersText(ids: readonly number[]): string {
+  return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
+}
+
+function quorumWords({ problem, controllerOnly, others, survivors }: ActionOf<'restoreQuorum'>): Words {
+  const keep =
+    survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
+  if (controllerOnly.length === 0)
+    return { title: 'Bring the controller quorum back.', reason: sentence(problem) + keep }
+  const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
+  return {
+    title: `Start ${controllersText(controllerOnly)}, to bring the quorum back.`,
+    reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
+  }
+}
+
+/** Adds what a stop or a start means for the node's vote, and what has undone an earlier stop. */
+function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Words): Words {
+  const { broker, controllerOnly } = action
+  const plain = title.replace(/\.$/, '')
+  if (action.kind === 'stop') {
+    const again = action.returns === undefined ? '' : ` It came back after its last stop: a supervisor restarts it.`
+    if (controllerOnly === undefined) return { title, reason: reason + again }
+    return {
+      title: `${plain}, and start ${controllersText(controllerOnly)}.`,
+      reason: `${reason}${again} The quorum needs its vote.`,
+    }
+  }
+  const own = action.restoreRoles ? `${plain}, by restarting node ${broker} with both roles.` : title
+  if (controllerOnly === undefined) return { title: own, reason }
+  return {
+    title: `Start ${controllersText(controllerOnly)}. Then ${own.replace(/^\w/, (first) => first.toLowerCase())}`,
+    reason: `${reason} It cannot start without a majority of the voters.`,
+  }
+}
+
+export const CONTROLLER_ONLY =
+  'For a controller only, set process.roles=controller and keep only the controller listener in listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
+
+/** Why the profile's plain command does not do a step. Null: it does. */
+export function byHandReason(action: Action): string | null {
+  if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept it down"
+  const changesRoles = action.kind === 'start' && (action.restoreRoles === true || action.controllerOnly !== undefined)
+  return changesRoles ? "The profile's commands cannot change process.roles" : null
 }
 
 function declareWords(
@@ -251,8 +298,15 @@ function saveWords({ disk, offsets, failingBrokers }: ActionOf<'save'>, names: s
   }
 }
 
-function waitWords({ until, broker }: ActionOf<'wait'>, names: string): Words {
-  switch (until) {
+function waitWords(action: ActionOf<'wait'>, names: string): Words {
+  const { broker } = action
+  switch (action.until) {
+    case 'held':
+      return {
+        title: `Wait until broker ${broker} has stayed down for ${action.seconds} s.`,
+        reason:
+          'A supervisor may be restarting it unseen. The time begins again whenever its node answers, registers or fetches metadata.',
+      }
     case 'answers':
       return {
         title: `Wait for broker ${broker} to report its logs.`,
@@ -287,6 +341,9 @@ export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
   fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
   stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
+  endQuorum:
+    'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
+  supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
   wiped: 'The wiped records are reported no more.',
 }
 
@@ -327,6 +384,7 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
       replaces: `an emptied log of ${names} would lead before the records on ${holders} are saved`,
       emptiedLeader: `it would cut ${names} to the emptied log of ${holders}`,
       silent: `${holders} did not report the logs of ${names}`,
+      unheld: `the stop of ${holders} is not yet seen to hold`,
       onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,
       unsaved: `records of ${names} on ${holders} are not saved yet`,
       unreadDisk: `the disk of ${holders} may hold records${partitions.length === 0 ? '' : ` of ${names}`} that are not saved`,

@@ -19,6 +19,13 @@ export interface DiskLog {
   readonly isDamaged?: true
 }
 
+export interface AdvisedNodes {
+  /** The brokers that the path stops to protect records. */
+  readonly toHold: readonly number[]
+  /** The nodes that the next step starts as controllers only. */
+  readonly controllerOnly: readonly number[]
+}
+
 /** Everything that changes an incident record. */
 export type IncidentEvent = { readonly at: Date } & (
   | {
@@ -28,7 +35,7 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly servers: readonly string[]
     }
   /** `next` null: no step is left. */
-  | { readonly type: 'advised'; readonly next: StepSummary | null }
+  | { readonly type: 'advised'; readonly next: StepSummary | null; readonly nodes?: AdvisedNodes }
   /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */
   | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }

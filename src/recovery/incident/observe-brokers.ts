@@ -9,6 +9,7 @@ import {
 import type { AlarmCode } from '../missing-brokers/alarm.js'
 import type { Declaration } from '../missing-brokers/declarations.js'
 import { afterTargetsStarted } from './copies.js'
+import { hasNoQuorum, observeNodes } from './observe-nodes.js'
 import { type FailedDir, type Incident, isSameDir, type Progress, type TimelineEntry } from './record.js'
 import { unreadBrokersOf } from './unread-brokers.js'
 import type { ClusterView } from './view.js'
@@ -76,6 +77,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Cluster
       failedDirs,
       disks,
       ...unreadBrokersOf(progress, snapshot, { failedDirs, declarations, ranUnseen }),
+      ...observeNodes(progress, view, at),
       silent: silentBrokers(progress, view, at),
       asked: finished === null ? progress.asked : null,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
@@ -181,6 +183,8 @@ function withKnownAddresses({ brokers }: ClusterSnapshot, progress: Progress): P
 }
 
 function silentBrokers({ silent }: Progress, { snapshot, logs }: ClusterView, at: Date): Progress['silent'] {
+  // No broker is fenced without a quorum, and the session of a dead one begins anew when the quorum returns.
+  if (hasNoQuorum(snapshot)) return []
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
   const now = new Set(snapshot.brokers.filter(({ state }) => state === 'unreachable').map(({ id }) => id))
   for (const { state, replicas } of logs.values()) {

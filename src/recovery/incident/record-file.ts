@@ -9,11 +9,13 @@ import {
   type CopyTarget,
   type FailedDir,
   type HandledDisk,
+  type Hold,
   type Progress,
   type SeenLog,
   STEP_RESULTS,
   type StepSummary,
   type TimelineEntry,
+  type Voter,
   type WatchedPartition,
 } from './record.js'
 
@@ -132,6 +134,15 @@ const copy = z.object({
   phase: z.enum(['named', 'tried', 'past']),
 } satisfies Fields<CopyTarget>)
 
+const voter = z.object({ id: z.int(), isAsked: flag, aloneSince: date.exactOptional() } satisfies Fields<Voter>)
+
+const hold = z.object({
+  broker: z.int(),
+  quietSince: date.nullable(),
+  offset: z.int().nullable(),
+  returns: z.int().min(0),
+} satisfies Fields<Hold>)
+
 const progressFields = {
   id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
@@ -147,6 +158,8 @@ const progressFields = {
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,
+  voters: z.array(voter).exactOptional(),
+  holds: z.array(hold).exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
 } satisfies Fields<Progress>

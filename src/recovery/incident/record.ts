@@ -43,6 +43,10 @@ export interface Progress {
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
   /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
   readonly isUncleanOffByDefault?: true
+  /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
+  readonly voters?: readonly Voter[]
+  /** The protective stops that were advised. Absent: none. */
+  readonly holds?: readonly Hold[]
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
@@ -67,6 +71,25 @@ export const NO_PROGRESS: Progress = {
 /** Whether a reading of the broker's logs can still show all that it held when it became unavailable. */
 export function isUntruncated({ truncatedBrokers = [] }: Progress, broker: number): boolean {
   return !truncatedBrokers.includes(broker)
+}
+
+export interface Voter {
+  readonly id: number
+  /** A step has asked for it to run as a controller only, and its broker has not been up since. */
+  readonly isAsked?: true
+  /** Since when it is seen to vote while its broker is down. */
+  readonly aloneSince?: Date
+}
+
+/** A broker that has to stay down, because its log would make others truncate theirs. */
+export interface Hold {
+  readonly broker: number
+  /** Its last sign of life after the stop. Null: it is not stopped yet. */
+  readonly quietSince: Date | null
+  /** The highest metadata offset that it was seen to fetch or register at. Null: none was reported. */
+  readonly offset: number | null
+  /** How often it has come back although no step started it. */
+  readonly returns: number
 }
 
 /** A log directory that was seen offline. A stopped broker reports neither the failure nor the contents. */

@@ -7,6 +7,7 @@ import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } fro
 import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
 import type { IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
+import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
 import { withoutOutdatedReads } from './outdated-reads.js'
 import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
@@ -141,7 +142,7 @@ function showsUncleanOff({ snapshot, planning }: ClusterView): boolean {
   )
 }
 
-function advised({ remembered, progress }: Incident, { next, at }: EventOf<'advised'>): Incident {
+function advised({ remembered, progress }: Incident, { next, nodes, at }: EventOf<'advised'>): Incident {
   if (next === null) {
     if (!isOpen(progress)) return { remembered, progress }
     const { declarations = [], ...rest } = remembered
@@ -158,7 +159,12 @@ function advised({ remembered, progress }: Incident, { next, at }: EventOf<'advi
   const isAsked = (next.kind === 'stop' || next.kind === 'start') && !isAskedAlready
   return {
     remembered,
-    progress: { ...progress, finishedAt: null, asked: isAsked ? { step: summaryOf(next), at } : asked },
+    progress: {
+      ...progress,
+      ...(nodes && advisedNodes(progress, nodes)),
+      finishedAt: null,
+      asked: isAsked ? { step: summaryOf(next), at } : asked,
+    },
   }
 }
 

@@ -25,4 +25,8 @@ export interface ClusterView {
   readonly missingFolders: ReadonlySet<string>
   /** Brokers whose disks the profile's inspect command can read on their hosts. Absent: none. */
   readonly inspectable?: ReadonlySet<number>
+  /** The voters in a running broker's configuration. They are read only where no quorum reports them. */
+  readonly configuredVoters?: readonly number[]
+  /** How long a protective stop must be seen to hold. Absent: the default. ms */
+  readonly holdMs?: number
 }

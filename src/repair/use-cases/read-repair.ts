@@ -83,7 +83,15 @@ export async function readRepair(
   const context = { brokers: new Map(snapshot.brokers.map(({ id, state }) => [id, state])), topicConfigs }
   const held = withoutWhole(broker, all, seenEmpty)
   const affected = affectedPartitions(broker, held, evidences, context.brokers)
-  const impact = restartImpact({ broker, path, snapshot, affected, topicConfigs, config })
+  const impact = restartImpact({
+    broker,
+    path,
+    snapshot,
+    affected,
+    topicConfigs,
+    config,
+    voters: guide.incident.progress.voters,
+  })
   const shrunk = maybeWiped(affected, context.brokers).filter((one) => !writtenOff.has(partitionName(one)))
   const chosen = await electedKnowingly(shrunk, remembered.unreadDisks, snapshot.partitions)
   const wiped = shrunk.filter((one) => !chosen.has(partitionName(one)))

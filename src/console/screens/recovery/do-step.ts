@@ -10,7 +10,7 @@ import {
 import type { Guide, LiveGuide } from '../../../guide/read-guide.js'
 import { systemClock } from '../../../lib/clock.js'
 import { isFetch } from '../../../recovery/advice/inspect-rules.js'
-import type { Step } from '../../../recovery/advice/step.js'
+import { type Step, takesDown } from '../../../recovery/advice/step.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../../repair/repair-commands.js'
 import { fetchInspection } from '../../../repair/use-cases/fetch-inspection.js'
 import { runHostStep } from '../../../repair/use-cases/run-host-step.js'
@@ -140,8 +140,8 @@ async function onHost(control: Control, services: ConsoleServices, shown: Advise
   ]
   const work = hostWork(services, shown)
   if (typeof work === 'string') {
-    // A repair takes a running broker down, so its code is acknowledged before the operator is sent to do that.
-    if (step.kind === 'stop' && step.isOptional && !(await confirm(control, step, null, effects))) return
+    // The codes of a step that takes a process down are acknowledged before the operator is sent to do that.
+    if (takesDown(step) && !(await confirm(control, step, null, effects))) return
     return control.notice(`Do this yourself now. ${stepTools.hostAdvice(step, guide)} ${work}`.trim(), 'warning')
   }
   if (!(await confirm(control, step, work.phrase, work.body(effects)))) return

@@ -1,0 +1,11 @@
+import { ConfigError } from './config-error.js'
+
+/**
+ * How long a broker must show no sign of life before its protective stop counts as holding. Null: the default. ms
+ * @throws ConfigError
+ */
+export function configuredHoldMs(env: Readonly<Record<string, string | undefined>> = process.env): number | null {
+  const text = env.KAFKA_RECOVERY_HOLD_MS ?? ''
+  if (/^\d{0,9}$/.test(text)) return text === '' ? null : Number(text)
+  throw new ConfigError('KAFKA_RECOVERY_HOLD_MS: has to be a whole number of milliseconds, such as 30000')
+}
