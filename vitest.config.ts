@@ -19,6 +19,9 @@ const EXECUTABLES = { TEST_EXECUTABLES: '1' }
 /** Sources are transformed again only when they have changed. */
 const TRANSFORM_CACHE = { fsModuleCache: true, fsModuleCachePath: '.cache/transformed' }
 
+// A test that is not about supervisors does not wait for a protective stop to hold. Workers inherit this.
+process.env.KAFKA_RECOVERY_HOLD_MS ??= '0'
+
 const SCRATCH = scratchInMemory()
 
 /** What the projects that need Node.js alone and run for each change have in common. */

@@ -27,12 +27,11 @@ export interface BrokerConfig {
   readonly metadataLogDir: string | null
   /** `broker`, `controller`; empty in ZooKeeper mode. */
   readonly processRoles: readonly string[]
-  /** The ids in controller.quorum.voters. Absent: it is not set, as with a dynamic quorum. */
-  readonly voters?: readonly number[]
 }
 
 export type BrokerConfigRead =
-  | { readonly kind: 'read'; readonly config: BrokerConfig }
+  /** `voters`: the ids in controller.quorum.voters. Absent: it is not set, as with a dynamic quorum. */
+  | { readonly kind: 'read'; readonly config: BrokerConfig; readonly voters?: readonly number[] }
   /** One line: what is not known, and what would help. */
   | { readonly kind: 'notRead'; readonly text: string }
 

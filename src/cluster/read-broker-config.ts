@@ -40,7 +40,8 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
     const voters = listOf('controller.quorum.voters').flatMap((voter) => /^\d+(?=@)/.exec(voter)?.map(Number) ?? [])
     return {
       kind: 'read',
-      config: { logDirs, metadataLogDir, processRoles, ...(voters.length === 0 ? {} : { voters }) },
+      config: { logDirs, metadataLogDir, processRoles },
+      ...(voters.length === 0 ? {} : { voters }),
     }
   } catch (error) {
     if (!(error instanceof TransportError)) throw error

@@ -26,7 +26,11 @@ export function leftBrokersText(guide: Guide): string | null {
     .map(({ id }) => id)
     .filter((id) => partitions.some(({ replicas }) => replicas.includes(id)))
   const holds = idle.length === 1 ? 'holds' : 'hold'
+  const silent = brokers.filter(({ state, host }) => state === 'unreachable' && host !== null).map(({ id }) => id)
   const sentences = [
+    ...(silent.length === 0
+      ? []
+      : [`The controller counts on ${brokerList(silent)}, which this machine cannot reach.`]),
     ...(idle.length === 0 ? [] : [`${capitalized(brokerList(idle))} ${holds} no replica and can start at any time.`]),
     ...(gone.length === 0
       ? []

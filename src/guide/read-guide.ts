@@ -136,7 +136,7 @@ async function configuredVoters(
 ): Promise<Pick<ClusterView, 'configuredVoters'>> {
   const broker = hasNoQuorum(snapshot) ? snapshot.brokers.find(({ state }) => state === 'up') : undefined
   const read = broker === undefined ? null : await cluster.brokerConfig(broker.id)
-  return read?.kind === 'read' && read.config.voters !== undefined ? { configuredVoters: read.config.voters } : {}
+  return read?.kind === 'read' && read.voters !== undefined ? { configuredVoters: read.voters } : {}
 }
 
 /** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */

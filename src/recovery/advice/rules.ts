@@ -50,6 +50,7 @@ const RULES: readonly Rule[] = [
   awaitMinIsr,
   produce,
   restoreUnclean,
+  awaitFreshView,
 ]
 
 /** The steps that can be done next; empty: none is left. */
@@ -111,6 +112,12 @@ function awaitAnswers({ incident, view, cases }: World): Draft[] {
       )
       return { action: { kind: 'wait', until: 'answers', broker }, partitions: unread.map(({ state }) => state) }
     })
+}
+
+/** Metadata that lags behind the controller cannot show that no step is left. */
+function awaitFreshView({ view, isForecast }: World): Draft | null {
+  const isStale = !isForecast && view.snapshot.problems.some(({ code }) => code === 'staleView')
+  return isStale ? { action: { kind: 'wait', until: 'freshView', broker: null }, partitions: [] } : null
 }
 
 function declare(world: World): Draft[] {

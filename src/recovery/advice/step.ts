@@ -156,7 +156,11 @@ export type Action =
       readonly alternative?: { readonly brokers: readonly number[]; readonly extra: Cost } | null
     }
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
-  | { readonly kind: 'wait'; readonly until: 'answers' | 'caughtUp' | 'minIsr'; readonly broker: number | null }
+  | {
+      readonly kind: 'wait'
+      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView'
+      readonly broker: number | null
+    }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 

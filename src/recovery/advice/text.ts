@@ -312,6 +312,11 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
         title: `Wait for broker ${broker} to report its logs.`,
         reason: 'It answers or is fenced within 30 s. If it is only slow, raise --request-timeout-ms.',
       }
+    case 'freshView':
+      return {
+        title: 'Wait for a broker that has caught up with the controller.',
+        reason: 'The metadata that was read may be stale, and may show dead brokers as leaders.',
+      }
     case 'caughtUp':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
