@@ -1,4 +1,5 @@
 import type { Guide } from '../../guide/read-guide.js'
+import { lastHostOf } from '../../recovery/advice/inspect-rules.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
 import { ANSWERS, CONTROLLER_ONLY } from '../../recovery/advice/text.js'
 import { displayWidth } from '../../text/display-width.js'
@@ -92,11 +93,11 @@ export function dangerLines({ steps }: Pick<Guide, 'steps'>, width: number): Tex
 }
 
 /** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
-export function hostAdvice({ action, accept }: Step, { view }: Pick<Guide, 'view'>): string {
+export function hostAdvice({ action, accept }: Step, { view, incident }: Pick<Guide, 'view' | 'incident'>): string {
   if (action.kind === 'restoreQuorum')
     return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY}`
   if (action.kind !== 'stop' && action.kind !== 'start') return ''
-  const host = view.snapshot.brokers.find(({ id }) => id === action.broker)?.host
+  const host = lastHostOf(action.broker, view, incident.progress)
   const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, view)].join(' ')
   if (action.kind === 'start') {
     const isKept = action.changed.every(({ disks }) => disks === 'intact')

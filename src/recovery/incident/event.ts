@@ -17,6 +17,10 @@ export interface DiskLog {
   readonly matters: boolean
   /** `log` is what the disk still shows of a damaged log. */
   readonly isDamaged?: true
+  /** What can be saved from the disk, where the broker would load less. */
+  readonly salvageable?: ReplicaLog
+  /** The broker would find nothing to load, and create the log anew. */
+  readonly isRecreated?: true
 }
 
 export interface AdvisedNodes {

@@ -2,6 +2,7 @@ import type { Cluster } from '../../cluster/cluster.js'
 import { type PartitionEvidence, reportedLog } from '../../cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicConfig } from '../../cluster/snapshot.js'
 import { type GuidePorts, readGuide } from '../../guide/read-guide.js'
+import { lastHostOf } from '../../recovery/advice/inspect-rules.js'
 import { disksIn } from '../../recovery/incident/disks.js'
 import type { SeenEmpty } from '../../recovery/missing-brokers/seen-empty.js'
 import { rankOrder } from '../../recovery/planning/rank.js'
@@ -135,7 +136,7 @@ export async function readRepair(
     path,
     snapshot,
     brokerState,
-    host: found.host,
+    host: lastHostOf(broker, guide.view, guide.incident.progress),
     directory,
     directories,
     phase,
