@@ -1,8 +1,8 @@
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import type { Scenario } from '../../src/simulator/scenario.js'
 import { Random } from './random.js'
-import { idsOnLeader, type RecordId } from './records.js'
-import { type Fate, type Move, World } from './world.js'
+import { idsIn, idsOnLeader, type RecordId } from './records.js'
+import { type Disk, type Fate, type Move, World } from './world.js'
 
 /** Something that happens by itself during the recovery. Its details are drawn from the state at that moment. */
 export interface Mishap {
@@ -40,13 +40,30 @@ export interface Incident {
 /** An operator who uses neither the controllers, nor inspections, nor copies. */
 export const PLAIN_OPERATOR = { acceptsCopy: false, inspects: false, readsControllers: false }
 
+/**
+ * lostTails: killed brokers lose unflushed records. crossedTails: in-sync replicas are killed together, each leader with
+ * an uncommitted tail. electedAtOnce: an emptied replica can lead as soon as its broker has started.
+ */
+const HAZARDS = { lostTails: 0.35, crossedTails: 0.3, electedAtOnce: 0.3 }
+export type Hazard = keyof typeof HAZARDS
+
+/** What a test fixes, instead of what the seed draws. The rest of an incident is drawn apart from the hazards. */
+export type Given = Partial<typeof PLAIN_OPERATOR> & { readonly hazards?: readonly Hazard[] }
+
+/** Whether the operator gives the program a path to this disk while its broker does not serve it. */
+export function canMount(world: World, { mountsIntact }: Incident, disk: Disk): boolean {
+  const fate = world.fateOf(disk)
+  return fate === 'readable' || (fate === 'intact' && mountsIntact)
+}
+
 /** Topics with this name are never written. */
 export const UNWRITTEN = 'unwritten'
 
 export const FATES: Readonly<Record<Fate, number>> = { intact: 6, emptied: 2, readable: 1, gone: 1 }
 
-/** `given`: what the operator uses, instead of what the seed draws. */
-export async function incidentOf(seed: number, given: Partial<typeof PLAIN_OPERATOR> = {}): Promise<Incident> {
+export async function incidentOf(seed: number, { hazards: fixed, ...given }: Given = {}): Promise<Incident> {
+  const chance = new Random(seed + 2 ** 28)
+  const hazards = fixed ?? (Object.keys(HAZARDS) as Hazard[]).filter((hazard) => chance.chance(HAZARDS[hazard]))
   const random = new Random(seed)
   const mode = random.weighted({ elr: 2, noElr: 1, zookeeper: 1 })
   const habits = new Random(seed + 2 ** 30)
@@ -54,7 +71,8 @@ export async function incidentOf(seed: number, given: Partial<typeof PLAIN_OPERA
   const operator = { acceptsCopy, inspects, readsControllers: habits.chance(0.5) && mode !== 'zookeeper', ...given }
   const scenario = clusterOf(random, seed, mode)
 
-  const { history, offlineRecords } = await new History(new World(scenario), random, operator.readsControllers).draw()
+  const past = new History(new World(scenario), random, operator.readsControllers, hazards, chance)
+  const { history, offlineRecords } = await past.draw()
   const mishaps = Array.from({ length: random.pick([0, 0, 1, 1, 2, 3])! }, () => ({
     kind: random.weighted({ brokerReturns: 2, brokerDies: 2, timer: 1, killedRun: 2, lostState: 2 }),
     afterSteps: random.between(1, 8),
@@ -125,17 +143,24 @@ export function appendTo({ topic, index }: SimulatedPartition, random: Random): 
 class History {
   readonly #moves: Move[] = []
   readonly #lastLed = new Map<SimulatedPartition, readonly RecordId[]>()
+  /** Records that a killed broker has lost. Where that was the last copy, no one can know of them. */
+  readonly #unflushed = new Set<RecordId>()
 
   constructor(
     private readonly world: World,
     private readonly random: Random,
     private readonly mayAllBeDown: boolean,
+    private readonly hazards: readonly Hazard[],
+    /** Draws the details of the hazards. */
+    private readonly chance: Random,
   ) {}
 
   async draw(): Promise<Pick<Incident, 'history' | 'offlineRecords'>> {
     const { world, random } = this
+    if (this.hazards.includes('electedAtOnce')) await this.#play({ electsEmptiedAtOnce: true })
     await this.#write(1)
     for (let left = random.between(2, 12); left > 0; left--) await this.#trouble()
+    if (this.hazards.includes('crossedTails')) await this.#crossTails()
     // Most pages are about an offline partition; the rest have only a broker or a directory down.
     const isOffline = () => world.partitions.some(({ registration }) => registration.current.leader < 0)
     if (random.chance(0.85)) while (!isOffline()) await this.#stop()
@@ -143,7 +168,11 @@ class History {
     while (!this.mayAllBeDown && !world.brokers.some(({ isUp }) => isUp)) await this.#return()
     await this.#sealFates()
     const offline = world.partitions.filter(({ registration }) => registration.current.leader < 0)
-    return { history: this.#moves, offlineRecords: offline.flatMap((partition) => this.#lastLed.get(partition) ?? []) }
+    const existing = new Set(world.records())
+    const offlineRecords = offline
+      .flatMap((partition) => this.#lastLed.get(partition) ?? [])
+      .filter((record) => existing.has(record) || !this.#unflushed.has(record))
+    return { history: this.#moves, offlineRecords }
   }
 
   async #play(move: Move): Promise<void> {
@@ -174,8 +203,37 @@ class History {
 
   async #stop(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => isUp))?.id): Promise<void> {
     if (broker === undefined || !this.world.broker(broker).isUp) return
-    await this.#play({ brokerDown: { broker, kill: this.random.chance(0.5) } })
+    const kill = this.random.chance(0.5)
+    await this.#play({ brokerDown: { broker, kill } })
+    if (kill) await this.#loseTails(broker)
     await this.#write()
+  }
+
+  async #loseTails(broker: number): Promise<void> {
+    if (!this.hazards.includes('lostTails') || this.chance.chance(0.4)) return
+    for (const partition of this.world.cluster.partitionsOn(broker).filter(() => this.chance.chance(0.6))) {
+      const records = this.chance.between(1, 5)
+      for (const record of idsIn(partition, partition.log(broker)).slice(1).slice(-records)) this.#unflushed.add(record)
+      await this.#play({ loseTail: { broker, topic: partition.topic.name, partition: partition.index, records } })
+    }
+  }
+
+  /** The other brokers may stop before and return after, which leaves them live and stale. */
+  async #crossTails(): Promise<void> {
+    const { world, chance } = this
+    for (const { id } of world.brokers) if (chance.chance(0.7)) await this.#return(id)
+    const up = chance.shuffled(world.brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
+    const killed = up.slice(0, chance.pick([2, 2, 2, 3]))
+    const stale = up.filter((id) => !killed.includes(id) && chance.chance(0.7))
+    for (const id of stale) await this.#stop(id)
+    await this.#write(0.9)
+    for (const { topic, index, registration } of world.partitions) {
+      if (topic.name === UNWRITTEN || !killed.includes(registration.current.leader) || chance.chance(0.2)) continue
+      await this.#play({ unreplicated: { topic: topic.name, partition: index, records: chance.between(1, 3) } })
+    }
+    await this.#play({ killTogether: killed })
+    for (const id of killed) await this.#loseTails(id)
+    for (const id of stale) await this.#return(id)
   }
 
   async #return(broker = this.random.pick(this.world.brokers.filter(({ isUp }) => !isUp))?.id): Promise<void> {

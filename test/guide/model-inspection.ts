@@ -8,7 +8,7 @@ export function inspectionOf(world: World, broker: number, disks: readonly Disk[
   const directories = disks.map((disk) => ({
     path: disk.path,
     directoryId: null,
-    cleanShutdown: null,
+    cleanShutdown: world.stopOf(broker) === 'clean' ? { brokerEpoch: world.broker(broker).brokerEpoch } : null,
     metadataEndOffset: null,
     warnings: [],
     logs: world.replicasOn(disk).map(({ partition, log }) => ({

@@ -70,7 +70,7 @@ export class ModelSalvages {
       return [{ state, log, matters }]
     })
     const brokerEpoch = view.snapshot.controllers?.history?.brokers.get(broker)?.epoch
-    const marks = brokerEpoch === undefined ? {} : { brokerEpoch }
+    const marks = { stop: this.world.stopOf(broker), ...(brokerEpoch === undefined ? {} : { brokerEpoch }) }
     return {
       isDone: true,
       text: `Read ${logs.length} logs.`,

@@ -1,10 +1,10 @@
 import { partitionName, type TopicPartition } from '../../src/cluster/snapshot.js'
 import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
-import type { Incident } from './incident.js'
+import { canMount, type Incident } from './incident.js'
 import type { Account } from './program.js'
 import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
-import type { Disk, World } from './world.js'
+import type { World } from './world.js'
 
 /** What changed the world. */
 export interface Cause {
@@ -127,18 +127,12 @@ export class Oracle {
     for (const id of this.#owed.keys()) if (names.has(partitionOf(id)) && !current.has(id)) this.#oldTails.add(id)
   }
 
-  /** Whether the operator gives the program a path to this disk while its broker does not serve it. */
-  canMount(disk: Disk): boolean {
-    const fate = this.world.fateOf(disk)
-    return fate === 'readable' || (fate === 'intact' && this.incident.mountsIntact)
-  }
-
   /** Call it after each change, and after `noteSaved` for what that change saved. */
   observe(cause: Cause): void {
     const holders = new Map<RecordId, number[]>()
     const inReach = new Set<RecordId>()
     for (const disk of this.world.disks) {
-      const isInReach = this.world.isLive(disk) || this.canMount(disk)
+      const isInReach = this.world.isLive(disk) || canMount(this.world, this.incident, disk)
       for (const { partition, log } of this.world.replicasOn(disk)) {
         for (const record of idsIn(partition, log)) {
           addTo(holders, record, disk.broker)

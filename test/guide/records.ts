@@ -41,6 +41,20 @@ export function idsIn(partition: SimulatedPartition, log: ReplicaLog | null): re
   return logIds.get(log)!
 }
 
+const logPlaces = new WeakMap<ReplicaLog, readonly RecordId[]>()
+
+/** As `idsIn`, but a record that was produced again counts as a new one: it has lost its offset. */
+export function placesIn(partition: SimulatedPartition, log: ReplicaLog | null): readonly RecordId[] {
+  if (log === null) return []
+  if (!logPlaces.has(log)) {
+    const places = epochSpans(log).flatMap(({ epoch, start, end }) =>
+      Array.from({ length: end - start }, (_, index) => `${nameOf(partition)}-${epoch}-${start + index}`),
+    )
+    logPlaces.set(log, places)
+  }
+  return logPlaces.get(log)!
+}
+
 export function idsOnLeader(partition: SimulatedPartition): readonly RecordId[] {
   return idsIn(partition, partition.log(partition.registration.current.leader))
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { sampleOf } from '../runs.js'
 import { incidentOf, PLAIN_OPERATOR } from './incident.js'
+import { judge } from './judge.js'
 import { modelProgram } from './model-program.js'
 import type { OpenProgram, Program } from './program.js'
 import { runRobot } from './robot.js'
@@ -27,7 +28,7 @@ const RARE = {
 }
 
 test.each(sampleOf(Object.entries(RARE)))('the steps recover an incident in which %s', async (_, seed) => {
-  const { failures, story } = await runRobot(await incidentOf(seed, PLAIN_OPERATOR), modelProgram)
+  const { failures, story } = await runRobot(await incidentOf(seed, { ...PLAIN_OPERATOR, hazards: [] }), modelProgram)
   expect(failures, story).toEqual([])
 })
 
@@ -40,12 +41,12 @@ const RARE_WITH_SOURCES = {
 }
 
 test.each(sampleOf(Object.entries(RARE_WITH_SOURCES)))('the steps recover an incident in which %s', async (_, seed) => {
-  const { failures, story } = await runRobot(await incidentOf(seed), modelProgram)
+  const { failures, story } = await runRobot(await incidentOf(seed, { hazards: [] }), modelProgram)
   expect(failures, story).toEqual([])
 })
 
-test('the first ready step recovers each incident', { timeout: 90_000 + 500 * SEEDS.length }, async () => {
-  const survey = await checkIncidents(SEEDS, async (seed) => runRobot(await incidentOf(seed), modelProgram))
+test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
+  const survey = await checkIncidents(SEEDS, async (seed) => judge(await incidentOf(seed), modelProgram))
   expect(survey.failed).toBe(0)
 })
 

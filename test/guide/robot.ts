@@ -1,4 +1,5 @@
-import { type Incident, played } from './incident.js'
+import { type Cost, costMeter, costText } from './cost.js'
+import { canMount, type Incident, played } from './incident.js'
 import { Mishaps } from './mishaps.js'
 import { type Cause, type Failure, Oracle, type Verdict } from './oracle.js'
 import type { Answer, OpenProgram, Program, RobotStep } from './program.js'
@@ -13,6 +14,10 @@ export interface Outcome extends Verdict {
   /** The kinds of the steps that were done, in order. */
   readonly steps: readonly string[]
   readonly mishaps: readonly string[]
+  /** Of the records that existed when the recovery began. */
+  readonly cost: Cost
+  /** The other ways to recover that were cheaper by luck alone. */
+  readonly luck: readonly string[]
   readonly story: string
 }
 
@@ -33,11 +38,13 @@ export async function runRobot(
   world = new World(incident.scenario),
 ): Promise<Outcome> {
   await played(incident, world)
+  const meter = costMeter(world)
   const oracle = new Oracle(world, incident, incident.offlineRecords)
   const mishaps = new Mishaps(world, incident, oracle)
   const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata), incident.readsControllers)
   const robot = new Robot(world, incident, program, oracle, mishaps)
   let verdict: Verdict
+  let cost: Cost
   try {
     await robot.recover()
     const account = await program.totals()
@@ -46,11 +53,12 @@ export async function runRobot(
   } catch (error) {
     verdict = { failures: [...oracle.forbiddenLosses(), failureOf(error)], exemptions: [] }
   } finally {
+    cost = meter(await program.saved())
     await program.close()
   }
   const failures = verdict.failures.map(({ kind, detail }) => `FAILED ${kind}: ${detail}`)
-  const story = [...world.story, 'the end', ...world.describe(), ...failures].join('\n')
-  return { ...verdict, seed: incident.seed, steps: robot.done, mishaps: mishaps.happened, story }
+  const story = [...world.story, 'the end', ...world.describe(), `cost: ${costText(cost)}`, ...failures].join('\n')
+  return { ...verdict, seed: incident.seed, steps: robot.done, mishaps: mishaps.happened, cost, luck: [], story }
 }
 
 function failureOf(error: unknown): Failure {
@@ -173,7 +181,7 @@ class Robot {
   }
 
   #mountable(disks: readonly Disk[]): Disk[] {
-    return disks.filter((disk) => !this.world.isLive(disk) && this.oracle.canMount(disk))
+    return disks.filter((disk) => !this.world.isLive(disk) && canMount(this.world, this.incident, disk))
   }
 
   async #start(broker: number, { disks: changed = [] }: RobotStep): Promise<void> {

@@ -1,30 +1,34 @@
 import { addTo, countUp } from '../../src/lib/groups.js'
 import type { Outcome } from './robot.js'
 
-/** The seeds that the environment selects: ROBOT_SEED names one, ROBOT_INCIDENTS a number of them. */
+/** The seeds that the environment selects: ROBOT_SEED lists some, ROBOT_INCIDENTS counts them from ROBOT_FIRST. */
 export function selectedSeeds(usual: number): number[] {
-  const { ROBOT_SEED, ROBOT_INCIDENTS } = process.env
-  if (ROBOT_SEED !== undefined) return [Number(ROBOT_SEED)]
-  return Array.from({ length: Number(ROBOT_INCIDENTS ?? usual) }, (_, seed) => seed)
+  const { ROBOT_SEED, ROBOT_INCIDENTS, ROBOT_FIRST = 0 } = process.env
+  if (ROBOT_SEED !== undefined) return ROBOT_SEED.split(',').map(Number)
+  return Array.from({ length: Number(ROBOT_INCIDENTS ?? usual) }, (_, index) => Number(ROBOT_FIRST) + index)
 }
 
 /** The outcomes of many incidents, counted by kind. */
 export class Survey {
   incidents = 0
   failed = 0
+  /** Incidents that passed with an exemption, or in which another way was cheaper by luck. */
+  excused = 0
   /** The seeds of each kind of failure, in the order in which they ran. */
   readonly failures = new Map<string, number[]>()
+  /** The seeds in which each other way was cheaper by luck. */
+  readonly luck = new Map<string, number[]>()
   readonly exemptions = new Map<string, number>()
   readonly steps = new Map<string, number>()
   readonly mishaps = new Map<string, number>()
   #mostSteps = 0
   readonly #startedAt = performance.now()
 
-  add({ seed, failures, exemptions, steps, mishaps }: Outcome): void {
+  add({ seed, failures, exemptions, luck, steps, mishaps }: Outcome): void {
     this.incidents += 1
-    if (failures.length > 0) {
-      this.failed += 1
-    }
+    if (failures.length > 0) this.failed += 1
+    else if (exemptions.length + luck.length > 0) this.excused += 1
+    for (const rival of luck) addTo(this.luck, rival, seed)
     for (const { kind } of failures) addTo(this.failures, kind, seed)
     for (const kind of exemptions) countUp(this.exemptions, kind, 1)
     for (const kind of new Set(steps)) countUp(this.steps, kind, 1)
@@ -38,13 +42,14 @@ export class Survey {
       title,
       ...[...rows].sort(([, a], [, b]) => b - a).map(([kind, count]) => `${String(count).padStart(7)}  ${kind}`),
     ]
-    const failures = [...this.failures].map(
-      ([kind, seeds]) => [`${kind} (seeds ${seeds.slice(0, 5).join(', ')})`, seeds.length] as const,
-    )
+    const withSeeds = (rows: ReadonlyMap<string, number[]>, most?: number) =>
+      [...rows].map(([kind, seeds]) => [`${kind} (seeds ${seeds.slice(0, most).join(', ')})`, seeds.length] as const)
+    const passed = `${this.incidents - this.failed} of ${this.incidents} incidents passed, ${this.excused} of them excused`
     const ms = ((performance.now() - this.#startedAt) / this.incidents).toFixed(1)
     return [
-      `${this.failed} of ${this.incidents} incidents failed; at most ${this.#mostSteps} steps; ${ms} ms each`,
-      ...table('Failures', failures),
+      `${passed}; at most ${this.#mostSteps} steps; ${ms} ms each`,
+      ...table('Failures', withSeeds(this.failures, 12)),
+      ...table('Cheaper by luck', withSeeds(this.luck)),
       ...table('Exemptions', this.exemptions),
       ...table('Steps', this.steps),
       ...table('Mishaps', this.mishaps),

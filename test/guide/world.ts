@@ -6,9 +6,9 @@ import { type BrokerPorts, Events } from '../../src/simulator/events.js'
 import type { SimulatedBroker } from '../../src/simulator/model/broker.js'
 import type { SimulatedCluster } from '../../src/simulator/model/cluster.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
-import { epochSpans, type ReplicaLog } from '../../src/simulator/model/replica-log.js'
+import { epochSpans, type ReplicaLog, truncatedTo, withAppended } from '../../src/simulator/model/replica-log.js'
 import type { Scenario, ScenarioEvent } from '../../src/simulator/scenario.js'
-import { nameOf } from './records.js'
+import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
 
 /** What only the operator knows about a down broker or a failed directory. */
 export type Fate = 'intact' | 'emptied' | 'readable' | 'gone'
@@ -19,6 +19,22 @@ export type Move =
   | { readonly elect: { readonly topic: string; readonly partition: number; readonly leader: number } }
   | { readonly timer: 'unclean' | 'balance' }
   | { readonly fate: { readonly broker: number; readonly path?: string; readonly is: Fate } }
+  /** The leader takes records that no follower fetches. */
+  | { readonly unreplicated: Records }
+  /** All end before the controller fences the first. */
+  | { readonly killTogether: readonly number[] }
+  /** A killed broker had not flushed the last records of this log. The first one stays. */
+  | { readonly loseTail: Records & { readonly broker: number } }
+  /** Rewrites how a down broker has stopped. */
+  | { readonly stopWas: { readonly broker: number; readonly isClean: boolean } }
+  /** Who wins the race between a broker's start and its report of a new directory, unless a move says so. */
+  | { readonly electsEmptiedAtOnce: boolean }
+
+interface Records {
+  readonly topic: string
+  readonly partition: number
+  readonly records: number
+}
 
 export interface Replica {
   readonly partition: SimulatedPartition
@@ -69,6 +85,9 @@ export class World {
   /** Brokers that will never start again. */
   readonly dead = new Set<number>()
   readonly story: string[] = []
+  /** Records that have been below a leader's high watermark, and so acknowledged to a producer with acks=all. */
+  readonly committed = new Set<RecordId>()
+  electsEmptiedAtOnce = false
   /** A transport with sockets sets its own. */
   ports: BrokerPorts = NO_PORTS
   readonly #events: Events
@@ -123,6 +142,17 @@ export class World {
     })
   }
 
+  /** Every record that can still be read from some disk. */
+  records(): RecordId[] {
+    return this.disks.flatMap((disk) => this.replicasOn(disk).flatMap(({ partition, log }) => idsIn(partition, log)))
+  }
+
+  /** What the disks of a down broker show. A failed directory gets no clean shutdown file. */
+  stopOf(broker: number): 'clean' | 'unclean' {
+    const { isUp, stoppedCleanly } = this.broker(broker)
+    return !isUp && stoppedCleanly ? 'clean' : 'unclean'
+  }
+
   /** Whether a producer with acks=all is served. */
   accepts(partition: SimulatedPartition): boolean {
     const { leader, isr } = partition.registration.current
@@ -140,8 +170,41 @@ export class World {
       if (move.timer === 'unclean') this.controller.electUncleanly()
       else this.controller.balanceLeaders()
     } else if ('fate' in move) await this.#seal(move.fate.broker, move.fate.path, move.fate.is)
+    else if ('unreplicated' in move) this.#appendAlone(move.unreplicated)
+    else if ('killTogether' in move) await this.#killTogether(move.killTogether)
+    else if ('loseTail' in move) this.#loseTail(move.loseTail.broker, move.loseTail)
+    else if ('stopWas' in move) this.broker(move.stopWas.broker).stoppedCleanly = move.stopWas.isClean
+    else if ('electsEmptiedAtOnce' in move) this.electsEmptiedAtOnce = move.electsEmptiedAtOnce
     else await this.#apply(move)
     this.noteRefills()
+    for (const partition of this.partitions) {
+      const log = partition.log(partition.registration.current.leader)
+      for (const record of placesIn(partition, log).slice(0, log?.highWatermark)) this.committed.add(record)
+    }
+  }
+
+  #appendAlone({ topic, partition: index, records }: Records): void {
+    const partition = this.cluster.partition(topic, index)!
+    const { leader } = partition.registration.current
+    const log = partition.log(leader)!
+    partition.written.append(log, records, this.cluster.clock.now())
+    partition.setLog(leader, withAppended(log, records))
+  }
+
+  async #killTogether(brokers: readonly number[]): Promise<void> {
+    // A broker with `stoppedAt` serves nothing, although the controller may still elect it.
+    const stoppedAt = { end: this.cluster.metadataEnd.current, at: this.cluster.clock.now() }
+    for (const broker of brokers) this.broker(broker).stoppedAt = stoppedAt
+    for (const broker of brokers) {
+      this.broker(broker).stoppedAt = null
+      await this.#apply({ brokerDown: { broker, kill: true } })
+    }
+  }
+
+  #loseTail(broker: number, { topic, partition: index, records }: Records): void {
+    const partition = this.cluster.partition(topic, index)!
+    const log = partition.log(broker)!
+    partition.setLog(broker, truncatedTo(log, Math.max(1, log.logEndOffset - records)))
   }
 
   /** An emptied replica is whole again once it follows another leader, or once all others follow it. */
@@ -162,7 +225,10 @@ export class World {
       disk.frozen = null
       for (const { partition } of this.replicasOn(disk)) disk.unfilled.add(partition)
     }
-    await this.#events.apply(event)
+    const electedAtOnce = replaceLogDir?.electedAtOnce ?? this.electsEmptiedAtOnce
+    await this.#events.apply(
+      replaceLogDir === undefined ? event : { replaceLogDir: { ...replaceLogDir, electedAtOnce } },
+    )
   }
 
   async #seal(broker: number, path: string | undefined, fate: Fate): Promise<void> {
@@ -180,11 +246,11 @@ export class World {
 
   /** The present state, for the story of a failure. A log reads `epoch:from-to`. */
   describe(): string[] {
-    const brokers = this.brokers.map(({ id, state }) => {
+    const brokers = this.brokers.map(({ id, state, isUp }) => {
       const disks = this.disksOf(id).map(
         (disk) => `${disk.path} ${this.isFailed(disk) ? 'FAILED ' : ''}${this.fateOf(disk)}`,
       )
-      return `  broker ${id} ${this.dead.has(id) ? 'dead' : state.current}: ${disks.join(', ')}`
+      return `  broker ${id} ${this.dead.has(id) ? 'dead' : state.current}${isUp ? '' : `, ${this.stopOf(id)} stop`}: ${disks.join(', ')}`
     })
     const partitions = this.partitions.map((partition) => {
       const { leader, leaderEpoch, replicas, isr, elr, lastKnownElr } = partition.registration.current
@@ -192,7 +258,7 @@ export class World {
         const log = partition.log(id)
         const spans =
           log === null ? [] : epochSpans(log).map(({ epoch, start, end }) => `e${epoch}:${start}-${end - 1}`)
-        return `${id}${log?.logDir ?? ''} ${spans.join(' ') || 'empty'}`
+        return `${id}${log?.logDir ?? ''} ${spans.join(' ') || 'empty'} hw ${log?.highWatermark ?? 0}`
       })
       const roles = `leader ${leader} epoch ${leaderEpoch} isr [${isr}] elr [${elr}] last [${lastKnownElr}]`
       return `  ${nameOf(partition)} ${roles} | ${logs.join(' | ')}`

@@ -1,0 +1,101 @@
+import { canMount, type Incident, played, UNWRITTEN } from './incident.js'
+import { Random } from './random.js'
+import { nameOf, placesIn } from './records.js'
+import type { Disk, Move, World } from './world.js'
+
+/** Draws; those that repeat a world or change what the operator sees are dropped. */
+const DRAWS = 80
+
+export interface LookAlike {
+  readonly incident: Incident
+  readonly world: World
+}
+
+/** The disks that will return with logs that the operator cannot read before. */
+export function unreadDisks(world: World, incident: Incident): Disk[] {
+  return world.disks.filter((disk) => {
+    const isInspected = incident.inspects && !world.broker(disk.broker).isUp
+    const isKnown = world.isLive(disk) || canMount(world, incident, disk) || isInspected
+    return !isKnown && world.fateOf(disk) === 'intact' && world.replicasOn(disk).length > 0
+  })
+}
+
+/**
+ * Incidents that the operator cannot tell from this one when the recovery begins. Their histories have other kinds of
+ * stop, other lost tails and more writes, so each is a state that a cluster can reach.
+ */
+export async function lookAlikes(incident: Incident, world: World): Promise<LookAlike[]> {
+  const random = new Random(incident.seed + 2 ** 29)
+  const unread = unreadDisks(world, incident)
+  const seen = factsOf(world, incident, unread).join()
+  const writes = await hiddenWrites(incident, world, unread)
+  const found = new Map<string, LookAlike>()
+  for (let draw = 0; draw < (unread.length === 0 ? 8 : DRAWS); draw++) {
+    const [writeShare, lossShare] = [random.pick([0, 0.2, 0.6])!, random.pick([0, 0.3, 0.7])!]
+    const history = incident.history.flatMap((move, index): Move[] => {
+      const more = (writes.get(index) ?? []).filter(() => random.chance(writeShare))
+      return [...more.map((write) => ({ appendRecords: { ...write, records: random.between(1, 12) } })), move]
+    })
+    const hidden = new Set(unread.map(({ broker }) => broker).filter((id) => !world.broker(id).isUp))
+    const drawn: Move[] = [{ electsEmptiedAtOnce: random.chance(0.5) }]
+    const isRedrawn = (move: Move, index: number) =>
+      'loseTail' in move &&
+      hidden.has(move.loseTail.broker) &&
+      !history.slice(index).some((later) => 'brokerUp' in later && later.brokerUp === move.loseTail.broker)
+    drawn.push(...history.filter((move, index) => !isRedrawn(move, index) && !('electsEmptiedAtOnce' in move)))
+    for (const broker of hidden) {
+      const disks = world.disksOf(broker)
+      const isClean = random.chance(0.4) && disks.every((disk) => world.fateOf(disk) === 'intact')
+      drawn.push({ stopWas: { broker, isClean } })
+      const intact = disks.filter((disk) => world.fateOf(disk) === 'intact')
+      for (const { partition } of isClean ? [] : intact.flatMap((disk) => world.replicasOn(disk))) {
+        const place = { broker, topic: partition.topic.name, partition: partition.index }
+        if (random.chance(lossShare)) drawn.push({ loseTail: { ...place, records: random.between(1, 12) } })
+      }
+    }
+    const other = { ...incident, history: drawn }
+    const otherWorld = await played(other)
+    if (factsOf(otherWorld, other, unread).join() !== seen) continue
+    const key = [...factsOf(otherWorld, other, []), otherWorld.electsEmptiedAtOnce].join()
+    found.set(key, { incident: other, world: otherWorld })
+  }
+  return [...found.values()]
+}
+
+type Write = { readonly topic: string; readonly partition: number }
+
+/** By the index of a move that ends a leadership: the partitions on which a write before it reaches only unread disks. */
+async function hiddenWrites(incident: Incident, world: World, unread: readonly Disk[]): Promise<Map<number, Write[]>> {
+  const seen = factsOf(world, incident, unread)
+  const writes = world.partitions.map(({ topic, index }) => ({ topic: topic.name, partition: index }))
+  const truth = factsOf(world, incident, [])
+  const found = new Map<number, Write[]>()
+  for (const [index, move] of unread.length === 0 ? [] : incident.history.entries()) {
+    if (!('brokerDown' in move || 'failLogDir' in move || 'killTogether' in move)) continue
+    const more = writes.map((write) => ({ appendRecords: { ...write, records: 1 } }))
+    const history = [...incident.history.slice(0, index), ...more, ...incident.history.slice(index)]
+    const other = await played({ ...incident, history })
+    const [otherSeen, otherTruth] = [factsOf(other, incident, unread), factsOf(other, incident, [])]
+    const isHidden = (at: number) => otherSeen[at] === seen[at] && otherTruth[at] !== truth[at]
+    found.set(
+      index,
+      writes.filter(({ topic }, at) => topic !== UNWRITTEN && isHidden(at)),
+    )
+  }
+  return found
+}
+
+/** One text for each partition, without the logs on `unread` and their brokers' kinds of stop. */
+function factsOf(world: World, incident: Incident, unread: readonly Disk[]): string[] {
+  return world.partitions.map((partition) => {
+    const logs = partition.registration.current.replicas.map((broker) => {
+      const log = partition.log(broker)!
+      const disk = world.disksOf(broker, log.logDir)[0]!
+      const isUnread = unread.some((one) => one.broker === broker && one.path === disk.path)
+      const isLost = !world.isLive(disk) && !canMount(world, incident, disk) && world.fateOf(disk) !== 'intact'
+      if (isUnread || isLost) return world.fateOf(disk)
+      return [placesIn(partition, log), log.highWatermark, world.broker(broker).stoppedCleanly]
+    })
+    return JSON.stringify([nameOf(partition), partition.registration.current, logs])
+  })
+}
