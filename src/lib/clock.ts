@@ -13,6 +13,15 @@ export const systemClock: Clock = {
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
 }
 
+/**
+ * The age in ms of something that expires on another machine. The monotonic clock stops while this machine is
+ * suspended, and the wall clock can be set back, so the one that has advanced more counts.
+ */
+export function ageFromNow(): () => number {
+  const [monotonic, wall] = [performance.now(), Date.now()]
+  return () => Math.max(performance.now() - monotonic, Date.now() - wall)
+}
+
 /** The same for what calls back instead of waiting. Milliseconds everywhere. */
 export interface Timers {
   now(): number

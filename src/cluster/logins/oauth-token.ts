@@ -5,6 +5,7 @@ import { fileFailure } from '../../config/config-error.js'
 import type { OauthSettings, TokenEndpoint, TokenFile } from '../../config/oauth-settings.js'
 import { Secret } from '../../config/secret.js'
 import { tlsConnectionOptions } from '../../config/tls-settings.js'
+import { ageFromNow } from '../../lib/clock.js'
 import { LIMITS } from '../../lib/limits.js'
 import { readLimitedSync } from '../../lib/read-limited.js'
 import { CredentialsError } from '../../protocol/transport/login.js'
@@ -52,15 +53,15 @@ function reveal(value: string | Secret | TokenFile): string {
 
 /** Asks the endpoint as Kafka's and Strimzi's handlers do, and keeps each token for most of its life. */
 function fetchedTokens(endpoint: TokenEndpoint): () => Promise<string> {
-  let kept: { readonly value: string; readonly refreshAt: number } | null = null
+  let kept: { readonly value: string; readonly keepMs: number; readonly ageMs: () => number } | null = null
   let fetching: Promise<string> | null = null
   const fetchAndKeep = async (): Promise<string> => {
     const { value, lifeMs } = await fetchToken(endpoint)
-    kept = { value, refreshAt: performance.now() + (lifeMs - CLAIM_ROUNDING_MS) * REFRESH_AT }
+    kept = { value, keepMs: (lifeMs - CLAIM_ROUNDING_MS) * REFRESH_AT, ageMs: ageFromNow() }
     return value
   }
   return async () => {
-    if (kept !== null && performance.now() < kept.refreshAt) return kept.value
+    if (kept !== null && kept.ageMs() < kept.keepMs) return kept.value
     // All brokers are connected to at once: they share what is being fetched.
     fetching ??= fetchAndKeep().finally(() => {
       fetching = null

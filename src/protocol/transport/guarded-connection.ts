@@ -1,6 +1,7 @@
 import { connect as connectTcp, isIP } from 'node:net'
 import { type ConnectionOptions, checkServerIdentity, connect as connectTls } from 'node:tls'
 import KafkaJsConnection from 'kafkajs/src/network/connection.js'
+import { ageFromNow } from '../../lib/clock.js'
 import type { BrokerAddress } from './address.js'
 import { FrameSplitter } from './frames.js'
 import { kafkaJsLogin } from './login.js'
@@ -28,6 +29,7 @@ const SILENT_LOGGER = {
 /** kafkajs's connection, with frames cut linearly and within bounds, and no timers of its own left behind. */
 export class GuardedConnection extends KafkaJsConnection {
   readonly #frames = new FrameSplitter()
+  #login: { readonly at: unknown; readonly ageMs: () => number } | null = null
   bytesReceived = 0
   closedReason: Error | null = null
   readonly #end = new AbortController()
@@ -55,7 +57,9 @@ export class GuardedConnection extends KafkaJsConnection {
     const lifeMs = Number(this.sessionLifetime.value)
     if (lifeMs <= 0) return true
     const [seconds, nanoseconds] = process.hrtime(this.authenticatedAt)
-    return seconds * 1000 + nanoseconds / 1e6 < lifeMs * RENEW_LOGIN_AT
+    // kafkajs's clock stops while this machine is suspended. The first check of a login starts one that does not.
+    if (this.#login?.at !== this.authenticatedAt) this.#login = { at: this.authenticatedAt, ageMs: ageFromNow() }
+    return Math.max(seconds * 1000 + nanoseconds / 1e6, this.#login.ageMs()) < lifeMs * RENEW_LOGIN_AT
   }
 
   /** Ends the connection at once; whatever is in progress fails with `reason`. */

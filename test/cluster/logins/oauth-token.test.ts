@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { BearerToken } from '../../../src/protocol/transport/settings.js'
 import { STORES, temporaryFolder } from '../../config/command-configs.js'
 import { loginOf } from './login-of.js'
@@ -77,6 +77,19 @@ it('asks as RFC 6749 says, and keeps the token while most of its life is left', 
       body: 'grant_type=client_credentials&scope=kafka+admin',
     },
   ])
+})
+
+it.each([
+  ['a suspend, which only the wall clock counts', 3_600_000, 0],
+  ['its life, although the wall clock was set back', -3_600_000, 60_000],
+])('asks again after %s', async (_name, wallMs, monotonicMs) => {
+  const { token } = await endpoint((count) => ({ body: { access_token: `t${count}`, expires_in: 60 } }))
+  await token()
+  onTestFinished(() => void vi.restoreAllMocks())
+  const [wall, monotonic] = [Date.now(), performance.now()]
+  vi.spyOn(Date, 'now').mockReturnValue(wall + wallMs)
+  vi.spyOn(performance, 'now').mockReturnValue(monotonic + monotonicMs)
+  expect([(await token()).value, (await token()).value]).toEqual(['t2', 't2'])
 })
 
 it.each([

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { BrokerLink } from '../../../src/cluster/broker-link.js'
 import { ApiVersions } from '../../../src/protocol/rpc/api-versions.js'
 import { Metadata } from '../../../src/protocol/rpc/metadata.js'
@@ -186,6 +186,16 @@ describe('a login that lasts only so long (KIP-368)', () => {
     expect(seen.handshakes).toBe(3)
     expect(broker.connections()).toBe(1)
     expect(seen.requests).toBeGreaterThan(5 * seen.handshakes)
+  })
+
+  it('is renewed after a suspend, which only the wall clock counts', async () => {
+    const { link, seen } = await linkTo(PLAIN, () => ({ lifetimeMs: 3_600_000 }))
+    await ask(link)
+    onTestFinished(() => void vi.restoreAllMocks())
+    vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_600_000)
+    await ask(link)
+    await ask(link)
+    expect(seen.handshakes).toBe(2)
   })
 
   it('several requests that find it run out share one renewal', async () => {
