@@ -1,3 +1,4 @@
+import { noteLogDirs } from '../folders/log-directories.js'
 import { ErrorCode, errorName } from '../protocol/error-codes.js'
 import { DescribeLogDirs } from '../protocol/rpc/describe-log-dirs.js'
 import type { LogDirsRead } from './answers.js'
@@ -42,6 +43,7 @@ export async function readLogDirs(
       replicas: failed || placements === false ? null : placementsOf(result.topics, placements),
     }
   })
+  noteLogDirs(logDirs.map(({ path }) => path))
   const names = new Set(body.results.flatMap((result) => result.topics.map(({ name }) => name)))
   return { kind: 'read', logDirs: logDirs.sort((a, b) => (a.path < b.path ? -1 : 1)), topics: names }
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { homeFolder } from '../folders/home-folder.js'
+import { InLogDirError } from '../folders/log-directories.js'
 import { makeFolder } from '../folders/make-folder.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { printable } from './printable.js'
@@ -70,6 +71,7 @@ export function ensureFolder(folder: string): void {
   try {
     makeFolder(folder)
   } catch (error) {
+    if (error instanceof InLogDirError) throw new ConfigError(`${error.message} in KAFKA_RECOVERY_HOME`)
     const exists = error instanceof Error && 'code' in error && error.code === 'ENOTDIR' && existsSync(folder)
     throw new ConfigError(
       `${printable(folder)}: ${exists ? 'is a file, a folder is needed' : `cannot be made: ${fileFailure(error)}`}; set KAFKA_RECOVERY_HOME to a folder that can be written`,

@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { refuseInLogDir } from './log-directories.js'
 
 /** For the owner alone: what is kept shows what a cluster looks like. */
 const FOLDER_MODE = 0o700
@@ -8,9 +9,10 @@ const FOLDER_MODE = 0o700
  * Makes a folder for its owner alone (0700), and those above it that are missing; one that is there stays as it is. Not with Node's own
  * `recursive`: where the kernel answers that a part of the path is missing although it is there (/proc), that one never returns
  * (measured on Node 20.20).
- * @throws the system's error; ENOTDIR where a file stands in its place
+ * @throws InLogDirError, also for one that is there; the system's error; ENOTDIR where a file stands in its place
  */
 export function makeFolder(folder: string): void {
+  refuseInLogDir(folder)
   if (made(folder)) return
   const parent = dirname(folder)
   if (parent !== folder && !isThere(parent)) {

@@ -233,7 +233,7 @@ describe('salvage take', () => {
       const inside = await recovery(...take, output)
       expect(inside).toMatchObject({
         exit: 2,
-        stderr: expect.stringMatching(/is inside .*mounted, which is only read/),
+        stderr: expect.stringMatching(/is inside the Kafka log directory .*mounted /),
       })
     }
     expect(readdirSync(disk)).toEqual(['meta.properties'])

@@ -2,7 +2,7 @@ import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { inspectionDocument } from '../../salvage/inspection/inspection-file.js'
-import { openLogDirs, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
+import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
@@ -19,10 +19,7 @@ export const inspect: CommandHandler<InspectOptions> = async ({ output, interrup
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
   const dirs = await openLogDirs(options.logDir, 'stop the broker first, or read it over the network with replicas')
-  if (file !== null) {
-    for (const { path } of dirs) await refuseOutputInside(path, file)
-    await checkNewFile(file)
-  }
+  if (file !== null) await checkNewFile(file)
   const inspection = await interruption.whileReading(inspectDirs(dirs, { now: new Date(), stop: interruption.signal }))
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)
   if (isPiped) output.note(inspectionHeadline(inspection))

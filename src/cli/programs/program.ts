@@ -3,6 +3,7 @@ import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { keepEveryValue, takeOptionsBefore } from './given-options.js'
 import { ignoredOptionWarnings } from './ignored-options.js'
+import { checkNamedOutputs } from './named-outputs.js'
 import { takeStandardInput } from './piped-input.js'
 
 /** Parses and runs. Usage errors come out as a CliError with exit 2, in one line; help has been printed and is 0. */
@@ -18,6 +19,7 @@ export async function runProgram(
   program.hook('preAction', async (_program, command) => {
     takeOptionsBefore(command)
     for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
+    await checkNamedOutputs(command)
     await takeStandardInput(context, command)
   })
   for (const command of allCommands(program)) {

@@ -93,6 +93,7 @@ function commandIn(folder: string, options: ConnectionOptions): RecoveryCommand 
 
 /** It appears whole or not at all. */
 async function writeFolder(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+  await checkNewFile(folder)
   const draft = await mkdtemp(join(dirname(folder), '.runbook-'))
   try {
     for (const [name, text] of files) {

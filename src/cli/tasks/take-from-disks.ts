@@ -12,7 +12,7 @@ import type { SalvageReport } from '../../salvage/events.js'
 import { AlreadySaved, intactFiles } from '../../salvage/log-dir/already-saved.js'
 import { foldersOf } from '../../salvage/log-dir/folder-names.js'
 import { type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
-import { type MountedLogDir, openLogDirs, refuseOutputInside } from '../../salvage/log-dir/mounted-log-dir.js'
+import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-replicas.js'
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
@@ -47,7 +47,6 @@ export async function takeFromDisks(
   const all = options.all === true
   const report = parseReportFile(await readInputFile(reportPath), reportPath)
   const dirs = await openLogDirs(logDirs)
-  for (const { path } of dirs) await refuseOutputInside(path, options.output)
   const earlier = await interruption.whileReading(alreadySaved(context, dirs, report))
   const lost = await interruption.whileReading(compareDisks(context, dirs, report, earlier.saved, all))
   // No broker is asked: nothing is to be spared, and nothing times out.

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto'
 import { access, constants, link, lstat, open, stat, unlink } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { refuseInLogDir } from '../../folders/log-directories.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 
 /**
  * Refuses a path that writeNewFile would refuse, before anything slow is done for it: it exists already (a dangling symbolic
- * link too), or nothing can be made in its folder.
+ * link too), it is in a log directory, or nothing can be made in its folder.
  */
 export async function checkNewFile(path: string): Promise<void> {
   if (
@@ -16,6 +17,7 @@ export async function checkNewFile(path: string): Promise<void> {
   )
     throw alreadyThere(path)
   if (path === '') throw new InputFileError('the name of the new file is empty')
+  refuseInLogDir(path)
   const folder = dirname(path)
   if (
     !(await stat(folder).then(
@@ -35,6 +37,7 @@ export async function checkNewFile(path: string): Promise<void> {
  * again.
  */
 export async function writeNewFile(path: string, text: string | Iterable<string>): Promise<void> {
+  refuseInLogDir(path)
   const draft = join(dirname(path), `.${basename(path).slice(0, 200)}.${randomBytes(6).toString('hex')}`)
   try {
     await writeExclusively(draft, text)

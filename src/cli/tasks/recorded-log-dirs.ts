@@ -1,0 +1,41 @@
+import { noteLogDirs } from '../../folders/log-directories.js'
+import { storedClusterIds } from '../../recovery/files/node-cluster-store.js'
+import { nodeProgressStore } from '../../recovery/incident/store.js'
+import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
+import { seenEmptyIn, seenFolder } from './journals.js'
+
+/**
+ * Notes the log directories in the records of all clusters: a broker that is down reports none. A missing state folder
+ * or a damaged record is left to the commands that need it.
+ */
+export async function noteRecordedLogDirs(): Promise<void> {
+  try {
+    for (const clusterId of await storedClusterIds(seenFolder())) {
+      await Promise.allSettled([declared, watched, placed].map(async (dirsOf) => noteLogDirs(await dirsOf(clusterId))))
+    }
+  } catch {
+    // There is no state folder.
+  }
+}
+
+async function declared(clusterId: string): Promise<(string | null)[]> {
+  const { declarations = [] } = await seenEmptyIn([]).load(clusterId)
+  return declarations.flatMap(({ logDir, mounts }) => [logDir, ...mounts])
+}
+
+async function watched(clusterId: string): Promise<(string | null)[]> {
+  const { failedDirs, partitions, copies = [] } = await nodeProgressStore(seenFolder()).load(clusterId)
+  return [
+    ...failedDirs.map(({ path }) => path),
+    ...partitions.flatMap(({ logs }) => logs.map(({ log }) => log.logDir)),
+    ...copies.flatMap(({ dirs }) => dirs),
+  ]
+}
+
+async function placed(clusterId: string): Promise<(string | null)[]> {
+  const { brokers, directories } = await nodeSeenPlacementsStorage(seenFolder()).load(clusterId)
+  return [
+    ...brokers.flatMap(({ logDirs, metadataLogDir }) => [...logDirs, metadataLogDir]),
+    ...directories.map(({ path }) => path),
+  ]
+}
