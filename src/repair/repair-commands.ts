@@ -8,9 +8,10 @@ export const COMMAND_TIME_LIMIT_MS = 300_000
 /** What is filled into a profile's command. */
 export interface CommandPlace {
   readonly broker: number
-  /** Null: not known. */
+  /** The last known one. Null: none was ever seen. */
   readonly host: string | null
-  readonly logDir: string
+  /** Null: the step is not about one directory. */
+  readonly logDir: string | null
 }
 
 export type FilledCommand =
@@ -31,29 +32,24 @@ export function fillCommand(
 ): FilledCommand {
   const [program, ...args] = commands?.[name] ?? []
   if (program === undefined) return { kind: 'none' }
-  const words = [program, ...args]
-  if (host === null && words.some((word) => word.includes('{host}'))) {
-    return {
-      kind: 'impossible',
-      reason: `repair.commands.${name} needs {host}, and the address of broker ${broker} is not known`,
+  const uses = (placeholder: string): boolean => [program, ...args].some((word) => word.includes(placeholder))
+  const impossible = (why: string): FilledCommand => ({
+    kind: 'impossible',
+    reason: `repair.commands.${name}${why}; run it by hand`,
+  })
+  if (uses('{host}')) {
+    if (host === null) return impossible(` needs {host}, and the address of broker ${broker} is not known`)
+    if (!SAFE_HOST.test(host)) return impossible(`: broker ${broker} advertises no proper host name`)
+  }
+  if (uses('{logDir}')) {
+    if (logDir === null)
+      return impossible(` needs {logDir}, and this step is not about one directory of broker ${broker}`)
+    if (!SAFE_PATH.test(logDir)) {
+      return impossible(': the path of the directory has characters that a remote shell would act on')
     }
   }
-  if (words.some((word) => word.includes('{logDir}')) && !SAFE_PATH.test(logDir)) {
-    return {
-      kind: 'impossible',
-      reason: `repair.commands.${name}: the path of the directory has characters that a remote shell would act on; run it by hand`,
-    }
-  }
-  if (host !== null && !SAFE_HOST.test(host)) {
-    return {
-      kind: 'impossible',
-      reason: `repair.commands.${name}: broker ${broker} advertises no proper host name; run it by hand`,
-    }
-  }
-  const fill = (word: string) =>
-    word.replace(/\{(host|broker|logDir)\}/g, (_, key: string) =>
-      key === 'host' ? (host ?? '') : key === 'broker' ? String(broker) : logDir,
-    )
+  const values: Readonly<Record<string, string | number | null>> = { host, broker, logDir }
+  const fill = (word: string) => word.replace(/\{(host|broker|logDir)\}/g, (_, key: string) => String(values[key]))
   return { kind: 'command', argv: [fill(program), ...args.map(fill)] }
 }
 

@@ -39,6 +39,8 @@ export const SHOWN_BYTES = 256 * 1024
 /** Lines kept for the record, and how long each may be. */
 export const LINES_KEPT = 20
 const LINE_LENGTH = 500
+/** Follows the output of a command that failed. A prompt would compete with the console for the terminal. */
+export const NO_PROMPTS = '(it had no terminal: ssh and sudo must work without a prompt)'
 const GRACE_MS = 5_000
 /** For the last lines of a program that has ended, where something else still holds its output. */
 const DRAIN_MS = 1_000
@@ -119,6 +121,7 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
     const result = await Promise.race([running, leftBehind])
     over = true
     for (const end of ends) end()
+    if (ended === null && (result.exitCode ?? 0) !== 0) options.onLine(NO_PROMPTS)
     return {
       argv,
       startedAt,

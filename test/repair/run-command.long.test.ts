@@ -3,7 +3,14 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { LINES_KEPT, type RunOptions, runCommand, SHOWN_BYTES, succeeded } from '../../src/repair/run-command.js'
+import {
+  LINES_KEPT,
+  NO_PROMPTS,
+  type RunOptions,
+  runCommand,
+  SHOWN_BYTES,
+  succeeded,
+} from '../../src/repair/run-command.js'
 
 let folder = ''
 beforeAll(async () => {
@@ -48,7 +55,7 @@ describe('a command of a repair', () => {
     const result = await runCommand(node('console.log("one"); console.error("two"); process.exit(3)'), options)
     expect(result.end).toEqual({ kind: 'exited', code: 3 })
     expect(succeeded(result)).toBe(false)
-    expect(lines.sort()).toEqual(['one', 'two'])
+    expect(lines.sort()).toEqual([NO_PROMPTS, 'one', 'two'])
     expect(result.durationMs).toBeGreaterThan(0)
   })
 

@@ -143,6 +143,12 @@ function repairOf(options: AddProfileOptions): Pick<Profile, 'repair'> {
     start: ['--repair-start', options.repairStart],
     restart: ['--repair-restart', options.repairRestart],
   }
+  if (options.repairInspect?.includes('{logDir}') === true) {
+    throw new CliError(
+      EXIT.usage,
+      "--repair-inspect: {logDir} has no value here; list all of a broker's log directories",
+    )
+  }
   const commands = Object.entries(given).flatMap(([name, [option, text]]) =>
     text === undefined ? [] : [[name, parseRepairCommand(text, option)] as const],
   )

@@ -7,6 +7,7 @@ import type { Run } from '../process/context.js'
 const REPAIR_COMMANDS_HELP = `
 The console, recover and repair run these commands on this machine, without a
 shell, after you confirm them. {host}, {broker} and {logDir} are filled in.
+They have no terminal, so ssh and sudo must work without a prompt.
 A command is split at spaces; give a JSON list if a word has a space or a quote.
 Never put a secret in a command: let the command read the secret itself.
   --repair-stop 'ssh {host} sudo systemctl stop kafka'

@@ -1,27 +1,41 @@
 import type { Broker } from '../../cluster/snapshot.js'
 import type { Guide } from '../../guide/read-guide.js'
 import { isFetch, lastHostOf } from '../../recovery/advice/inspect-rules.js'
-import type { Step } from '../../recovery/advice/step.js'
+import type { Action, Step } from '../../recovery/advice/step.js'
+import type { Progress } from '../../recovery/incident/record.js'
 import { fillCommand } from '../../repair/repair-commands.js'
 import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
 import type { Target } from './connected.js'
 
 /** A string: why the profile's command cannot be used. Null: there is none, or nothing may be changed. */
 export function hostCommandOf(
-  { action }: Step,
+  { action, broker }: Step,
   { view, incident }: Guide,
   target: Target,
 ): HostCommand | string | null {
-  if (action.kind === 'inspect' && isFetch(action)) {
-    return inspectCommandOf(target, { id: action.broker, host: lastHostOf(action.broker, view, incident.progress) })
-  }
-  if ((action.kind !== 'stop' && action.kind !== 'start') || target.readOnly) return null
-  const { broker } = action
-  const host = view.snapshot.brokers.find(({ id }) => id === broker)?.host ?? null
-  const name = action.kind === 'stop' ? 'stop' : action.isFenced ? 'restart' : 'start'
-  const filled = fillCommand(target.repairCommands, name, { broker, host, logDir: '/' })
+  const name = commandNameOf(action)
+  if (name === null || broker === null || target.readOnly) return null
+  const { progress } = incident
+  const place = { broker, host: lastHostOf(broker, view, progress), logDir: onlyDirectoryOf(action, progress) }
+  const filled = fillCommand(target.repairCommands, name, place)
   if (filled.kind === 'impossible') return filled.reason
   return filled.kind === 'command' ? { name, argv: filled.argv } : null
+}
+
+function commandNameOf(action: Action): HostCommand['name'] | null {
+  if (action.kind === 'start') return action.isFenced ? 'restart' : 'start'
+  return action.kind === 'stop' ? 'stop' : isFetch(action) ? 'inspect' : null
+}
+
+/** The directory that a stop or a start repairs. Null: there is none, or there are several. */
+function onlyDirectoryOf(action: Action, { failedDirs }: Progress): string | null {
+  const paths =
+    action.kind === 'start'
+      ? action.changed.map(({ path }) => path)
+      : action.kind === 'stop' && action.cause === 'repair'
+        ? failedDirs.flatMap(({ broker, path }) => (broker === action.broker ? path : []))
+        : []
+  return new Set(paths).size === 1 ? (paths[0] ?? null) : null
 }
 
 /** Null: the profile has none that can be filled in, or no command of it may run. */
@@ -29,6 +43,6 @@ export function inspectCommandOf(
   { repairCommands, readOnly }: Pick<Target, 'repairCommands' | 'readOnly'>,
   { id, host }: Pick<Broker, 'id' | 'host'>,
 ): HostCommand | null {
-  const filled = fillCommand(repairCommands, 'inspect', { broker: id, host, logDir: '/' })
+  const filled = fillCommand(repairCommands, 'inspect', { broker: id, host, logDir: null })
   return filled.kind === 'command' && !readOnly ? { name: 'inspect', argv: filled.argv } : null
 }
