@@ -16,7 +16,7 @@ export function votersOf({ brokers, quorum, readAt }: ClusterSnapshot, known: re
       const state = brokers.find((broker) => broker.id === id)?.state
       const votes = quorum?.voters.find((voter) => voter.id === id)?.caughtUp !== false
       if (state === undefined) return [id, votes ? 'alone' : 'stopped']
-      if (state === 'up' || (state === 'fenced' && votes)) return [id, 'combined']
+      if (state === 'up' || state === 'fenced') return [id, votes ? 'combined' : 'stopped']
       const { aloneSince, isAsked = false } = known.find((voter) => voter.id === id) ?? {}
       const isAlone = aloneSince !== undefined && (isAsked || readAt.getTime() - aloneSince.getTime() >= LAST_VOTE_MS)
       return [id, isAlone && votes ? 'alone' : 'stopped']
