@@ -7,14 +7,16 @@ import {
   stillAdvised,
   writesToCluster,
 } from '../../../guide/perform.js'
+import { previewOfReplay } from '../../../guide/perform-produce.js'
 import type { Guide, LiveGuide } from '../../../guide/read-guide.js'
 import { systemClock } from '../../../lib/clock.js'
 import { isFetch } from '../../../recovery/advice/inspect-rules.js'
 import { type Step, takesDown } from '../../../recovery/advice/step.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../../repair/repair-commands.js'
 import { fetchInspection } from '../../../repair/use-cases/fetch-inspection.js'
-import { runHostStep } from '../../../repair/use-cases/run-host-step.js'
+import { awaitedCommand, commandPhrase, runHostStep } from '../../../repair/use-cases/run-host-step.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
+import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
 import { counted, readOnlyText } from '../../../text/wording.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
@@ -54,15 +56,17 @@ export async function doStep(
   if (action.kind === 'declare') return declareStep(control, services, { step, action, guide })
   if (step.args === null || isFetch(action)) return onHost(control, services, shown, width)
   if (writesToCluster(step) && services.readOnly) return control.notice(readOnlyText('nothing is changed'), 'danger')
-  const phrase = phraseOf(step, confirmedIn(control.data))
-  const previewed = (): Promise<readonly string[]> => services.stepTools.preview(step, guide, width)
+  const { cluster, stepTools } = services
+  const compare = () => previewOfReplay(guide, step, { cluster, clock: systemClock, folders: stepTools.folders })
   // Only this preview reads anything: every saved file, and the leaders' logs.
   const comparing = { title: step.title, text: 'Comparing the saved records with the leaders. Nothing is sent yet.' }
-  const preview = await (step.kind === 'produce' ? preparing(control, services, comparing, previewed) : previewed())
-  if (preview === null) return
+  const replay = step.kind === 'produce' ? await preparing(control, services, comparing, compare) : undefined
+  if (replay === null) return
+  const preview = await stepTools.preview(step, guide, width, replay)
+  const phrase = phraseOf(step, confirmedIn(control.data), replay)
   if (!(await confirm(control, step, phrase, [...heading(step), ...preview]))) return
   await runStep(control, services, step, (running) =>
-    ifStillAdvised(services, shown, running, (fresh) => perform(control, services, fresh, running)),
+    ifStillAdvised(services, shown, running, (fresh) => perform(control, services, fresh, running, replay)),
   )
 }
 
@@ -177,11 +181,13 @@ function hostWork(services: ConsoleServices, { step, guide }: Advised): HostWork
   if (command === null || typeof command === 'string') return command === null ? '' : `${command}.`
   const line = shownCommand(command.argv)
   if (line === null) return `repair.commands.${command.name} is too long to be shown whole.`
+  const earlier = awaitedCommand(step, guide)
   return {
-    phrase: `${command.name} broker ${step.broker}`,
+    phrase: commandPhrase(command, step, guide),
     // The command stands first, because what follows may have to be scrolled to.
     body: (effects) => [
       line,
+      ...(earlier === null ? [] : [{ sentence: earlier.text, token: 'danger' as const }]),
       { sentence: 'This command runs on this machine, without a shell.', token: 'muted' },
       ...effects,
     ],
@@ -210,6 +216,7 @@ async function perform(
   services: ConsoleServices,
   { step, guide }: Advised,
   { stop, show }: RunningStep,
+  previewed: ProducePlan | undefined,
 ): Promise<StepResult> {
   const { cluster, live, journals, guidePorts, readOnly, requestTimeoutMs, stepTools } = services
   const isLive = 'situation' in guide
@@ -229,6 +236,7 @@ async function perform(
       requestTimeoutMs,
       maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND,
       accepted: new Set(step.accept),
+      previewed,
       stop,
       onEvent: followProgress((progress) => show(() => progress)),
     })
