@@ -236,6 +236,17 @@ export function hasRole(
   return isr.includes(broker) || elr?.includes(broker) === true || lastKnownElr?.includes(broker) === true
 }
 
+/** The offline replicas that an unclean election has passed over, as the controllers show. `leaderEpoch`: the one before it. */
+export function passedOverIn(
+  { controllers }: Pick<ClusterSnapshot, 'controllers'>,
+  state: PartitionState,
+): { readonly broker: number; readonly leaderEpoch: number }[] {
+  const history = state.offlineReplicas.length === 0 ? undefined : controllers?.history
+  return (history?.partitions.get(partitionName(state))?.replicas ?? []).flatMap(({ broker, passedOver }) =>
+    passedOver !== undefined && state.offlineReplicas.includes(broker) ? [{ broker, ...passedOver }] : [],
+  )
+}
+
 /** In sync under another leader: the broker has copied that leader's log. Nothing else proves it. */
 export function isInSyncFollower(broker: number, { leader, isr }: Pick<PartitionState, 'leader' | 'isr'>): boolean {
   return leader !== null && leader !== broker && isr.includes(broker)

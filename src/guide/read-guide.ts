@@ -1,6 +1,12 @@
 import type { Capabilities, Cluster } from '../cluster/cluster.js'
 import type { PartitionEvidence } from '../cluster/replica-log.js'
-import { type Broker, type ClusterSnapshot, type PartitionState, partitionName } from '../cluster/snapshot.js'
+import {
+  type Broker,
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  passedOverIn,
+} from '../cluster/snapshot.js'
 import { runInSlices, sharedSlices } from '../lib/slices.js'
 import { advising } from '../recovery/advice/advise.js'
 import { withInspectable } from '../recovery/advice/inspect-rules.js'
@@ -184,8 +190,9 @@ function withDiskLogs(view: ClusterView, incident: Incident): ClusterView {
 }
 
 /**
- * Every offline partition. Of those with a leader: the watched ones, those whose fenced replica can still be read, and
- * those whose only replica in sync could come back shorter while the others are unavailable.
+ * Every offline partition. Of those with a leader: the watched ones, those whose fenced replica can still be read,
+ * those whose only replica in sync could come back shorter while the others are unavailable, and those in which an
+ * unclean election has passed over an unavailable replica.
  */
 function toRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
   const { brokers } = situationContext(snapshot)
@@ -197,7 +204,9 @@ function toRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionS
     if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
     if (room <= 0 || state.isr.length === state.replicas.length) return false
     const away = unavailable(state, brokers)
-    const isAtRisk = away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))
+    const isAtRisk =
+      (away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))) ||
+      passedOverIn(snapshot, state).length > 0
     if (isAtRisk) room -= 1
     return isAtRisk
   })

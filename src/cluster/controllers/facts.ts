@@ -39,6 +39,8 @@ export interface ReplicaHistory {
   readonly directory: string | null
   /** Null: it is in the ISR, never was, or left it before `since`. */
   readonly leftIsrAt: Date | null
+  /** An unclean election has chosen another replica since it was last in sync. `leaderEpoch`: the one before it. */
+  readonly passedOver?: { readonly leaderEpoch: number }
   /**
    * Its broker started without the directory that held it, and it has not been in sync under another leader since: its
    * log began again from nothing, in this leader epoch or a later one. Null: the metadata shows no such start.

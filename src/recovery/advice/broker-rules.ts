@@ -17,9 +17,9 @@ import { findingsOf } from './findings.js'
 import { truncatedUnder } from './findings-offline.js'
 import { afterStop } from './forecast.js'
 import { pathOf } from './path.js'
-import { saveBefore, saveFromBrokers, saveFromMounts } from './save-rules.js'
+import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
 import type { ChangedDisk, Draft, StopCause } from './step.js'
-import type { Case, Host, World } from './world.js'
+import type { Case, Copy, Host, World } from './world.js'
 
 export function stopDangerous(world: World): Draft | null {
   const [first] = brokersToStop(world)
@@ -64,7 +64,7 @@ export function startBroker(world: World): Draft | null {
     if (host === undefined || path.awaitCopy.has(id)) continue
     if (place > 0 && isCheaper(path.best.cost, path.starting(id).cost, 'remote')) continue
     const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
-    if (blockers.length === 0) return bringBack(world, host)
+    if (blockers.length === 0) return saveBeforeUnread(world, ledUnread(world, id)) ?? bringBack(world, host)
     if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))
       preparations.push(() => prepareStart(world, id, blockers))
   }
@@ -85,6 +85,16 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
     )
     .map((partition) => ({ partition, ranges: lastResortRanges(partition, holder) }))
   return whole.length > 0 ? saveFromMounts(world, holder, whole) : reachDisk(world, holder, [...held])
+}
+
+/** The partitions that the broker may lead with a log that was not read, and may have lost its unflushed tail. */
+function ledUnread(world: World, broker: number): Set<Case> {
+  const isUnread = (copy: Copy): boolean => copy.broker === broker && copy.log === null && copy.stop !== 'clean'
+  return new Set(
+    pathOf(world).partitions.filter(
+      (partition) => partition.copies.some(isUnread) && leadersAfter(partition, broker).includes(broker),
+    ),
+  )
 }
 
 function leadersAfter(partition: Case, broker: number): readonly number[] {

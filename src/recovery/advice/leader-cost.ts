@@ -98,6 +98,7 @@ function presumedHarm(
     return [canBeSaved ? 'replaced' : 'wiped', 1]
   }
   if (isChosen && running.includes(other)) return ['remote', 0]
+  if (other.isOwed && !canBeSaved) return ['passedOver', 1]
   const weight = isTrusted(other) ? 1 : 0.5
   const isKnownElsewhere = copies.some((copy) => isTrusted(copy) && (copy.held !== null || running.includes(copy)))
   if (covered.length === 0 && (isTrusted(other) || !isKnownElsewhere || log === null)) {

@@ -124,7 +124,7 @@ function classOf(partition: Case, obeys: boolean): string | null {
     const mayLead = copy === live || access === 'away' || hasRole(broker, state)
     if (log !== null && mayLead && copy.returns && copies.some((other) => lacks(log, other))) return null
     const size = log === null ? '?' : Number(isEmptyLog(log))
-    const flags = [copy.returns, copy.isSuspect, copy.mayHaveGrown, copy.awaitsRepair].map(Number).join('')
+    const flags = [copy.returns, copy.isSuspect, copy.isOwed, copy.mayHaveGrown, copy.awaitsRepair].map(Number).join('')
     key += ` ${broker}${access}${size}${copy.fate}${copy.source}${copy.stop}${flags}`
   }
   return key

@@ -1,3 +1,4 @@
+import type { ReplicaLog } from '../../cluster/replica-log.js'
 import { lastLeader } from '../../cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { rangesOf } from '../incident/observe-partitions.js'
@@ -16,7 +17,7 @@ import { type Case, type Copy, leadsAloneWithoutHistory, type World } from './wo
  * log are saved before an unread replica may lead: this many bytes over all partitions, which takes seconds.
  */
 const PRECAUTION_BYTES = 64 * 1024 * 1024
-/** Maximum offsets of one partition in that precaution. */
+/** Maximum offsets of one partition in that precaution, until such a replica is about to start. */
 const PRECAUTION_OFFSETS = 1_000
 /** The size that is assumed for a record where the broker does not report that of the log. Bytes. */
 const ASSUMED_RECORD_BYTES = 10_000
@@ -43,6 +44,22 @@ export function saveBefore(world: World, due: Due): Draft | null {
   return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
 }
 
+/** The whole precaution, for the partitions that the next start may give to a replica that was not read. */
+export function saveBeforeUnread(world: World, partitions: ReadonlySet<Case>): Draft | null {
+  if (partitions.size === 0) return null
+  return saveFromBrokers(world, null, (partition) => {
+    const { exposed } = findingsOf(partition)
+    const copy = exposed.find(({ broker }) => !hasFailedDir(world, broker)) ?? exposed[0]
+    if (copy?.log == null || !partitions.has(partition)) return NONE
+    const doubtful = lastOffsets(partition, copy.log, offsetsWithin(copy.log, PRECAUTION_BYTES / partitions.size))
+    return doubtful.length === 0 ? NONE : [{ copy, diverged: NONE, doubtful }]
+  })
+}
+
+function hasFailedDir({ hosts }: World, broker: number): boolean {
+  return (hosts.get(broker)?.failedDirs.length ?? 0) > 0
+}
+
 /**
  * The records that running brokers have to give. `toStop`: only those of a broker that is about to be stopped, and
  * without precautions if Kafka may elect it at any moment.
@@ -53,7 +70,7 @@ export function saveFromBrokers(
   due = AHEAD,
 ): Draft | null {
   const extent = toStop?.isUrgent === true ? 'urgent' : 'newest'
-  const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
+  const isFailing = (broker: number): boolean => hasFailedDir(world, broker)
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Copy): boolean =>
       source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
@@ -155,15 +172,19 @@ function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Ext
 }
 
 /** Nothing once the log's last record is saved: the share of each partition grows as others recover. */
-function newestRecords({ secured }: Case, { log }: Copy, bytes: number): readonly LostRange[] {
-  if (log === null) return []
-  const { logStartOffset, logEndOffset, sizeBytes } = log
-  const unsavedFrom = (offset: number): readonly LostRange[] =>
-    withoutRanges(byEpoch(log, offset, logEndOffset), secured)
-  if (unsavedFrom(logEndOffset - 1).length === 0) return []
+function newestRecords(partition: Case, { log }: Copy, bytes: number): readonly LostRange[] {
+  if (log === null || lastOffsets(partition, log, 1).length === 0) return []
+  return lastOffsets(partition, log, Math.min(PRECAUTION_OFFSETS, offsetsWithin(log, bytes)))
+}
+
+/** The unsaved ones among the last offsets of a log. */
+function lastOffsets({ secured }: Case, log: ReplicaLog, offsets: number): readonly LostRange[] {
+  return withoutRanges(byEpoch(log, log.logEndOffset - offsets, log.logEndOffset), secured)
+}
+
+function offsetsWithin({ logStartOffset, logEndOffset, sizeBytes }: ReplicaLog, bytes: number): number {
   const recordBytes = sizeBytes ? sizeBytes / (logEndOffset - logStartOffset) : ASSUMED_RECORD_BYTES
-  const offsets = Math.max(1, Math.min(PRECAUTION_OFFSETS, Math.floor(bytes / recordBytes)))
-  return unsavedFrom(Math.max(logStartOffset, logEndOffset - offsets))
+  return Math.max(1, Math.floor(bytes / recordBytes))
 }
 
 function saveDraft(

@@ -2,7 +2,7 @@ import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../text/wording.js'
 import type { DiskState } from '../missing-brokers/declarations.js'
 import type { Blocker } from './check-start.js'
-import { type Harm, worstOf } from './cost.js'
+import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
 import type { Action, ChangedDisk, Draft, StateQuestion, Step, StepCode } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
@@ -78,10 +78,7 @@ export function stepWords({ action, partitions }: Draft): Words {
       const leader = only == null || others.length > 0 ? 'the best replica' : `broker ${only}`
       return {
         title: `Elect ${leader} for ${names}.`,
-        reason:
-          action.alternative === null
-            ? 'No broker with another replica will return, so waiting does not help.'
-            : 'Starting the other brokers first would keep no more records.',
+        reason: electReason(action),
       }
     }
     case 'recreate':
@@ -102,6 +99,15 @@ export function stepWords({ action, partitions }: Draft): Words {
         reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
       }
   }
+}
+
+function electReason({ alternative }: ActionOf<'elect'>): string {
+  if (alternative === undefined) return 'Kafka elects no good replica by itself.'
+  if (alternative === null) return 'No other replica will return, so waiting does not help.'
+  const others = brokerList(alternative.brokers.toSorted((a, b) => a - b))
+  return isCheaper(FREE, alternative.extra, 'tailMoved')
+    ? `More records would be truncated if ${others} started first.`
+    : `Waiting for ${others} would keep no more records.`
 }
 
 /** What the best alternative to an election would cost. Null: there is none. */

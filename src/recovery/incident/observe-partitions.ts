@@ -5,6 +5,7 @@ import {
   hasRole,
   type PartitionState,
   partitionName,
+  passedOverIn,
   sameTopic,
   type TopicPartition,
 } from '../../cluster/snapshot.js'
@@ -69,10 +70,18 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
     const name = partitionName(state)
     const evidence = view.logs.get(name)
-    const passed = passedOver(kept, state, evidence, knowledge)
-    for (const broker of passed) {
-      if (kept.state !== null) owed.push({ broker, report: null, partitions: [seenPartition(kept.state)] })
+    // The record shows an election that follows an outage which it has seen, and the controllers show any other.
+    const seenEpoch = kept.state?.leaderEpoch ?? -1
+    const elections = [
+      ...passedOver(kept, state, evidence, knowledge).map((broker) => ({ broker, leaderEpoch: seenEpoch })),
+      ...passedOverIn(view.snapshot, state).filter(
+        ({ leaderEpoch }) => leaderEpoch > seenEpoch || (leaderEpoch === seenEpoch && kept.state?.leader !== null),
+      ),
+    ]
+    for (const { broker, leaderEpoch } of elections) {
+      owed.push({ broker, report: null, partitions: [seenPartition({ ...state, leaderEpoch })] })
     }
+    const passed = elections.map(({ broker }) => broker)
     const emptiedOnes = emptiedLeaders(kept, state, evidence, knowledge)
     const unknown = kept.unknownOn.concat(passed, emptiedOnes)
     const noted = unknown.length === 0 ? kept : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }

@@ -1,7 +1,7 @@
 import { brokerLists, NONE, orNone } from '../../../lib/shared-lists.js'
 import { LEADER_UNCHANGED, type RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import type { PendingMove } from '../../cluster.js'
-import { lastLeader, type PartitionState } from '../../snapshot.js'
+import { hasRole, lastLeader, type PartitionState } from '../../snapshot.js'
 import type { PartitionHistory } from '../facts.js'
 import { isRealDirectory, type ReplayedBroker } from './replayed-broker.js'
 import { ReplicaPast } from './replica-past.js'
@@ -78,7 +78,11 @@ export class ReplayedPartition {
       elr: record.eligibleLeaderReplicas ?? before.elr,
       lastKnownElr: record.lastKnownElr ?? before.lastKnownElr,
     }
-    if (this.state.leader !== null) this.#ledBy = null
+    const { leader } = this.state
+    if (typeof leader === 'number' && leader !== before.leader && !hasRole(leader, before)) {
+      for (const broker of before.replicas) this.ensurePast(broker).passedOver = { leaderEpoch: before.leaderEpoch }
+    }
+    if (leader !== null) this.#ledBy = null
     else if (typeof before.leader === 'number') this.#ledBy = { broker: before.leader, leaderEpoch: before.leaderEpoch }
     for (const broker of before.isr) if (!this.state.isr.includes(broker)) this.ensurePast(broker).leftIsrAt = at
     this.#settlePasts()
@@ -125,6 +129,7 @@ export class ReplayedPartition {
           directory:
             isRealDirectory(directory) && brokers.get(broker)?.hasOnline(directory) !== false ? directory : null,
           leftIsrAt: past?.leftIsrAt ?? null,
+          ...(past?.passedOver === undefined ? {} : { passedOver: past.passedOver }),
           emptied: past?.emptied ?? null,
         }
       }),
@@ -160,6 +165,7 @@ export class ReplayedPartition {
     for (const past of this.#pasts) {
       if (!isr.includes(past.broker)) continue
       past.leftIsrAt = null
+      past.passedOver = undefined
       if (this.isInSync || (leader !== null && leader !== past.broker)) past.caughtUp()
     }
     const kept = this.#pasts.filter((past) => replicas.includes(past.broker) && (!this.isInSync || past.awaitsReport))
