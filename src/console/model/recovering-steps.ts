@@ -11,7 +11,7 @@ export interface NumberedStep {
 /** The partitions that get a leader from a step. */
 export function recoveredBy({ action, partitions }: Step): readonly TopicPartition[] {
   // A start lists the partitions that it recovers before those that it only makes electable.
-  if (action.kind === 'start') return partitions.slice(0, action.recovers)
+  if (action.kind === 'start') return [...partitions.slice(0, action.recovers), ...action.emptied]
   return action.kind === 'elect' || action.kind === 'recreate' ? partitions : []
 }
 

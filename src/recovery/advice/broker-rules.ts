@@ -119,6 +119,7 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
   const kept = own.filter((partition) => !isEmptied(partition))
   const led = kept.filter((partition) => leadersAfter(partition, broker).length > 0)
   const electable = kept.filter((partition) => leadersAfter(partition, broker).length === 0)
+  const emptied = own.filter(isEmptied)
   const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
   return {
     action: {
@@ -128,11 +129,11 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       isFenced: state === 'fenced',
       recovers: led.length,
       electable: electable.length,
-      emptied: own.filter(isEmptied).map(({ state: emptied }) => emptied),
+      emptied: emptied.map((partition) => partition.state),
       followsUnread: !isWiped && disks.mounts.length === 0 && world.incident.progress.unreadBrokers.includes(broker),
       mayCutSaved: led.some(({ secured }) => secured.length > 0),
     },
-    partitions: own.map((partition) => partition.state),
+    partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     accept: failedDirs.length > 0 ? ['repairDisk'] : [],
   }
 }

@@ -134,7 +134,8 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     for (const { state } of cases)
       if (state.leader === null) blockers.push({ code: 'danger', holder, partition: state })
   }
-  for (const blocker of dearerThanBest(world, broker)) blockers.push(blocker)
+  const dearer = new Map(dearerThanBest(world, broker).map((blocker) => [blocker.partition, blocker]))
+  for (const blocker of dearer.values()) blockers.push(blocker)
   for (const partition of world.cases) {
     const { state } = partition
     const { starts, touched } = findingsOf(partition)
@@ -142,6 +143,8 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
     for (const holder of doubtedBrokers(world, partition)) blockers.push({ code: 'doubt', holder, partition: state })
+    // Saving does not help a partition that a better order keeps whole.
+    if (dearer.has(state)) continue
     for (const { code, holder } of [...effect.risks, ...unexplained(world, partition, broker)]) {
       const owner = code === 'emptiedLeader' ? broker : holder
       const isLifted = code !== 'silent' && code !== 'unsaved' && isHandled(world, partition, owner)
