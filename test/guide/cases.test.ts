@@ -154,7 +154,7 @@ const CASES: Record<string, Case> = {
       [[1, '/b'], 2],
     ],
     history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
-    steps: 'disableUnclean save stop declare start elect start restoreUnclean',
+    steps: 'disableUnclean save stop declare wait start elect start restoreUnclean',
   },
 }
 

@@ -49,7 +49,7 @@ describe('the first screen of the default night', () => {
     const needs = new Map(data.diagnosis!.partitions.map((one) => [partitionName(one), neededStep(guide, one)?.step]))
     expect([...needs].filter(([, step]) => step === undefined)).toEqual([])
     expect(needs.get('ledger-0')?.title).toBe('Elect broker 4 for ledger-0.')
-    expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 1 })
+    expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 2 })
     expect(needs.get('payments-0')).toMatchObject({ kind: 'start', broker: 3 })
     expect(offlineRows(data).rows.reduce((sum, { count }) => sum + count, 0)).toBe(16)
   })
