@@ -104,9 +104,13 @@ export function keptUnder(leader: SimulatedLog, follower: SimulatedLog): Set<num
   return kept
 }
 
+/** Below the leader's start a record counts as deleted, unless the leader's log shows that it never had it. */
 export function lostUnder(leader: SimulatedLog, follower: SimulatedLog): SimulatedRecord[] {
   const kept = keptUnder(leader, follower)
-  return follower.records.filter(({ offset }) => !kept.has(offset))
+  const [oldest] = leader.records
+  const isDeleted = ({ offset, epoch }: SimulatedRecord) =>
+    offset < leader.logStart && (oldest === undefined ? logEnd(follower) <= leader.logStart : epoch <= oldest.epoch)
+  return follower.records.filter((record) => !kept.has(record.offset) && !isDeleted(record))
 }
 
 /** What a broker would tell of this log. */

@@ -13,17 +13,8 @@ import type { Loss, LostRange, ReplicaLoss } from './plan.js'
 import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
-/** What of `follower` stays when `leader` leads, [from, to); empty when to <= from. */
-function kept(leader: EpochHistory, follower: EpochHistory): { readonly from: number; readonly to: number } {
-  return {
-    // Followers raise their log start to the leader's; one that was cut below it starts again there.
-    from: Math.max(follower.logStartOffset, leader.logStartOffset),
-    to: agreement(leader, follower),
-  }
-}
-
 /**
- * What `follower` loses when `leader` leads: its tail from where the two part, and its head below the leader's log start.
+ * What `follower` loses when `leader` leads: its tail from where the two part, without what `leader` has deleted.
  * `offsets` null: one of the two has records without epochs, so records that Kafka keeps may differ without an error (Kafka compares epochs and ends
  * alone; measured on 4.4.0). The ranges are then what is lost at least.
  */
@@ -31,32 +22,31 @@ export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly
   const { broker, logStartOffset, logEndOffset } = follower
   if (logEndOffset <= logStartOffset) return withoutRanges(broker, 0)
   if (hasUnknownEpochs(leader) || hasUnknownEpochs(follower)) return withoutRanges(broker, null)
-  const keeps = kept(leader, follower)
-  const ranges =
-    keeps.to <= keeps.from
-      ? byEpoch(follower, logStartOffset, logEndOffset).slice()
-      : // A list that has grown keeps room for more: this one has none, and many are kept.
-        byEpoch(follower, logStartOffset, keeps.from).concat(byEpoch(follower, keeps.to, logEndOffset))
-  const keepsUnknown =
-    keeps.to > keeps.from && Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower)) > keeps.from
+  const [from, to] = [Math.max(logStartOffset, leader.logStartOffset), agreement(leader, follower)]
+  // A list that has grown keeps room for more: this one has none, and many are kept.
+  const ranges = byEpoch(follower, to > from ? to : deletedUpTo(leader, follower), logEndOffset).slice()
+  const keepsUnknown = to > from && Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower)) > from
   if (ranges.length === 0) return withoutRanges(broker, keepsUnknown ? null : 0)
   if (keepsUnknown) return { broker, offsets: null, ranges }
   return { broker, offsets: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0), ranges }
 }
 
 /**
- * What a stopped broker's disk loses when `leader` leads. Offsets below the leader's log start do not count: retention
- * went on while the disk stood still.
+ * Up to where the follower's records count as deleted by retention or DeleteRecords: the leader's log start, except for
+ * records that cannot have been in the leader's log.
  */
-export function lossOnDisk(leader: EpochHistory, { log, isWhole }: LogOnDisk): ReplicaLoss {
-  const loss = lossOf(leader, retained(log, leader))
-  return isWhole ? loss : { ...loss, offsets: null }
+function deletedUpTo({ logStartOffset, epochs: [first] }: EpochHistory, follower: EpochHistory): number {
+  // An empty log that another reaches beyond has begun again at its start, and never held what lies below.
+  if (first === undefined) return follower.logEndOffset > logStartOffset ? 0 : logStartOffset
+  // Epochs ascend, so what the leader has deleted had no later one than its first record.
+  const diverged = follower.epochs.find(({ epoch }) => epoch > first.epoch)
+  return Math.min(logStartOffset, diverged?.startOffset ?? logStartOffset)
 }
 
-/** The log without what lies below the leader's log start. */
-export function retained(log: ReplicaLog, leader: EpochHistory): ReplicaLog {
-  if (log.logStartOffset >= leader.logStartOffset) return log
-  return { ...log, logStartOffset: Math.min(leader.logStartOffset, log.logEndOffset) }
+/** What a stopped broker's disk loses when `leader` leads. */
+export function lossOnDisk(leader: EpochHistory, { log, isWhole }: LogOnDisk): ReplicaLoss {
+  const loss = lossOf(leader, log)
+  return isWhole ? loss : { ...loss, offsets: null }
 }
 
 /** The logs that were read from the disks of unavailable replicas. */
@@ -160,7 +150,7 @@ export function committedLossAtLeast(leader: ReplicaLog, read: readonly ReplicaL
     if (log.broker === leader.broker || log.highWatermark === null) continue
     if (hasUnknownEpochs(leader) || hasUnknownEpochs(log)) continue
     const committedEnd = Math.min(log.highWatermark, log.logEndOffset)
-    most = Math.max(most, committedEnd - Math.max(agreement(leader, log), log.logStartOffset))
+    most = Math.max(most, committedEnd - Math.max(agreement(leader, log), log.logStartOffset, leader.logStartOffset))
   }
   return most
 }

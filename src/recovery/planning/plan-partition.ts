@@ -10,7 +10,7 @@ import {
 } from '../../cluster/snapshot.js'
 import { brokerLists } from '../../lib/shared-lists.js'
 import { electionRoute } from './election-order.js'
-import { answeredLogs, committedLossAtLeast, diskLogsOf, lossIfElected, retained } from './loss.js'
+import { answeredLogs, committedLossAtLeast, diskLogsOf, lossIfElected } from './loss.js'
 import { doubtsAbout } from './needs-decision.js'
 import { nextWithoutCandidate, whyNoCandidate } from './no-candidate.js'
 import { obstacleTo } from './obstacle.js'
@@ -87,7 +87,7 @@ export function planPartition(
     return skip(standing.code, standing.reason, { next })
   }
 
-  const onDisks = diskLogsOf(evidence).map(({ log }) => retained(log, candidate))
+  const onDisks = diskLogsOf(evidence).map(({ log }) => log)
   const committedAtLeast = committedLossAtLeast(candidate, answered.concat(onDisks))
   return {
     topic: state.topic,

@@ -1,12 +1,13 @@
 import { isAway, type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
 import { leaderText, partitionName } from '../../cluster/snapshot.js'
 import { brokerList, count } from '../../text/wording.js'
+import { lossOf } from './loss.js'
 import { unreadReplicas } from './needs-decision.js'
 import type { PlannedPartition } from './plan.js'
 import type { PlanningContext } from './planning-context.js'
 import { acceptableAsLeader, predictedWinner } from './predicted-winner.js'
 import { isEmptyLog, rankReplicas } from './rank.js'
-import { agreement, hasUnknownEpochs } from './truncation.js'
+import { hasUnknownEpochs } from './truncation.js'
 import { plannedDuringMove } from './warnings.js'
 
 /**
@@ -114,11 +115,9 @@ function changedLoss(planned: PlannedPartition, leader: ReplicaLog, now: Partiti
 function lossFor(leader: ReplicaLog, log: ReplicaLog): 'nothing' | 'something' | 'unknown' {
   if (isEmptyLog(log)) return 'nothing'
   if (log.lastWrittenEpoch.kind !== 'epoch' || hasUnknownEpochs(leader)) return 'unknown'
-  if (log.logStartOffset < leader.logStartOffset) return 'something'
   if (log.epochCoverage === 'partial' || leader.epochCoverage === 'partial') return 'unknown'
-  const { logStartOffset, logEndOffset } = log
-  const epochs = [{ epoch: log.lastWrittenEpoch.epoch, startOffset: logStartOffset }]
-  return agreement(leader, { logStartOffset, logEndOffset, epochs }) >= logEndOffset ? 'nothing' : 'something'
+  const epochs = [{ epoch: log.lastWrittenEpoch.epoch, startOffset: log.logStartOffset }]
+  return lossOf(leader, { ...log, epochs }).offsets === 0 ? 'nothing' : 'something'
 }
 
 function differenceOf(before: ReplicaLog, now: ReplicaLog): string | null {

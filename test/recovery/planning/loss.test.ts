@@ -41,6 +41,18 @@ describe('loss against a record-by-record comparison', () => {
     )
   })
 
+  it('names no record that the leader had until retention deleted it', () => {
+    fc.assert(
+      fc.property(histories(), pair, (logs, [l, f]) => {
+        const { deleted, records: left } = logs[l]!
+        fc.pre(left.length > 0)
+        const lost = records(lossOf(toldLog(l, logs[l]!), toldLog(f, logs[f]!)).ranges)
+        expect(lost.filter(({ offset, epoch }) => deleted.get(offset) === epoch)).toEqual([])
+      }),
+      RUNS,
+    )
+  })
+
   it('counts each lost record once, however many replicas hold it', () => {
     fc.assert(
       fc.property(histories(), fc.nat(REPLICAS - 1), (logs, l) => {
@@ -151,11 +163,25 @@ describe('loss where a history does not reach down to the log start', () => {
     const empty = replicaLog(2, { logStartOffset: 0, logEndOffset: 0, epochs: [] })
     expect(lossOf(empty, returned).offsets).toBe(15)
     const later = replicaLog(2, { logStartOffset: 13, logEndOffset: 15, epochs: [[1, 13]] })
-    expect(lossOf(later, returned).offsets).toBe(13)
+    expect(lossOf(later, returned).offsets).toBe(0)
   })
 })
 
 describe('loss', () => {
+  const log = (broker: number, logStartOffset: number, logEndOffset: number, ...epochs: [number, number][]) =>
+    replicaLog(broker, { logStartOffset, logEndOffset, epochs, highWatermark: logEndOffset })
+
+  it.each([
+    ['a follower that has missed a deletion', log(1, 700, 900, [3, 700]), log(2, 0, 800, [3, 0]), 0, 0],
+    ['a follower that retention has passed', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0]), 0, 0],
+    ['a topic that has expired', log(1, 700, 700), log(2, 0, 700, [0, 0]), 0, 0],
+    ['a longer follower', log(1, 700, 900, [3, 700]), log(2, 0, 950, [3, 0]), 50, 50],
+    ['an epoch that the leader never had', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0], [4, 500]), 100, 0],
+    ['a leader that has begun again there', log(1, 700, 700), log(2, 0, 950, [3, 0]), 950, 250],
+  ])("below the leader's log start, for %s", (_, leader, follower, lost, committed) => {
+    expect([lossOf(leader, follower).offsets, committedLossAtLeast(leader, [follower])]).toEqual([lost, committed])
+  })
+
   it('is unknown where a log has records without epochs, and then the partition has no known loss', () => {
     const withEpochs = replicaLog(1, { logStartOffset: 0, logEndOffset: 10, epochs: [[0, 0]] })
     const without = replicaLog(2, { logStartOffset: 0, logEndOffset: 12, epochs: [] })
