@@ -46,7 +46,7 @@ export class LogCursor {
   accept({ baseOffset, lastOffset, leaderEpoch }: RecordBatch): boolean {
     if (this.next === null || lastOffset < this.position) return false
     const wanted = within(this.ranges, Math.max(baseOffset, this.position), lastOffset + 1)
-    const other = wanted.find(({ epoch }) => epoch !== null && epoch !== leaderEpoch)
+    const other = wanted.find(({ epoch }) => epoch !== null && leaderEpoch >= 0 && epoch !== leaderEpoch)
     if (other !== undefined) {
       throw new ContradictionError(
         `offset ${other.from} has leader epoch ${leaderEpoch}, and had ${other.epoch} when the plan was made`,

@@ -46,7 +46,7 @@ export class LogSaver {
 
   /**
    * Appends batches in ascending order. One call at a time.
-   * @param read what was read of the log up to now: a file names only what of it is in its batches, or between them
+   * @param read what was read of the log up to now: a file names what of it is in its batches, or in a gap before one
    * @throws the system's error
    */
   async write(batches: readonly RecordBatch[], read: readonly LostRange[]): Promise<void> {
@@ -72,18 +72,29 @@ export class LogSaver {
     await this.append(pending, read)
   }
 
-  /** Nothing more is written. */
-  async finish(): Promise<void> {
+  /**
+   * Nothing more is written.
+   * @param read all that was read: the last file also names the gap behind it, and is empty if compaction left no batch
+   */
+  async finish(read: readonly LostRange[] = []): Promise<void> {
+    const ranges = within(read, this.namedEnd, Number.POSITIVE_INFINITY)
+    const [first] = ranges
+    if (first !== undefined) this.open ??= await this.segment(first.from)
     if (this.open === null) return
     const { file, saved } = this.open
     await file.close()
-    this.finished.push(saved)
+    this.finished.push(first === undefined ? saved : { ...saved, ranges, sha256: file.sha256 })
     this.open = null
   }
 
   /** Lets go of the file after a failure. */
   async abandon(): Promise<void> {
     await this.open?.file.close().catch(() => {})
+  }
+
+  /** The offset after those that the finished files name. */
+  private get namedEnd(): number {
+    return (this.finished.at(-1)?.ranges.at(-1)?.to ?? -1) + 1
   }
 
   private async segment(baseOffset: number): Promise<OpenSegment> {
@@ -112,7 +123,7 @@ export class LogSaver {
     if (this.open === null || last === undefined) return
     const { file, baseOffset, saved } = this.open
     await file.append(batches.map((batch) => batch.bytes))
-    const ranges = within(read, baseOffset, last.lastOffset + 1)
+    const ranges = within(read, this.namedEnd, last.lastOffset + 1)
     const counted = batches.reduce((sum: CountedRecords, batch) => sumOf(sum, countedIn(batch, ranges)), saved)
     this.open = {
       file,

@@ -138,7 +138,7 @@ export class ReadingLog {
 
   /** It was read to its end or given up: resolves when all that came of it is in files. */
   async finish(): Promise<void> {
-    await this.saver.finish()
+    await this.saver.finish(this.cursor.read)
     this.finished = true
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { FetchedRecords } from '../../../src/cluster/records.js'
+import { readManifest } from '../../../src/salvage/manifest-file.js'
 import type { SimulatedLog } from '../../recovery/record-by-record.js'
 import { contentOf, PlayedCluster } from './played-cluster.js'
 import { salvageFolder, savedValues, take } from './salvage-bench.js'
@@ -100,13 +101,13 @@ describe('what no replica gives', () => {
   })
 
   it('was deleted by retention since the plan was made', async () => {
-    const cluster = new PlayedCluster([[log(3, 40, 30), log(3, 40)]])
+    const cluster = new PlayedCluster([[log(3, 4), log(3, 40)]])
     const plan = cluster.plan([0])
-    const retained = new PlayedCluster([[log(3, 40, 30), log(3, 40, 10)]])
+    const retained = new PlayedCluster([[log(3, 4), log(3, 40, 10)]])
     const folder = salvageFolder()
     const { report } = await take(retained, plan, folder)
-    expect([...(await savedValues(folder)).get(0)!].sort()).toEqual(values(3, 10, 30).sort())
-    expect(report.partitions[0]).toMatchObject({ lost: 30, saved: 20 })
+    expect([...(await savedValues(folder)).get(0)!].sort()).toEqual(values(3, 10, 40).sort())
+    expect(report.partitions[0]).toMatchObject({ lost: 36, saved: 30 })
     expect(report.partitions[0]!.incomplete).toContain('has deleted its records up to offset 10')
   })
 
@@ -156,6 +157,23 @@ it.each([
   if (cleanupPolicy === 'delete') {
     expect(partition.incomplete).toContain('has no records at offsets 20 to 23, although the topic is not compacted')
   }
+})
+
+it.each([
+  ['the first offsets', 4, 8],
+  ['the last offsets', 30, 40],
+  ['all offsets', 4, 40],
+])('the files name %s as saved where compaction has removed them', async (_, from, end) => {
+  const records = log(3, 45).records.filter(({ offset }) => offset < from || offset >= end)
+  const answering = new PlayedCluster([[log(3, 4), { ...log(3, 45), records }, { ...log(3, 45), records }]])
+  const cluster = tails()
+  cluster.cleanupPolicy = 'compact'
+  cluster.fault = (broker, wanted) => answering.records.fetch(broker, wanted, { maxBytes: 1000, timeoutMs: 1 })
+  const folder = salvageFolder()
+  await take(cluster, cluster.plan([0]), folder)
+  const { files, missing } = await readManifest(folder)
+  expect([files.flatMap(({ ranges }) => ranges), missing]).toEqual([[{ from: 4, to: 39, epoch: 3 }], []])
+  expect((await savedValues(folder)).get(0) ?? []).toHaveLength(36 - (end - from))
 })
 
 describe('a broker with a failed log directory', () => {
