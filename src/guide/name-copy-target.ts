@@ -3,6 +3,7 @@ import { partitionName } from '../cluster/snapshot.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import type { CopyChoice, Step } from '../recovery/advice/step.js'
 import { disksIn } from '../recovery/incident/disks.js'
+import { refuseWithoutExchange } from '../salvage/copy/held-dirs.js'
 import { brokerList } from '../text/wording.js'
 import { record } from './incident-stores.js'
 import type { Guide } from './read-guide.js'
@@ -23,7 +24,7 @@ export function copyQuestionFor(
  * Records where this machine writes a surviving broker's log directories. No path declines the copy. The directories
  * say whose they are, so any broker that the question offers can be named.
  * @returns the sentence of the timeline
- * @throws InputFileError for a wrong path
+ * @throws InputFileError for a wrong path; RefusedError if its file system cannot take a copy
  */
 export async function nameCopyTarget(
   { view: { snapshot } }: Guide,
@@ -50,6 +51,7 @@ export async function nameCopyTarget(
   }
   const { broker, partitions } = target
   const dirs = [...new Set(paths.map((path) => resolve(path)))]
+  for (const dir of dirs) await refuseWithoutExchange(dir)
   const text = `Broker ${broker} takes the copy, in ${dirs.join(', ')}.`
   await record(
     ports,

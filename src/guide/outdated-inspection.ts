@@ -33,13 +33,17 @@ function serving({ view, incident }: Guide, broker: number, logs: readonly Match
   const served = logs.find(
     ({ state: { replicas, offlineReplicas } }) => replicas.includes(broker) && !offlineReplicas.includes(broker),
   )
-  if (served === undefined || !isCountedOn(state)) return null
+  if (!isCountedOn(state)) return null
+  if (served === undefined) return logs.length === 0 && !hasFailedDir ? 'the broker is running' : null
   return `the cluster counts on the broker's replica of ${partitionName(served.state)}`
 }
 
 function otherDirectory({ view }: Guide, { broker, directories }: Inspection): string | null {
   const registered = view.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
-  const other = directories.find(({ directoryId }) => directoryId !== null && !registered.includes(directoryId))
+  // A directory without logs is a new volume, which the broker has yet to register.
+  const other = directories.find(
+    ({ directoryId, logs }) => directoryId !== null && !registered.includes(directoryId) && logs.length > 0,
+  )
   return other === undefined || registered.length === 0 ? null : `the broker last started without ${other.path}`
 }
 

@@ -14,7 +14,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   simulator: ['protocol', 'records'],
   cluster: ['protocol', 'records', 'config'],
   recovery: ['cluster'],
-  salvage: ['cluster', 'records', 'recovery'],
+  salvage: ['config', 'cluster', 'records', 'recovery'],
   history: ['cluster', 'recovery', 'salvage'],
   rehearsal: ['cluster', 'recovery', 'simulator'],
   guide: ['cluster', 'recovery', 'salvage', 'history'],

@@ -2,11 +2,14 @@ import type { ReplicaLog } from '../../cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { declaredBrokers } from '../missing-brokers/declarations.js'
 import { hasOlderThan } from '../missing-brokers/held-logs.js'
-import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
+import { isSurelyEmpty, type SeenEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
+import { type SeenEmptyPartition, seenPartition } from '../missing-brokers/seen-partition.js'
 import { withoutPartitions } from '../missing-brokers/unread-disks.js'
+import { furthestHeld } from '../missing-brokers/wiped-partition.js'
 import { mergeRanges } from '../planning/ranges.js'
 import { changed } from './change-watched.js'
 import { dirsOfTarget } from './copies.js'
+import { disksIn } from './disks.js'
 import type { IncidentEvent } from './event.js'
 import { rangesOf } from './observe-partitions.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
@@ -32,18 +35,19 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     const isRefilled = seen !== undefined && isSurelyEmpty(seen) && !hasOlderThan(seen.leaderEpoch, log)
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
-  const partitions = changed(progress, kept, (watched, { state, log, isDamaged }) => {
+  const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable }) => {
     if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
+    const flags = { ...(isDamaged ? { isDamaged } : {}), ...(salvageable ? { salvageable } : {}) }
     return {
       ...(isOriginal(state, log) ? withoutUnknown(watched, broker, progress) : watched),
       state: watched.state ?? state,
-      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...(isDamaged ? { isDamaged } : {}) }],
-      held: mergeRanges([...watched.held, ...rangesOf(log)]),
+      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
+      held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),
     }
   })
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
-  const remembered = withoutUnread(incident, broker, whole)
+  const remembered = { ...withoutUnread(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
   const found = new Set(whole.map(partitionName))
   const isAllRead =
     !isPartial &&
@@ -67,6 +71,45 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
       unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
     },
   }
+}
+
+/**
+ * A disk that gives its broker an empty log of an offline partition is remembered as a running broker with one is, so
+ * the same alarms follow its start. That ends when the disk, read again, has the records back.
+ */
+function seenEmptyAfter(
+  incident: Incident,
+  { broker, logs, at }: IncidentEvent & { readonly type: 'diskRead' },
+): SeenEmpty[] {
+  const { remembered, progress } = incident
+  const before = new Map(progress.partitions.map((watched) => [partitionName(watched), watched.logs]))
+  const earlier = seenEmptyIndex(remembered.seenEmpty)
+  const refilled = new Set<string>()
+  const added: SeenEmptyPartition[] = []
+  for (const { state, log, isRecreated } of logs) {
+    if (log === null || state.leader !== null || !state.replicas.includes(broker)) continue
+    const known = before.get(partitionName(state)) ?? []
+    const own = known.find((seen) => seen.log.broker === broker)
+    if (log.logEndOffset > 0) {
+      const isBack = own?.source === 'disk' && own.log.logEndOffset === 0 && hasOlderThan(state.leaderEpoch, log)
+      if (isBack) refilled.add(partitionName(state))
+      continue
+    }
+    const held = known.flatMap((seen) =>
+      seen === own ? [] : { broker: seen.log.broker, logEndOffset: seen.log.logEndOffset },
+    )
+    if ((isRecreated === true || furthestHeld({ held }) > 0) && earlier(broker, state) === undefined) {
+      added.push({ ...seenPartition(state), replicas: state.replicas, logDir: null, held })
+    }
+  }
+  const isEmpty = (partition: TopicPartition): boolean => !refilled.has(partitionName(partition))
+  const entry = remembered.seenEmpty.find((seen) => seen.broker === broker)
+  // The next reading moves those that the broker cannot lead to `elected`.
+  const partitions = [...(entry?.partitions.filter(isEmpty) ?? []), ...(disksIn(incident)(broker).returns ? added : [])]
+  const elected = entry?.elected.filter(isEmpty) ?? []
+  const own =
+    partitions.length + elected.length === 0 ? [] : [{ broker, seenAt: entry?.seenAt ?? at, partitions, elected }]
+  return [...remembered.seenEmpty.filter((seen) => seen !== entry), ...own].sort((a, b) => a.broker - b.broker)
 }
 
 /** An operator who gave no path may decide otherwise once an inspection shows what only that disk holds. */

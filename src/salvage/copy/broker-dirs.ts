@@ -1,5 +1,5 @@
 import { constants, existsSync } from 'node:fs'
-import { access, readdir, realpath, stat } from 'node:fs/promises'
+import { access, readdir, realpath } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../recovery/refused.js'
@@ -9,6 +9,7 @@ import { errorCode } from '../log-dir/disk-file.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
 import { identityOf, type MountedLogDir, NO_CHECKPOINTS, openLogDirs } from '../log-dir/mounted-log-dir.js'
 import { HEADER_NAME, readHeader } from './journal.js'
+import { ownershipIn } from './owned-files.js'
 import type { BrokerDirs, CopyRequest } from './request.js'
 
 /**
@@ -51,7 +52,15 @@ export function runningRefusal(broker: number, dir: string): RefusedError {
 /** A running broker's checkpoints lag behind its logs, so they are left out. */
 async function runningDir(path: string): Promise<MountedLogDir> {
   const [identity, folders] = [await identityOf(path), groupBy(await readdir(path), withoutSuffix)]
-  return { path, ...identity, folders, cleanShutdown: null, checkpointsOf: () => NO_CHECKPOINTS, warnings: [] }
+  return {
+    path,
+    ...identity,
+    folders,
+    cleanShutdown: null,
+    checkpointsOf: () => NO_CHECKPOINTS,
+    missingLogs: [],
+    warnings: [],
+  }
 }
 
 /** The real path of a folder, or of its nearest ancestor that exists. */
@@ -66,9 +75,9 @@ export async function refuseUnwritable(dirs: readonly MountedLogDir[]): Promise<
     await access(path, constants.W_OK).catch((error: unknown) => {
       throw new RefusedError('step', `${path} cannot be written (${errorCode(error)}). Fix permissions or the mount.`)
     })
-    const [{ uid }, user] = [await stat(path), process.geteuid?.()]
+    const [{ uid }, user] = [await ownershipIn(path), process.geteuid?.()]
     if (user !== 0 && user !== uid) {
-      throw new RefusedError('step', `${path} belongs to user ${uid}. Run this as that user or as root.`)
+      throw new RefusedError('step', `The data in ${path} belongs to user ${uid}. Run this as that user or as root.`)
     }
     if (warnings.length > 0) {
       const advice = 'Start and stop its broker, which rewrites them.'

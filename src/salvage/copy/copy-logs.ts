@@ -115,11 +115,12 @@ function plan(
     const source = await findFolder(sourceDirs, { ...wanted, topicId: target.topicId })
     const [from, to] = [await openSource(source, wanted, 'tail'), await openLog(target, wanted, 'tail')]
     // A run with another folder may have been killed after its exchange. Retention may move the target's start.
-    if (!endsAlike(to.log, wanted.target) && !endsAlike(to.log, from.log)) {
-      throw changedRefusal(target.path, to.log, wanted.target)
+    if (!endsAlike(to.intact, wanted.target) && !endsAlike(to.intact, from.intact)) {
+      throw changedRefusal(target.path, to.intact, wanted.target)
     }
     const perform = (place: Workplace): Promise<void> => copyPartition(place, source, target, wanted, earlier)
-    return { target, bytes: from.files.bytes, displacedBytes: target.bytes, perform }
+    const keptAt = keptPath(folder, wanted, 'displaced')
+    return { target, bytes: from.files.bytes, displacedBytes: target.bytes, keptAt, perform }
   })
 }
 

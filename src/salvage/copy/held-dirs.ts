@@ -1,18 +1,21 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
+import { type FileHandle, open, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RefusedError } from '../../recovery/refused.js'
 import { errorText } from '../../text/error-text.js'
 import { errorCode } from '../log-dir/disk-file.js'
 import { runningRefusal } from './broker-dirs.js'
-import { createFor } from './owned-files.js'
+import { createFor, ownershipIn } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
 import { systemCalls } from './system-calls.js'
 
 /** Kafka takes a folder of this form for a deleted partition, and removes it by itself. */
 const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
 const stagingName = (): string => `kafka-recovery-copy-0.${randomBytes(16).toString('hex')}-delete`
+
+/** Kafka loads the files of a deleted partition, but does not look into its subdirectories. */
+const SCRATCH = 'scratch'
 
 /** The scratch directory inside a held log directory. */
 export type ScratchOf = (dir: string) => string
@@ -25,8 +28,7 @@ export type ScratchOf = (dir: string) => string
 export async function withHeldDirs<T>(target: BrokerDirs, work: (scratchOf: ScratchOf) => Promise<T>): Promise<T> {
   const releases: (() => Promise<void>)[] = []
   const staging = stagingName()
-  // Kafka loads the files of a deleted partition, but does not look into its subdirectories.
-  const scratchOf: ScratchOf = (dir) => join(dir, staging, 'scratch')
+  const scratchOf: ScratchOf = (dir) => join(dir, staging, SCRATCH)
   const refusing = (dir: string) => (error: unknown) => {
     if (error instanceof RefusedError) throw error
     throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
@@ -35,7 +37,8 @@ export async function withHeldDirs<T>(target: BrokerDirs, work: (scratchOf: Scra
     for (const dir of target.dirs) releases.push(await lock(target.broker, dir).catch(refusing(dir)))
     for (const dir of target.dirs) {
       releases.push(() => removeStaging(dir))
-      await stage(dir, join(dir, staging), scratchOf(dir)).catch(refusing(dir))
+      await removeStaging(dir).catch(refusing(dir))
+      await stage(dir, staging).catch(refusing(dir))
     }
     return await work(scratchOf)
   } finally {
@@ -47,7 +50,7 @@ export async function withHeldDirs<T>(target: BrokerDirs, work: (scratchOf: Scra
 async function lock(broker: number, dir: string): Promise<() => Promise<void>> {
   const path = join(dir, '.lock')
   const isNew = !existsSync(path)
-  if (isNew) await createFor(await stat(dir), 'file', path)
+  if (isNew) await createFor(await ownershipIn(dir), 'file', path)
   const handle: FileHandle = await open(path, 'r+')
   try {
     if (!systemCalls().tryLock(handle.fd)) throw runningRefusal(broker, dir)
@@ -64,19 +67,41 @@ async function lock(broker: number, dir: string): Promise<() => Promise<void>> {
   }
 }
 
-async function stage(dir: string, staging: string, scratch: string): Promise<void> {
-  await removeStaging(dir)
+/**
+ * Tries the exchange in a log directory whose broker may still run, so that it is not stopped in vain. A directory that
+ * cannot be written is left to the preview of the copy.
+ * @throws RefusedError
+ */
+export async function refuseWithoutExchange(dir: string): Promise<void> {
+  const name = stagingName()
+  try {
+    await stage(dir, name)
+  } catch (error) {
+    if (error instanceof RefusedError) throw error
+  } finally {
+    await rm(join(dir, name), { recursive: true, force: true }).catch(() => {})
+  }
+}
+
+async function stage(dir: string, name: string): Promise<void> {
+  const { exchange } = systemCalls()
+  const [staging, scratch] = [join(dir, name), join(dir, name, SCRATCH)]
   const [first, second] = [join(scratch, 'first'), join(scratch, 'second')]
-  const owner = await stat(dir)
+  const owner = await ownershipIn(dir)
   for (const path of [staging, scratch, first, second]) await createFor(owner, 'directory', path)
   try {
-    systemCalls().exchange(first, second)
+    exchange(first, second)
   } catch (error) {
     const problem = `The file system of ${dir} cannot exchange two folders atomically (${errorCode(error)}).`
     throw new RefusedError('step', `${problem} Save the records and produce them again instead.`)
   }
 }
 
+/** The staging folders in a log directory. The next run removes them before it writes. */
+export async function stagingIn(dir: string): Promise<string[]> {
+  return (await readdir(dir)).filter((name) => STAGING.test(name)).map((name) => join(dir, name))
+}
+
 async function removeStaging(dir: string): Promise<void> {
-  for (const name of await readdir(dir)) if (STAGING.test(name)) await rm(join(dir, name), { recursive: true })
+  for (const path of await stagingIn(dir)) await rm(path, { recursive: true })
 }

@@ -2,7 +2,7 @@ import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncFolder } from '../../folders/sync-folder.js'
 import { readOffsetCheckpoint } from '../log-dir/checkpoints.js'
-import { textFile, writeVerified } from './owned-files.js'
+import { ownershipIn, textFile, writeVerified } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
 
 const FILES = {
@@ -58,7 +58,11 @@ export async function writeOffsets(dir: string, name: string, offsets: Offsets, 
     const lines = [...entries].map(([partition, value]) => `${partition.replace(/-(?=\d+$)/, ' ')} ${value}`)
     const written = join(scratch, FILES[kind])
     await rm(written, { force: true })
-    await writeVerified(textFile(FILES[kind], checkpointText(lines)), written, await stat(path).catch(() => stat(dir)))
+    await writeVerified(
+      textFile(FILES[kind], checkpointText(lines)),
+      written,
+      await stat(path).catch(() => ownershipIn(dir)),
+    )
     await rename(written, path)
   }
   await syncFolder(dir)

@@ -1,12 +1,23 @@
 import { createHash } from 'node:crypto'
 import { createReadStream, mkdirSync, type Stats, writeFileSync } from 'node:fs'
 import { chmod, chown, open, stat, utimes } from 'node:fs/promises'
+import { join } from 'node:path'
 import { WINDOW_BYTES } from '../log-dir/disk-file.js'
 import { PartitionRefusal } from './request.js'
 import { systemCalls } from './system-calls.js'
 
 /** The owner and mode of a directory. Its files get the same, without the execute bits. */
 export type Ownership = Pick<Stats, 'uid' | 'gid' | 'mode'>
+
+/**
+ * For new entries of a log directory. The directory itself may belong to root and be writable by the broker's group,
+ * so the owner is that of a checkpoint, which the broker replaces all the time.
+ */
+export async function ownershipIn(logDir: string): Promise<Ownership> {
+  const dir = await stat(logDir)
+  const { uid, gid } = await stat(join(logDir, 'replication-offset-checkpoint')).catch(() => dir)
+  return { uid, gid, mode: dir.mode }
+}
 
 /** A file to write: given text, or the first `bytes` of another file. */
 export type PlannedFile = { readonly name: string; readonly bytes: number } & (

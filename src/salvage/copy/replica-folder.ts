@@ -11,7 +11,7 @@ import { PartitionRefusal } from './request.js'
 
 export const EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
 /** The unit in which stat counts allocated blocks. */
-const BLOCK_BYTES = 512
+export const BLOCK_BYTES = 512
 
 /** The folder of a partition's current log. */
 export interface ReplicaFolder {

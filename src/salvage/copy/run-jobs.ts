@@ -1,12 +1,13 @@
-import { rm, stat, statfs } from 'node:fs/promises'
+import { lstat, readdir, rm, stat, statfs } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import { RefusedError } from '../../recovery/refused.js'
 import { bytesText } from '../../text/bytes.js'
 import { errorText } from '../../text/error-text.js'
 import { existingPart } from './broker-dirs.js'
 import { stagedPath, UnfinishedExchange, type Workplace } from './exchange.js'
-import type { ScratchOf } from './held-dirs.js'
-import type { TargetFolder } from './replica-folder.js'
+import { type ScratchOf, stagingIn } from './held-dirs.js'
+import { BLOCK_BYTES, type TargetFolder } from './replica-folder.js'
 import {
   type CopyCheck,
   type CopyOptions,
@@ -21,6 +22,8 @@ export interface Work {
   readonly target: TargetFolder
   readonly bytes: number
   readonly displacedBytes: number
+  /** Where the displaced log goes. A killed run may have left a part of it there. */
+  readonly keptAt?: string
   readonly perform: (place: Workplace) => Promise<void>
 }
 
@@ -75,7 +78,7 @@ export async function checkJobs(
   }
 }
 
-/** The peak use of each file system: a displaced log leaves its log directory only after the exchange. */
+/** The peak use of each file system, less what a killed run left. A displaced log leaves its log directory only after the exchange. */
 async function spaceFor(jobs: readonly Job[], folder: string): Promise<Space[]> {
   const systems = new Map<number, { path: string; freeBytes: number; used: number; peak: number }>()
   const use = async (path: string, bytes: number): Promise<void> => {
@@ -89,14 +92,25 @@ async function spaceFor(jobs: readonly Job[], folder: string): Promise<Space[]> 
   for (const { work } of jobs) {
     if (work === null) continue
     await use(work.target.dir.path, Math.ceil(work.bytes * WITH_INDEXES))
-    await use(folder, work.displacedBytes)
+    await use(folder, work.displacedBytes - (work.keptAt === undefined ? 0 : await allocatedIn(work.keptAt)))
     await use(work.target.dir.path, -work.displacedBytes)
+  }
+  for (const dir of new Set(jobs.flatMap(({ work }) => work?.target.dir.path ?? []))) {
+    const system = systems.get((await stat(dir)).dev)
+    if (system !== undefined) for (const staging of await stagingIn(dir)) system.freeBytes += await allocatedIn(staging)
   }
   return [...systems.values()].map(({ path, freeBytes, peak }) => ({
     path,
     neededBytes: peak + RESERVE_BYTES,
     freeBytes,
   }))
+}
+
+/** The disk space of all that is below a folder; 0 if there is none. Bytes. */
+async function allocatedIn(folder: string): Promise<number> {
+  const names = await readdir(folder, { recursive: true }).catch(() => [])
+  const found = await Promise.all(names.map((name) => lstat(join(folder, name)).catch(() => null)))
+  return found.reduce((sum, entry) => sum + (entry?.blocks ?? 0) * BLOCK_BYTES, 0)
 }
 
 /** Performs the jobs in order, until it is stopped or an exchange stays unfinished. */

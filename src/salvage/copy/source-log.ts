@@ -31,12 +31,13 @@ export function openLog({ dir, path }: ReplicaFolder, wanted: PartitionToCopy, d
   return StoredLog.open(path, { ...context, isCompacted: isCompacted(dir, wanted) }, () => {}, depth)
 }
 
-/** @throws PartitionRefusal if the end of the source is damaged, or it is not the log that the caller saw */
+/** The source counts up to its intact end. @throws PartitionRefusal if the end of the source is damaged, or it is not the log that the caller saw */
 export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
   const stored = await openLog(source, wanted, depth)
-  if (stored.doubt !== null) throw damaged(stored.doubt)
-  if (endsAlike(stored.log, wanted.source) && stored.log.logStartOffset === wanted.source.logStartOffset) return stored
-  throw changedRefusal(source.path, stored.log, wanted.source)
+  if (stored.doubt !== null && stored.hasDamagedTail) throw damaged(stored.doubt)
+  if (endsAlike(stored.intact, wanted.source) && stored.intact.logStartOffset === wanted.source.logStartOffset)
+    return stored
+  throw changedRefusal(source.path, stored.intact, wanted.source)
 }
 
 function isCompacted(dir: ReplicaFolder['dir'], wanted: PartitionToCopy): boolean {
@@ -56,7 +57,7 @@ export async function readSourceLog(
   checkStop: () => void,
 ): Promise<SourceLog> {
   const stored = await openSource(source, wanted, 'whole')
-  const { logStartOffset, logEndOffset, epochs } = stored.log
+  const { logStartOffset, logEndOffset, epochs } = stored.intact
   const segments = await intactSegments(stored, checkStop)
   const files = segments.map(
     ({ name, runs }): PlannedFile => ({ name: fileName(name), from: name.path, bytes: runs.at(-1)?.end ?? 0 }),
@@ -93,7 +94,7 @@ export async function readSourceLog(
 
 /** The segments that hold the offsets of the log. A `.swap` file stands in for those that it was replacing. */
 async function intactSegments(stored: StoredLog, checkStop: () => void): Promise<IntactSegment[]> {
-  const { logStartOffset, logEndOffset, epochs } = stored.log
+  const { logStartOffset, logEndOffset, epochs } = stored.intact
   const segments: IntactSegment[] = []
   for (let offset = logStartOffset; offset < logEndOffset; ) {
     checkStop()

@@ -57,7 +57,7 @@ async function plan(folder: string, dirs: readonly MountedLogDir[], depth: 'size
       }
       const perform = (place: Workplace): Promise<void> => restore(place, target, entry)
       const bytes = entry.displaced.files.reduce((sum, file) => sum + file.bytes, 0)
-      return { target, bytes, displacedBytes: target.bytes, perform }
+      return { target, bytes, displacedBytes: target.bytes, keptAt: keptPath(folder, entry, 'copied'), perform }
     }
     if (entry.state !== 'copied' && (await holds(target, entry.displaced, depth))) {
       return { ...unchanged, perform: (place) => settle(place, target, entry, 'undone') }

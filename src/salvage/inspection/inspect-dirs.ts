@@ -1,3 +1,4 @@
+import { access, constants } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -51,7 +52,7 @@ function commonOwnerOf(dirs: readonly MountedLogDir[]): Pick<Inspection, 'cluste
 type NamedFolder = Pick<InspectedLog, 'folder' | 'role' | 'topic' | 'partition'>
 
 async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<InspectedDirectory> {
-  const { path, directoryId, cleanShutdown, warnings } = dir
+  const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
   const named = [...dir.folders.values()]
     .flat()
     .sort()
@@ -77,6 +78,7 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<
     cleanShutdown,
     metadataEndOffset: metadata?.damage.length === 0 ? (metadata.offsets?.logEndOffset ?? null) : null,
     warnings: [...warnings],
+    ...(missingLogs.length === 0 ? {} : { missingLogs: [...missingLogs] }),
     logs: found.filter(({ topic }) => topic !== METADATA_TOPIC),
   }
 }
@@ -93,10 +95,14 @@ async function inspectLog(
   const identity = { ...name, topicId: await topicIdIn(path) }
   try {
     const stored = await StoredLog.open(path, context, (text) => warnings.push(text), 'tail')
-    const damage = [...(stored.doubt === null ? [] : [stored.doubt]), ...(await stored.damageAtEnds())]
+    // What this user may not read, the broker may.
+    for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
+      if (!stored.files.absent.includes(segment)) await access(segment, constants.R_OK)
+    }
+    const { damage: found, ...loaded } = await stored.loading()
     const offsets = offsetsSchema.safeParse(offsetsOf(stored, context.checkpoints)).data ?? null
-    if (offsets === null) damage.push(`${path} has offsets that no log can have`)
-    return { ...identity, offsets, damage, warnings }
+    const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
+    return { ...identity, offsets, damage, ...(offsets === null || damage.length === 0 ? {} : { loaded }), warnings }
   } catch (error) {
     const code = errorCode(error)
     return code === 'ENOTDIR'
@@ -117,13 +123,13 @@ function contextOf(dir: MountedLogDir, name: NamedFolder, { isCompacted }: Inspe
   }
 }
 
-function offsetsOf({ log, files }: StoredLog, { highWatermark }: LogCheckpoints): InspectedLog['offsets'] {
-  const { logStartOffset, logEndOffset, epochs } = log
+function offsetsOf({ intact, files }: StoredLog, { highWatermark }: LogCheckpoints): InspectedLog['offsets'] {
+  const { logStartOffset, logEndOffset, epochs } = intact
   return {
     logStartOffset,
     logEndOffset,
     firstSegmentOffset: files.segments[0]?.baseOffset ?? logStartOffset,
-    highWatermark: highWatermark === null ? null : Math.max(highWatermark, logStartOffset),
+    highWatermark: highWatermark === null ? null : Math.min(Math.max(highWatermark, logStartOffset), logEndOffset),
     epochs: [...epochs],
     latestEpoch: files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastOf)),
     sizeBytes: files.bytes,

@@ -11,11 +11,11 @@ const lines = z.array(z.string().max(20_000))
 export const offsetsSchema = z
   .strictObject({
     logStartOffset: whole,
-    /** Exclusive. With damage: as far as any file shows that the log reached. */
+    /** Exclusive: after the last intact batch. With damage and without `loaded`, it may be that of a checkpoint. */
     logEndOffset: whole,
     /** Above the log start, the older segments are in remote storage or missing. */
     firstSegmentOffset: whole,
-    /** Of the last checkpoint. Null: there is none. */
+    /** Of the last checkpoint, at most the log end. Null: there is none. */
     highWatermark: whole.nullable(),
     /** The leader epochs that have records, ascending. */
     epochs: z.array(z.strictObject({ epoch: whole, startOffset: whole })),
@@ -43,6 +43,8 @@ const log = z.strictObject({
   offsets: offsetsSchema.nullable(),
   /** One line each. With any, the log end is in doubt. */
   damage: lines,
+  /** With damage: the log end with which a broker starts, and whether all that is wrong is that the log went further. */
+  loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
   /** One line each: what a crash leaves and Kafka repairs. */
   warnings: lines,
 })
@@ -56,6 +58,8 @@ const directory = z.strictObject({
   /** The end of the broker's copy of the metadata log, which dates the directory without a clock. Null: not here. */
   metadataEndOffset: whole.nullable(),
   warnings: lines,
+  /** The logs that its checkpoint lists, and that have no folder. Absent: none. */
+  missingLogs: lines.exactOptional(),
   logs: z.array(log).max(MOST_LOGS),
 })
 

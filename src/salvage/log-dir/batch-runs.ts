@@ -1,5 +1,5 @@
 import type { EpochStart } from '../../cluster/replica-log.js'
-import type { BatchHeader, Extent, OffsetBounds } from './intact-batches.js'
+import { type BatchHeader, type Extent, NO_EPOCH, type OffsetBounds } from './intact-batches.js'
 
 /** Adjacent batches of one leader epoch. Every offset of a run is in a batch, or was removed by compaction. */
 export interface Run extends Extent {
@@ -68,7 +68,7 @@ export class BatchRuns {
     // Only the first batch can have offset 0. In any other, zeros have overwritten the base offset.
     if (run.batches === 1 && run.from === 0 && run.at > 0) return
     // Several batches that agree with each other outweigh the checkpoint.
-    if (run.batches === 1 && (epochAt(this.rules.epochs, run.from) ?? run.epoch) !== run.epoch) return
+    if (run.batches === 1 && !fitsEpochs({ ...run, to: run.from }, this.rules.epochs)) return
     appendAscending(this.runs, run, (rival) => this.isAnchored(rival))
     const index = this.runs.length - OPEN_RUNS
     if (!this.rules.isCompacted || index < 0) return
@@ -104,7 +104,7 @@ export function epochAt(epochs: readonly EpochStart[], offset: number): number |
 }
 
 export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
-  return [from, to].every((offset) => (epochAt(epochs, offset) ?? epoch) === epoch)
+  return epoch === NO_EPOCH || [from, to].every((offset) => (epochAt(epochs, offset) ?? epoch) === epoch)
 }
 
 function isJoinable(first: Run, second: Run): boolean {

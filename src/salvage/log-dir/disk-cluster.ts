@@ -38,9 +38,10 @@ async function answerFrom(copies: readonly StoredLog[], request: LogRequest, max
   const causes: Gap['damage'][] = []
   let end = range.to + 1
   for (const copy of copies) {
-    const { epochs, logEndOffset } = copy.log
+    const { epochs, logStartOffset, logEndOffset } = copy.log
     const index = epochs.findIndex(({ epoch }) => epoch === range.epoch)
-    const [epochStart, epochEnd] = [epochs[index]?.startOffset, epochs[index + 1]?.startOffset ?? logEndOffset]
+    const epochStart = range.epoch === null ? logStartOffset : epochs[index]?.startOffset
+    const epochEnd = epochs[index + 1]?.startOffset ?? logEndOffset
     if (epochStart === undefined || epochEnd <= offset) continue
     end = Math.min(end, epochStart > offset ? epochStart : epochEnd)
     if (epochStart > offset) continue

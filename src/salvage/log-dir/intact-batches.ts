@@ -24,6 +24,9 @@ export interface OffsetBounds {
 /** What follows the last intact batch. A crash or preallocation can explain `zeros` and `torn`. */
 export type Tail = 'none' | 'zeros' | 'torn' | 'damaged'
 
+/** The leader epoch of batches that the log cleaner has converted from an older format. */
+export const NO_EPOCH = -1
+
 const MAGIC = 2
 /** Kafka defines the lowest 7 bits of the attributes. */
 const MAX_ATTRIBUTES = 0x7f
@@ -90,7 +93,7 @@ async function isZeroFrom(file: DiskFile, at: number, reach: Reach): Promise<boo
 
 async function isValid(file: DiskFile, header: BatchHeader, { baseOffset, endOffset }: OffsetBounds): Promise<boolean> {
   const { at, end, from, to, epoch } = header
-  return end <= file.size && from >= baseOffset && to < endOffset && epoch >= 0 && crcMatches(file, at, end)
+  return end <= file.size && from >= baseOffset && to < endOffset && epoch >= NO_EPOCH && crcMatches(file, at, end)
 }
 
 async function crcMatches(file: DiskFile, at: number, end: number): Promise<boolean> {

@@ -13,6 +13,12 @@ export interface LogEnd {
   readonly warning: string | null
 }
 
+/** The offset after the last intact batch. A starting broker lowers its checkpoints to it. @param scan of the last segment */
+export function intactEndOf(files: LogFiles, scan: SegmentScan | undefined): number {
+  const lastRun = scan?.runs.at(-1)
+  return lastRun === undefined ? (files.segments.at(-1)?.baseOffset ?? 0) : lastRun.to + 1
+}
+
 /**
  * Where a log ended before any damage. Zeros or half a batch after the last intact batch are normal after a crash.
  * They are damage if the broker shut down cleanly, or if another file shows that the log went further.
@@ -21,7 +27,7 @@ export interface LogEnd {
 export function logEndOf(files: LogFiles, scan: SegmentScan | undefined, checkpoints: LogCheckpoints): LogEnd {
   const segment = files.segments.at(-1)
   const lastRun = scan?.runs.at(-1)
-  const intactEnd = lastRun === undefined ? (segment?.baseOffset ?? 0) : lastRun.to + 1
+  const intactEnd = intactEndOf(files, scan)
   const [further] = [...checkpoints.ends, ...files.ends, ...(scan?.indexed ?? [])]
     .filter(({ endOffset }) => endOffset > intactEnd)
     .sort((a, b) => b.endOffset - a.endOffset)

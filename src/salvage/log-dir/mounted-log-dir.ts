@@ -1,6 +1,7 @@
 import { readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { readJavaProperties } from '../../config/java-properties.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readIfThere } from '../../recovery/files/cluster-file.js'
@@ -23,6 +24,8 @@ export interface MountedLogDir {
   /** The names of its folders, grouped by their name without a suffix. */
   readonly folders: ReadonlyMap<string, readonly string[]>
   readonly checkpointsOf: (partition: TopicPartition) => LogCheckpoints
+  /** partitionName of the logs that the high watermark checkpoint lists, and that have no folder here. */
+  readonly missingLogs: readonly string[]
   /** One line for each checkpoint file that cannot be used. */
   readonly warnings: readonly string[]
 }
@@ -98,19 +101,22 @@ async function openLogDir(path: string, ifRunning: string): Promise<MountedLogDi
   })
   const warnings: string[] = []
   const cleanShutdown = names.includes(CLEAN_SHUTDOWN) ? { brokerEpoch: await shutdownEpochIn(path) } : null
+  const { checkpointsOf, listed } = await readCheckpoints(path, cleanShutdown !== null, (text) => warnings.push(text))
+  const present = new Set(names)
   return {
     path,
     ...identity,
     cleanShutdown,
     folders: groupBy(names, withoutSuffix),
-    checkpointsOf: await readCheckpoints(path, cleanShutdown !== null, (text) => warnings.push(text)),
+    checkpointsOf,
+    missingLogs: listed.filter((name) => !present.has(name)),
     warnings,
   }
 }
 
 /** Whose log directory this is, also while its broker runs. @throws InputFileError in one line */
 export async function identityOf(path: string): Promise<Pick<MountedLogDir, 'broker' | 'clusterId' | 'directoryId'>> {
-  const meta = propertiesIn(await textOf(join(path, 'meta.properties')))
+  const meta = await propertiesIn(join(path, 'meta.properties'))
   const broker = Number(meta.get('node.id') ?? meta.get('broker.id') ?? Number.NaN)
   if (!Number.isSafeInteger(broker) || broker < 0) {
     throw new InputFileError(`${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`)
@@ -118,6 +124,7 @@ export async function identityOf(path: string): Promise<Pick<MountedLogDir, 'bro
   return { broker, clusterId: meta.get('cluster.id') ?? null, directoryId: meta.get('directory.id') ?? null }
 }
 
+const MAX_ID_LENGTH = 255
 const CLEAN_SHUTDOWN = '.kafka_cleanshutdown'
 
 /** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. */
@@ -131,7 +138,7 @@ async function readCheckpoints(
   path: string,
   isCleanShutdown: boolean,
   warn: Warn,
-): Promise<MountedLogDir['checkpointsOf']> {
+): Promise<Pick<MountedLogDir, 'checkpointsOf'> & { readonly listed: readonly string[] }> {
   const read = async (kind: string) => {
     const file = join(path, `${kind}-offset-checkpoint`)
     return { file, offsets: await readOffsetCheckpoint(file, warn) }
@@ -140,7 +147,7 @@ async function readCheckpoints(
   const cleaned = await read('cleaner')
   const flushed = await read('recovery-point')
   const highWatermarks = await read('replication')
-  return (partition) => {
+  const checkpointsOf = (partition: TopicPartition): LogCheckpoints => {
     const name = partitionName(partition)
     return {
       logStart: starts.offsets.get(name) ?? null,
@@ -151,6 +158,7 @@ async function readCheckpoints(
       isCleanShutdown,
     }
   }
+  return { checkpointsOf, listed: [...highWatermarks.offsets.keys()] }
 }
 
 /** Nothing is written to the disk that is read: it may be failing, and a broker may start from it. @throws InputFileError */
@@ -175,6 +183,13 @@ async function textOf(path: string): Promise<string> {
   }
 }
 
-function propertiesIn(text: string): ReadonlyMap<string, string> {
-  return new Map([...text.matchAll(/^([\w.]+)=(\S.{0,254}?)\s*$/gm)].map(([, key = '', value = '']) => [key, value]))
+/** Empty if the file is damaged. Kafka writes it with Java's escapes, as in `cluster.id=abc\=\=`. */
+async function propertiesIn(path: string): Promise<ReadonlyMap<string, string>> {
+  const bytes = Buffer.from(await textOf(path))
+  try {
+    const entries = [...readJavaProperties(bytes, path).entries].map(([key, { value }]) => [key, value.trim()] as const)
+    return new Map(entries.filter(([, value]) => value.length > 0 && value.length <= MAX_ID_LENGTH))
+  } catch {
+    return new Map()
+  }
 }

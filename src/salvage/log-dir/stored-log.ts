@@ -3,7 +3,8 @@ import { count } from '../../text/wording.js'
 import type { Gap } from '../take/log-source.js'
 import { appendAscending, epochAt, fitsEpochs, type Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'
-import { logEndOf } from './log-end.js'
+import { NO_EPOCH } from './intact-batches.js'
+import { intactEndOf, logEndOf } from './log-end.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
 import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
@@ -22,6 +23,15 @@ export interface LogContext {
 /** What a log has at an offset. */
 export type Finding = Gap | { readonly kind: 'run'; readonly segment: StoredSegment; readonly run: Run }
 
+/** What a starting broker finds in a log. */
+export interface Loading {
+  readonly damage: readonly string[]
+  /** The log end offset with which it starts. */
+  readonly endOffset: number
+  /** All that is wrong is that the log once went further. */
+  readonly isIntact: boolean
+}
+
 /** One partition's log in its folder. `log` describes it as it was before any damage, as far as the disk shows that. */
 export class StoredLog {
   private constructor(
@@ -32,6 +42,10 @@ export class StoredLog {
     readonly log: ReplicaLog,
     /** One line: why the log may have held offsets beyond those of `log`. */
     readonly doubt: string | null,
+    /** `log` up to its last intact batch, whatever other files say of its end. */
+    readonly intact: ReplicaLog,
+    /** Bytes that no crash explains follow that batch, or cannot be read. */
+    readonly hasDamagedTail: boolean,
   ) {}
 
   /**
@@ -49,9 +63,11 @@ export class StoredLog {
     const checkpoint = isConfirmed ? files.epochs : []
     const segments = isConfirmed ? checked : stored(files.segments, checkpoint)
     const swaps = stored(files.swaps, checkpoint)
-    const end = logEndOf(files, await segments.at(-1)?.ending(), checkpoints)
+    const ending = await segments.at(-1)?.ending()
+    const end = logEndOf(files, ending, checkpoints)
     if (end.warning !== null) warn(end.warning)
-    const logEndOffset = Math.max(end.offset, ((await newestRuns(swaps)).at(-1)?.to ?? -1) + 1)
+    const swapEnd = ((await newestRuns(swaps)).at(-1)?.to ?? -1) + 1
+    const logEndOffset = Math.max(end.offset, swapEnd)
     const logStartOffset = Math.min(logEndOffset, logStartOf(files, context))
     const epochs = (await historyOf(segments, checkpoint, logStartOffset))
       .map(({ epoch, startOffset }, index) => ({
@@ -59,6 +75,7 @@ export class StoredLog {
         startOffset: index === 0 ? logStartOffset : Math.max(startOffset, logStartOffset),
       }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
+      .filter(({ epoch }) => epoch !== NO_EPOCH)
     const log = replicaLogOn(broker, folder, {
       logStartOffset,
       logEndOffset,
@@ -67,7 +84,8 @@ export class StoredLog {
       sizeBytes: files.bytes,
     })
     const doubt = end.doubt ?? (checkpoint.length === 0 ? await unknownLastEpoch(segments, log) : null)
-    return new StoredLog(files, segments, swaps, context, log, doubt)
+    const intact = upTo(log, Math.max(intactEndOf(files, ending), swapEnd))
+    return new StoredLog(files, segments, swaps, context, log, doubt, intact, (ending?.tail ?? 'damaged') === 'damaged')
   }
 
   /** What the segment has at this offset, followed by what a swap file has there. */
@@ -85,25 +103,36 @@ export class StoredLog {
   }
 
   /**
-   * Beside `doubt`, the damage that the ends of the newest segments show; one line each. After a crash Kafka checks
-   * the segments above the recovery point, and cuts the log at the first damage in them.
+   * The damage that the ends of the newest segments show, one line each, and what a starting broker makes of it. After
+   * a crash Kafka checks the segments above the recovery point, and truncates the log at the first bad batch in them.
    */
-  async damageAtEnds(): Promise<string[]> {
+  async loading(): Promise<Loading> {
     const { isCleanShutdown, recoveryPoint } = this.context.checkpoints
     const flushed = isCleanShutdown ? Number.POSITIVE_INFINITY : (recoveryPoint ?? 0)
-    const found = this.files.absent.map((path) => `${path} is missing`)
+    const inner = this.files.absent.map((path) => `${path} is missing`)
+    const atEnd = this.doubt === null ? [] : [this.doubt]
+    const cuts = [this.intact.logEndOffset]
     for (const [index, segment] of this.segments.entries()) {
       const next = this.segments[index + 1]
-      if (next === undefined ? this.doubt !== null : next.name.baseOffset <= flushed) continue
+      if (next !== undefined && next.name.baseOffset <= flushed) continue
       const { runs, tail, damageText } = await segment.ending()
       const { end, to } = runs.at(-1) ?? { end: 0, to: segment.name.baseOffset - 1 }
-      if (next !== undefined && tail !== 'none') found.push(damageText(end))
-      else if (to + 1 < (next?.name.baseOffset ?? this.log.logEndOffset)) {
+      if (!isCleanShutdown) cuts.push(...(await segment.skippedDamage()).slice(0, 1).map(({ from }) => from))
+      if (next === undefined && this.doubt !== null) continue
+      if (next !== undefined && tail !== 'none') {
+        inner.push(damageText(end))
+        if (!this.files.absent.includes(segment.name.path)) cuts.push(to + 1)
+      } else if (to + 1 < (next?.name.baseOffset ?? this.log.logEndOffset)) {
         const gap = (await this.find(to + 1)).at(-1)
-        if (gap?.kind === 'gap' && gap.damage !== null) found.push(gap.damage)
+        if (gap?.kind === 'gap' && gap.damage !== null) (next === undefined ? atEnd : inner).push(gap.damage)
       }
     }
-    return [...new Set([...found, ...(await this.skippedDamage()).map(({ text }) => text)])]
+    inner.push(...(await this.skippedDamage()).map(({ text }) => text))
+    return {
+      damage: [...new Set([...atEnd, ...inner])],
+      endOffset: Math.max(this.log.logStartOffset, Math.min(...cuts)),
+      isIntact: inner.length === 0 && !this.hasDamagedTail,
+    }
   }
 
   private async findInSegments(offset: number): Promise<Finding> {
@@ -120,7 +149,7 @@ export class StoredLog {
     const index = runs.findLastIndex(({ to }) => to < offset)
     const [before, run] = [runs[index], runs[index + 1]]
     if (run !== undefined && run.from <= offset) {
-      if (epochAt(this.log.epochs, offset) === run.epoch) return { kind: 'run', segment, run }
+      if (run.epoch === NO_EPOCH || epochAt(this.log.epochs, offset) === run.epoch) return { kind: 'run', segment, run }
       const damage = `${path} has leader epoch ${run.epoch} at byte ${run.at}, which contradicts the log's epoch history`
       return { kind: 'gap', end: run.to + 1, damage }
     }
@@ -155,21 +184,32 @@ export class StoredLog {
 type DiskOffsets = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'highWatermark' | 'sizeBytes'>
 
 /** A log on a disk in the form of one that a broker reports. */
-export function replicaLogOn(broker: number, folder: string, offsets: DiskOffsets): ReplicaLog {
+export function replicaLogOn(broker: number, folder: string | null, offsets: DiskOffsets): ReplicaLog {
   const { logStartOffset, logEndOffset, epochs, highWatermark, sizeBytes } = offsets
-  const last = epochs.at(-1)
+  const [first, last] = [epochs[0], epochs.at(-1)]
+  const isEmpty = logEndOffset <= logStartOffset
   return {
     kind: 'read',
     broker,
     logStartOffset,
     logEndOffset,
-    lastWrittenEpoch: last === undefined ? { kind: 'none' } : writtenEpoch(last.epoch),
+    lastWrittenEpoch: last === undefined ? { kind: isEmpty ? 'none' : 'unknown' } : writtenEpoch(last.epoch),
     epochs,
-    epochCoverage: 'whole',
+    epochCoverage:
+      isEmpty || first?.startOffset === logStartOffset ? 'whole' : first === undefined ? 'none' : 'partial',
     highWatermark,
     sizeBytes,
     logDir: folder,
   }
+}
+
+/** A log on a disk without its offsets from `end` on. */
+export function upTo(log: ReplicaLog, end: number): ReplicaLog {
+  if (end >= log.logEndOffset) return log
+  const logEndOffset = Math.max(end, log.logStartOffset)
+  const epochs = log.epochs.filter(({ startOffset }) => startOffset < logEndOffset)
+  const highWatermark = log.highWatermark === null ? null : Math.min(log.highWatermark, logEndOffset)
+  return replicaLogOn(log.broker, log.logDir, { ...log, logEndOffset, epochs, highWatermark })
 }
 
 /** Below the first segment if segments are missing: retention would have moved the checkpoints too. */

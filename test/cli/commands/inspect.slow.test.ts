@@ -1,4 +1,13 @@
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
@@ -115,11 +124,18 @@ describe('incident import of an inspection', () => {
       /outdated: the cluster counts on .* orders-0/,
     ],
     [
-      'deleted topics alone',
-      (_, logs) => logs.map((log) => Object.assign(log, { topicId: 'old' })),
-      /another topic id/,
+      'deleted topics alone, without a cluster id',
+      (file, logs) => [
+        Object.assign(file, { clusterId: null }),
+        logs.map((log) => Object.assign(log, { topicId: 'old' })),
+      ],
+      /holds no log of a partition of this cluster/,
     ],
-    ['an empty disk', (file) => file.directories[0]!.logs.splice(0), /holds no log of a partition of this cluster/],
+    [
+      'a new volume of a broker that runs',
+      (file) => Object.assign(file, { broker: 2 }).directories[0]!.logs.splice(0),
+      /outdated: the broker is running/,
+    ],
     [
       'a log from before its last leadership',
       (_, [log]) =>
@@ -133,7 +149,7 @@ describe('incident import of an inspection', () => {
     expect([await night.seen(), (await night.progress()).disks]).toEqual([undefined, []])
   })
 
-  test('leaves out the folder of a deleted topic, and takes the rest', async () => {
+  test('takes the folder of a deleted topic for an empty log, and the rest as it is', async () => {
     const night = await incident()
     const file = await night.edited((_, [log]) => Object.assign(log!, { topicId: 'old' }))
     const { stdout, stderr } = await night.run('incident', 'import', file)
@@ -141,21 +157,18 @@ describe('incident import of an inspection', () => {
       expect.stringContaining('Read 1 log '),
       expect.stringContaining('orders-0: its folder holds another topic'),
     ])
-    expect(await night.seen()).toBeUndefined()
+    expect(await night.seen()).toMatchObject({ source: 'disk', log: { logEndOffset: 0 } })
     expect(await night.progress()).toMatchObject({ unreadBrokers: [3], partitions: [{ unknownOn: [3] }] })
   })
 
-  test('keeps a damaged log, marked, and a broker with a missing log as unread', async () => {
+  test('keeps a damaged log, marked, and its broker as unread', async () => {
     const night = await incident()
     const segment = join(night.disk, 'orders-0', `${'0'.repeat(20)}.log`)
     truncateSync(segment, statSync(segment).size >> 1)
-    rmSync(join(night.disk, 'orders-1'), { recursive: true })
+    appendFileSync(segment, Buffer.alloc(200_000, 0xff))
     await offline('inspect', '--log-dir', night.disk, '--output', `${night.file}.2`)
     const { warnings } = JSON.parse((await night.run('incident', 'import', `${night.file}.2`, '--json')).stdout)
-    expect(warnings).toEqual([
-      expect.stringMatching(/^orders-0: .*may be missing/),
-      expect.stringMatching(/holds orders-1/),
-    ])
+    expect(warnings).toEqual([expect.stringMatching(/^orders-0: .*may be missing/)])
     expect(await night.seen()).toMatchObject({ source: 'disk', isDamaged: true })
     expect((await night.progress()).unreadBrokers).toEqual([3])
   })

@@ -44,7 +44,7 @@ function attached(incident: Incident, evidence = outage(), registeredAt = BEFORE
 describe("the log on a stopped broker's disk", () => {
   it('joins the evidence of its replica', () => {
     expect(attached(recorded())).toEqual({ log: logTo(1, 100), isWhole: true })
-    expect(attached(recorded([declared({ disks: 'intact' })]))).toBeDefined()
+    expect(attached(recorded([declared({ disks: 'intact', mounts: [] })]))).toBeDefined()
     expect(attached(recorded(), outage({ leaderEpoch: 5 }))).toBeDefined()
   })
 

@@ -1,8 +1,10 @@
+import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   chownSync,
   cpSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   statSync,
@@ -12,10 +14,12 @@ import {
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { AT } from '../../../src/records/layout.js'
 import { checkCopy, copyLogs } from '../../../src/salvage/copy/copy-logs.js'
 import type { CopyRequest } from '../../../src/salvage/copy/request.js'
 import { systemCalls } from '../../../src/salvage/copy/system-calls.js'
 import { checkUndo, undoCopy } from '../../../src/salvage/copy/undo-copy.js'
+import { canMount } from '../../crash/small-disk.js'
 import {
   batches,
   checkpoint,
@@ -159,6 +163,7 @@ describe.runIf(process.platform === 'linux')('a copy', () => {
       { [segmentName(20, '.index')]: 'x', [segmentName(20, '.txnindex')]: 'x', [segmentName(60, '.snapshot')]: 'x' },
     ],
     ['.deleted and .cleaned files', { [segmentName(0, '.log.deleted')]: batches(0, 20), [`${A}.cleaned`]: 'half' }],
+    ['a snapshot beyond its end', { [segmentName(90, '.snapshot')]: '' }],
     ['a damaged segment below the log start', { [segmentName(0)]: 'damaged' }],
     ['a .swap file beside its segments', { [`${A}.swap`]: batches(45, 50) }],
     ['a .swap file whose segment is deleted', { [A]: null, [`${A}.swap`]: THREE[A]! }],
@@ -171,6 +176,68 @@ describe.runIf(process.platform === 'linux')('a copy', () => {
       [EPOCHS]: checkpoint('0 25', '3 50'),
       'partition.metadata': `version: 0\ntopic_id: ${disks.request.partitions[0]!.topicId}`,
     })
+  })
+
+  it('copies a log up to its intact end, below its checkpoints', async () => {
+    const disks = await writeDisks()
+    resegment(disks, { [C]: batches(50, 65).subarray(0, -9) })
+    const beyond = checkpoint('t 0 900')
+    writeFiles(disks.source, { 'replication-offset-checkpoint': beyond, 'recovery-point-offset-checkpoint': beyond })
+    expect(outcomes(await copyLogs(disks.request))).toEqual(['copied', 'copied'])
+    expect([segmentsOf(join(disks.target, 't-0')), offsetsOf(disks.target)]).toEqual([latin1(THREE), [25, 0, 60, null]])
+  })
+
+  it('copies batches of leader epoch -1, and gives them no epoch', async () => {
+    const disks = await writeDisks()
+    const converted = Buffer.from(THREE[A]!)
+    for (let at = 0; at < converted.length; at += converted.length / 3) converted.writeInt32BE(-1, at + AT.leaderEpoch)
+    resegment(disks, { [A]: converted, [EPOCHS]: checkpoint('0 35', '3 50') })
+    expect(outcomes(await copyLogs(disks.request))[0]).toBe('copied')
+    expect(tree(join(disks.target, 't-0'))).toMatchObject({
+      ...latin1({ [A]: converted }),
+      [EPOCHS]: checkpoint('0 35', '3 50'),
+    })
+  })
+
+  it.runIf(process.geteuid?.() === 0)("runs as the broker's user in a directory of root", async () => {
+    const { root, target, request } = await writeDisks()
+    const [user, group] = [1234, 567]
+    for (const name of ['', ...Object.keys(tree(root))]) chownSync(join(root, name), user, group)
+    chownSync(target, 0, group)
+    chmodSync(target, 0o2775)
+    systemCalls()
+    process.setegid!(group)
+    process.seteuid!(user)
+    const result = await copyLogs(request).finally(() => {
+      process.seteuid!(0)
+      process.setegid!(0)
+    })
+    expect(outcomes(result)).toEqual(['copied', 'copied'])
+    expect(new Set(Object.keys(tree(target)).map((name) => statSync(join(target, name)).uid))).toEqual(new Set([user]))
+  })
+
+  it.runIf(canMount()).each(['staging', 'displaced'])('counts the %s folder of a killed run as free', async (left) => {
+    const disks = await writeDisks()
+    const small = join(disks.root, 'small')
+    mkdirSync(small)
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=2800k', 'tmpfs', small])
+    try {
+      const [target, folder] = [join(small, 'target'), join(small, 'kept')]
+      cpSync(disks.target, target, { recursive: true })
+      writeFiles(target, { [`t-0/${segmentName(0, '.log.deleted')}`]: Buffer.alloc(800_000, 1) })
+      const request = { ...disks.request, target: { broker: 2, dirs: [target] }, folder }
+      await copyLogs(request, { stop: AbortSignal.abort() })
+      const leftover =
+        left === 'staging'
+          ? join(target, `kafka-recovery-copy-0.${'a'.repeat(32)}-delete`, 'scratch', 'log')
+          : join(folder, 't-0', 'displaced')
+      mkdirSync(leftover, { recursive: true })
+      writeFiles(leftover, { [A]: Buffer.alloc(800_000, 1) })
+      expect((await checkCopy(request)).partitions).toMatchObject([{ refusal: null }, { refusal: null }])
+      expect(outcomes(await copyLogs(request))).toEqual(['copied', 'copied'])
+    } finally {
+      execFileSync('umount', [small])
+    }
   })
 
   it('takes a .swap file in place of all segments that it was replacing', async () => {

@@ -143,6 +143,62 @@ describe('the end of a log', () => {
     expect(damage.join('\n')).toContain(text)
   })
 
+  it.each<[string, DiskFiles, { end: number; loaded: number; isIntact: boolean }]>([
+    [
+      'a high watermark beyond it',
+      { [LOG]: ACTIVE.subarray(0, 800 * SIZE) },
+      { end: 810, loaded: 810, isIntact: true },
+    ],
+    [
+      'a torn batch below the checkpoint',
+      { [LOG]: ACTIVE.subarray(0, 800.5 * SIZE) },
+      { end: 810, loaded: 810, isIntact: true },
+    ],
+    [
+      'zeros where the index has entries',
+      { [LOG]: changed((bytes) => bytes.fill(0, 950 * SIZE)) },
+      { end: 960, loaded: 960, isIntact: true },
+    ],
+    ['a later producer snapshot', { [fileAt(2000, '.snapshot')]: '' }, { end: 1010, loaded: 1010, isIntact: true }],
+    [
+      'a cut after a clean shutdown',
+      { ...CLEAN, [LOG]: ACTIVE.subarray(0, 500 * SIZE) },
+      { end: 510, loaded: 510, isIntact: true },
+    ],
+    [
+      'a bad last batch',
+      { [LOG]: changed((bytes) => bytes.fill(1, bytes.length - 1)) },
+      { end: 1009, loaded: 1009, isIntact: false },
+    ],
+    [
+      'a bad batch before intact ones',
+      { [LOG]: changed((bytes) => bytes.fill(1, 997 * SIZE + 99, 997 * SIZE + 100)) },
+      { end: 1010, loaded: 1007, isIntact: false },
+    ],
+    [
+      'a torn segment that was not flushed',
+      { 'recovery-point-offset-checkpoint': checkpoint('t 0 0'), [fileAt(0)]: segment(0, 10, 3).subarray(0, -5) },
+      { end: 1010, loaded: 9, isIntact: false },
+    ],
+  ])(
+    'is that of the intact batches, and caps the high watermark, with %s',
+    async (_, change, { end, loaded, isIntact }) => {
+      expect(await logWith(change)).toMatchObject({
+        offsets: { logEndOffset: end, highWatermark: Math.min(900, end), epochs: WHOLE.epochs },
+        loaded: { endOffset: loaded, isIntact },
+      })
+    },
+  )
+
+  it.each<[string, DiskFiles, object[]]>([
+    ['before its epochs', { 't-0/leader-epoch-checkpoint': checkpoint('5 10') }, [{ epoch: 5, startOffset: 10 }]],
+    ['within an epoch', { 't-0/leader-epoch-checkpoint': checkpoint('3 0', '5 10') }, WHOLE.epochs],
+    ['alone', { 't-0/leader-epoch-checkpoint': '', [LOG]: segment(10, 1010, -1) }, []],
+  ])('is found behind converted batches of leader epoch -1 %s', async (_, change, epochs) => {
+    const converted = { [fileAt(0)]: segment(0, 10, -1), 'recovery-point-offset-checkpoint': checkpoint('t 0 0') }
+    expect(await logWith({ ...converted, ...change })).toMatchObject({ offsets: { ...WHOLE, epochs }, damage: [] })
+  })
+
   it('does not show damage before the last index entry', async () => {
     expect((await logWith({ [LOG]: changed((bytes) => bytes.fill(0, 100 * SIZE, 101 * SIZE)) })).damage).toEqual([])
   })
@@ -206,6 +262,11 @@ describe('a log directory', () => {
   it.each(['', '{"version":0,"brokerEpoch":-1}'])('has no broker epoch in the shutdown file %j', async (text) => {
     const { directories } = await inspected(madeDisk({ '.kafka_cleanshutdown': text }))
     expect(directories[0]?.cleanShutdown).toEqual({ brokerEpoch: null })
+  })
+
+  it('has its ids unescaped, as Java reads them', async () => {
+    const disk = madeDisk({ 'meta.properties': '#\n#Thu Jan 01\ncluster.id=YWJj\\=\\=\r\nnode.id = 4\n' })
+    expect(await inspected(disk)).toMatchObject({ clusterId: 'YWJj==', broker: 4 })
   })
 
   it('is reported also with ids and offsets that cannot be right', async () => {

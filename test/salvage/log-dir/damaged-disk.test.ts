@@ -81,8 +81,16 @@ describe('damage inside a log', () => {
     expect(await taken({ [fileAt(10)]: zeroed(10, 20, 10, 15) })).toMatchObject({ ...COMPLETE, savedBrokers: [] })
   })
 
-  it("saves the records below the leader's log start", async () => {
-    expect((await taken({}, electedAt(15, 12))).saved).toEqual([10, 11, ...WANTED])
+  it.each([
+    ['before its epochs', checkpoint('5 20')],
+    ['within an epoch', checkpoint('5 10')],
+  ])('saves converted batches of leader epoch -1 %s', async (_, epochs) => {
+    const converted = { [fileAt(10)]: segment(10, 20, -1), 't-0/leader-epoch-checkpoint': epochs }
+    expect(await taken(converted, electedAt(0))).toMatchObject({ ...COMPLETE, saved: offsets(10, 40) })
+  })
+
+  it("leaves out the records below the leader's log start", async () => {
+    expect((await taken({}, electedAt(15, 12))).saved).toEqual(WANTED)
   })
 
   it.each(['\0\0\0', checkpoint('4 10')])('takes epochs from the batches if the checkpoint is %j', async (text) => {
