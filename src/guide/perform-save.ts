@@ -12,7 +12,7 @@ import { distinctOffsets } from '../recovery/planning/loss.js'
 import type { Loss } from '../recovery/planning/plan.js'
 import { offsetsIn, withoutRanges } from '../recovery/planning/ranges.js'
 import { type LostOnDisk, lostOnDisk } from '../salvage/log-dir/lost-on-disk.js'
-import { openLogDirs, refuseOutputInside } from '../salvage/log-dir/mounted-log-dir.js'
+import { openLogDirs } from '../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../salvage/manifest-file.js'
 import { rememberSalvage } from '../salvage/produce/known-salvages.js'
 import type { PartitionLoss } from '../salvage/take/partition-salvage.js'
@@ -27,7 +27,6 @@ export async function save({ guide, action }: LocalJob<'save'>, performer: Local
   const { folders, clock, journals, stop, requestTimeoutMs, accepted } = performer
   const { snapshot } = guide.view
   const { clusterId } = snapshot
-  for (const path of action.disk?.mounts ?? []) await refuseOutputInside(path, folders.salvages)
   const source = await sourceOf({ guide, action }, performer)
   const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
   const partitions = source.partitions.flatMap((partition) => {

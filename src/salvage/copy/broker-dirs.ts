@@ -1,6 +1,7 @@
 import { constants, existsSync } from 'node:fs'
 import { access, readdir, realpath } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
+import { refuseInLogDir } from '../../folders/log-directories.js'
 import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../recovery/refused.js'
 import { errorText } from '../../text/error-text.js'
@@ -87,12 +88,11 @@ export async function refuseUnwritable(dirs: readonly MountedLogDir[]): Promise<
 }
 
 /** Kafka does not start with a foreign folder in a log directory. @throws RefusedError, also for one not named */
-export async function refuseFolderInLogDir(folder: string): Promise<void> {
-  for (let path = await existingPart(folder); ; path = dirname(path)) {
-    if (existsSync(join(path, 'meta.properties'))) {
-      throw new RefusedError('step', `${folder} is inside the log directory ${path}. Name a folder outside it.`)
-    }
-    if (path === dirname(path)) return
+export function refuseFolderInLogDir(folder: string): void {
+  try {
+    refuseInLogDir(folder)
+  } catch (error) {
+    throw new RefusedError('step', errorText(error))
   }
 }
 

@@ -72,7 +72,7 @@ async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened
   const targetDirs = await openBrokerDirs(clusterId, target, mayTargetRun)
   const real = { broker: target.broker, dirs: targetDirs.map(({ path }) => path) }
   await refuseUnwritable(targetDirs)
-  await refuseFolderInLogDir(folder)
+  refuseFolderInLogDir(folder)
   await refuseUsedFolder(request, real)
   return { sourceDirs, targetDirs, target: real }
 }

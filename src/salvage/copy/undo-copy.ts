@@ -41,7 +41,7 @@ async function open(folder: string): Promise<{ header: JournalHeader; dirs: Moun
   systemCalls()
   const dirs = await openBrokerDirs(header.clusterId, header.target)
   await refuseUnwritable(dirs)
-  await refuseFolderInLogDir(folder)
+  refuseFolderInLogDir(folder)
   return { header, dirs }
 }
 

@@ -1,7 +1,8 @@
-import { readdir, realpath, stat } from 'node:fs/promises'
-import { basename, dirname, join, resolve, sep } from 'node:path'
+import { readdir, stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
 import { readJavaProperties } from '../../config/java-properties.js'
+import { realPathOf } from '../../folders/log-directories.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readIfThere } from '../../recovery/files/cluster-file.js'
@@ -64,7 +65,7 @@ export async function openLogDirs(
   for (const list of lists) {
     const paths = await pathsIn(list)
     if (paths.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
-    for (const path of paths) dirs.set(await realPathOf(resolve(path)), await openLogDir(path, ifRunning))
+    for (const path of paths) dirs.set(realPathOf(path), await openLogDir(path, ifRunning))
   }
   return [...dirs.values()]
 }
@@ -159,20 +160,6 @@ async function readCheckpoints(
     }
   }
   return { checkpointsOf, listed: [...highWatermarks.offsets.keys()] }
-}
-
-/** Nothing is written to the disk that is read: it may be failing, and a broker may start from it. @throws InputFileError */
-export async function refuseOutputInside(logDir: string, output: string): Promise<void> {
-  const [inside, outside] = [await realPathOf(resolve(output)), await realpath(logDir)]
-  if (inside !== outside && !inside.startsWith(outside.endsWith(sep) ? outside : outside + sep)) return
-  throw new InputFileError(`${output}: is inside ${logDir}, which is only read: name a place on another disk`)
-}
-
-/** Links resolved, also where its last parts do not exist yet. */
-async function realPathOf(path: string): Promise<string> {
-  const found = await realpath(path).catch(() => null)
-  if (found !== null || dirname(path) === path) return found ?? path
-  return join(await realPathOf(dirname(path)), basename(path))
 }
 
 async function textOf(path: string): Promise<string> {

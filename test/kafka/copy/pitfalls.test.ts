@@ -165,7 +165,7 @@ describe('before the election', () => {
 
   it('a folder inside the log directory and a target that is no replica are refused', async () => {
     const inside = join(kafka.broker(TARGET).logDirs[1]!, 'backup')
-    await expect(copyLogs(request(COPIED, inside))).rejects.toThrow(/inside the log directory/)
+    await expect(copyLogs(request(COPIED, inside))).rejects.toThrow(/inside the Kafka log directory/)
     expect(existsSync(inside)).toBe(false)
     expect(outcomes(await copyLogs(request(['no-replica'], kept('none'))))[0]).toMatch(
       /^refused: broker 2 has no replica/,

@@ -347,8 +347,16 @@ describe.runIf(process.platform === 'linux')('a copy', () => {
       given(({ request }) => ({ partitions: [...request.partitions, ...request.partitions] })),
       /twice/,
     ],
-    ['a folder in the target', given(({ target }) => ({ folder: join(target, 'a', 'b') })), /inside the log directory/],
-    ['a folder in the source', given(({ source }) => ({ folder: join(source, 'a') })), /inside the log directory/],
+    [
+      'a folder in the target',
+      given(({ target }) => ({ folder: join(target, 'a', 'b') })),
+      /inside the Kafka log directory/,
+    ],
+    [
+      'a folder in the source',
+      given(({ source }) => ({ folder: join(source, 'a') })),
+      /inside the Kafka log directory/,
+    ],
     ['a folder with contents', given(({ root }) => ({ folder: root })), /is not empty/],
     [
       'a damaged checkpoint of the target',
@@ -378,7 +386,7 @@ describe.runIf(process.platform === 'linux')('a copy', () => {
     const { root, target, request } = await writeDisks()
     symlinkSync(join(target, 't-0'), join(root, 'link'))
     await expect(checkCopy({ ...request, folder: join(root, 'link', 'kept') })).rejects.toThrow(
-      /inside the log directory/,
+      /inside the Kafka log directory/,
     )
   })
 
