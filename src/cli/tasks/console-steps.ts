@@ -1,7 +1,5 @@
 import type { DemoHands, StepTools } from '../../console/model/services.js'
 import { previewOfCopy } from '../../guide/perform-copy.js'
-import { previewOfReplay } from '../../guide/perform-produce.js'
-import { systemClock } from '../../lib/clock.js'
 import { plannedText } from '../text/produce-text.js'
 import { previewLines } from '../text/step-preview.js'
 import { hostAdvice, labelled } from '../text/steps-text.js'
@@ -32,10 +30,8 @@ export function stepToolsFor(
         ...previewLines(step, guide, { width, all }),
         ...copying.flatMap((line) => labelled('', line, 2, width)),
       ]
-      const plan =
-        replay ?? (await previewOfReplay(guide, step, { cluster: connected.cluster, clock: systemClock, folders }))
-      if (plan === undefined) return lines
-      return [...plannedText(plan, { all }).flatMap((line) => labelled('', line, 2, width)), ...lines]
+      if (replay === undefined) return lines
+      return [...plannedText(replay, { all }).flatMap((line) => labelled('', line, 2, width)), ...lines]
     },
   }
 }

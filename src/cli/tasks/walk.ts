@@ -8,7 +8,7 @@ import type { StepOutcome } from '../../guide/performing.js'
 import { systemClock } from '../../lib/clock.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { isFetch } from '../../recovery/advice/inspect-rules.js'
-import type { Step } from '../../recovery/advice/step.js'
+import { type Step, takesDown } from '../../recovery/advice/step.js'
 import { partitionsText } from '../../recovery/advice/text.js'
 import { confirmedName } from '../../recovery/confirm/election-policy.js'
 import { RefusedError } from '../../recovery/refused.js'
@@ -216,7 +216,7 @@ export class Walk {
     const awaitsRepair = step.kind === 'start' && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
     if (!isPresent && (command === null || awaitsRepair)) return 'byHand'
     let latest = reading
-    if (command !== null || (step.kind === 'stop' && step.accept.length > 0)) {
+    if (command !== null || takesDown(step)) {
       await this.preview(step, reading)
       if (command !== null)
         this.say('  Your profile runs, on this machine:', ...commandLines(command.argv, this.#width))
