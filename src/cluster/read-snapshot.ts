@@ -12,6 +12,7 @@ import { readElr } from './read-elr.js'
 import { readLogDirs } from './read-log-dirs.js'
 import type { MetadataRead } from './read-metadata.js'
 import type { QuorumRead } from './read-quorum.js'
+import { readRefusals } from './read-refusals.js'
 import { readTopicConfigs } from './read-topic-configs.js'
 import { keepSame } from './same-reads.js'
 import type { ClusterSession } from './session.js'
@@ -60,7 +61,10 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
   const placements = offline ?? options.placements === true
   const logDirs = options.logDirs ? await readAllLogDirs(session, answered, placements, problems, onDisk) : null
   const reported = { names: onDisk.names, complete: onDisk.brokers.size === answered.size }
-  const hidden = await hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs)
+  const [hidden, refused] = await Promise.all([
+    hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs),
+    logDirs === null ? [] : readRefusals(session, states, logDirs, problems),
+  ])
   if (hidden !== null) problems.push(hidden)
   for (const broker of answered.values()) {
     const problem = brokerProblem(broker)
@@ -88,6 +92,7 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
     ...(offline === null || logDirs === null
       ? { logDirs }
       : { logDirs: logDirs.map((dir) => ({ ...dir, replicas: null })), offlinePlacements: logDirs }),
+    ...(refused.length === 0 ? {} : { refused }),
     topicConfigs: configs,
     quorum: options.quorum && known.kind === 'read' ? known.quorum : null,
     controllerHeardAt: session.controllerHeardAt,

@@ -158,6 +158,13 @@ export const SHOWN_WITH_BROKERS: ReadonlySet<ReadProblem['code']> = new Set([
   'fromControllers',
 ])
 
+/** A partition whose leader, as the metadata names it, cannot serve it. */
+export interface UnservedPartition extends TopicPartition {
+  readonly leader: number
+  /** A few words, such as the name of the leader's error. */
+  readonly reason: string
+}
+
 export interface ClusterSnapshot {
   readonly clusterId: string
   readonly simulated: boolean
@@ -176,6 +183,8 @@ export interface ClusterSnapshot {
   readonly logDirs: readonly LogDir[] | null
   /** The log directories, each listing only its replicas of offline partitions. Absent: not asked for. */
   readonly offlinePlacements?: readonly LogDir[]
+  /** Partitions that their leaders refused. They are asked with the log directories. Absent: none did. */
+  readonly refused?: readonly UnservedPartition[]
   /** Only topics whose configuration was asked for. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   /** Null: not asked or not allowed. */

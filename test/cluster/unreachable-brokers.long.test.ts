@@ -140,6 +140,7 @@ describe('a leader that has no address on this listener', () => {
     expect(status.snapshot.brokers.find(({ id }) => id === 3)).toMatchObject({ state: 'unreachable', host: null })
     expect(status.offline.map(({ partition }) => partition)).toEqual([3])
     expect(status.reachability).toEqual({
+      unserved: [],
       ledByUnreachable: [],
       notOnListener: [{ topic: 't', partition: 2 }],
       viewIsOld: null,
@@ -191,7 +192,12 @@ describe('a broker that is cut off from the controllers', () => {
       expect(snapshot.brokers.find(({ id }) => id === 1)).toMatchObject({ state: 'fenced', error: null })
       // The truth, not its view: it led t-0 when it was cut off.
       expect(snapshot.partitions.map(({ leader }) => leader)).toEqual([2, 2, 3, null])
-      expect(reachabilityOf(snapshot)).toEqual({ ledByUnreachable: [], notOnListener: [], viewIsOld: null })
+      expect(reachabilityOf(snapshot)).toEqual({
+        unserved: [],
+        ledByUnreachable: [],
+        notOnListener: [],
+        viewIsOld: null,
+      })
       await cluster.close()
     }
   })

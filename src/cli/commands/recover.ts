@@ -12,7 +12,7 @@ import { type GuideSession, hasBroker, type Reading, withGuide } from '../tasks/
 import { atTerminal, unattended } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
-import { endLines, offlineIn, stoppedLines } from '../text/recover-text.js'
+import { endLines, isServed, stoppedLines } from '../text/recover-text.js'
 import { headingOf } from '../text/status-screen.js'
 import { labelled, nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
 
@@ -122,7 +122,7 @@ function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
   if (turn === 'next' && options.step !== undefined) return EXIT.done
   if (!hasBroker(reading)) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && guide.steps[0]?.kind !== 'declare') return EXIT.refused
-  return turn === 'next' && (options.dryRun === true || offlineIn(guide) === 0) ? EXIT.done : EXIT.failed
+  return turn === 'next' && (options.dryRun === true || isServed(guide)) ? EXIT.done : EXIT.failed
 }
 
 interface Ended {

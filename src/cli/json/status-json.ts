@@ -30,6 +30,7 @@ export function statusToJson(
     })),
     logDirs: (snapshot.logDirs ?? []).map(logDirToJson),
     seenFailedLogDirs: seen.map((one) => ({ ...one, since: one.since.toISOString() })),
+    leaderCannotServe: status.reachability.unserved,
     ledByUnreachable: status.reachability.ledByUnreachable,
     leaderNotOnListener: status.reachability.notOnListener,
     viewIsOld: status.reachability.viewIsOld,

@@ -4,6 +4,8 @@ import type { Guide } from '../../guide/read-guide.js'
 import type { Account } from '../../history/account.js'
 import { accountSummary } from '../../history/account-parts.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
+import { partitionsText } from '../../recovery/advice/text.js'
+import { reachabilityOf, unservedText } from '../../recovery/diagnosis/reachability.js'
 import { count, counted } from '../../text/wording.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import { runLines } from './command-line.js'
@@ -14,6 +16,11 @@ export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
 
 export function offlineIn({ view }: Guide): number {
   return view.snapshot.partitions.filter(({ leader }) => leader === null).length
+}
+
+/** Whether every partition has a leader, and none of them is known to refuse requests. */
+export function isServed(guide: Guide): boolean {
+  return offlineIn(guide) + reachabilityOf(guide.view.snapshot).unserved.length === 0
 }
 
 /** The state of the cluster once no step is left, and what the incident has cost. */
@@ -27,8 +34,11 @@ export function endLines(guide: Guide, account: Account, width: number): string[
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
       : `No step is left. ${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
   const cost = guide.incident.progress.id === null ? [] : accountSummary(account)
-  const left = leftBrokersText(guide)
-  return [state, ...(left === null ? [] : [left]), ...cost].flatMap((line) => labelled('', line, 0, width))
+  const reachability = reachabilityOf(guide.view.snapshot)
+  const unanswered = reachability.ledByUnreachable
+  const silent = unanswered.length === 0 ? null : `The leader of ${partitionsText(unanswered)} does not answer.`
+  const lines = [state, unservedText(reachability), silent, leftBrokersText(guide), ...cost]
+  return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
 }
 
 /** How to run `recover` again. */

@@ -2,6 +2,7 @@ import { type ClusterSnapshot, fromControllersText, type TopicPartition } from '
 import { leftBrokersText } from '../../guide/left-brokers.js'
 import type { Guide } from '../../guide/read-guide.js'
 import { partitionsText } from '../../recovery/advice/text.js'
+import { unservedText } from '../../recovery/diagnosis/reachability.js'
 import { alarmSubject } from '../../recovery/missing-brokers/alarm.js'
 import { declaredBrokers } from '../../recovery/missing-brokers/declarations.js'
 import { replacedDisks, replacedWhen } from '../../recovery/missing-brokers/replaced-disks.js'
@@ -76,6 +77,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Guide, wid
   const led = underMinIsr.filter(({ leader }) => leader !== null)
   const partitions = [
     offline.length === 0 ? `all ${count(total)} have a leader` : `${count(offline.length)} of ${count(total)} OFFLINE`,
+    ...some(reachability.unserved, 'with a leader that CANNOT SERVE'),
     ...some(reachability.ledByUnreachable, 'with a leader that does not answer'),
     ...some(reachability.notOnListener, 'led on another listener'),
     ...some(led, 'under min ISR'),
@@ -134,13 +136,13 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
   return [`${count(disks.length)} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`]
 }
 
-function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus, guide: Guide): string {
+function verdictOf({ healthy, underReplicated, snapshot, offline, reachability }: ClusterStatus, guide: Guide): string {
   if (healthy && underReplicated.length === 0) {
     return `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
   }
   const rest =
     offline.length > 0
       ? 'The steps for the offline partitions were skipped.'
-      : (leftBrokersText(guide) ?? 'status --all shows what is not healthy yet.')
+      : (unservedText(reachability) ?? leftBrokersText(guide) ?? 'status --all shows what is not healthy yet.')
   return `No recovery step is left. ${rest}`
 }

@@ -6,6 +6,7 @@ import {
   partitionName,
 } from '../../cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
+import { unservedText } from '../../recovery/diagnosis/reachability.js'
 import { replacedDisks, replacedDiskText } from '../../recovery/missing-brokers/replaced-disks.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import type { SeenFailure } from '../../repair/use-cases/note-failures.js'
@@ -94,7 +95,9 @@ function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] 
   const { ledByUnreachable, notOnListener } = reachability
   const of = `of ${counted(snapshot.partitions.length, 'partition')}`
   const brokers = [...new Set(ledByUnreachable.map(({ leader }) => leader))].sort((a, b) => a - b)
+  const unserved = unservedText(reachability)
   return [
+    ...(unserved === null ? [] : [unserved]),
     ...(ledByUnreachable.length === 0
       ? []
       : [
@@ -183,7 +186,7 @@ function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
 /** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
 function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number): string[] {
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
-  const { ledByUnreachable, notOnListener, viewIsOld } = reachability
+  const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
   const led = underMinIsr.filter(({ leader }) => leader !== null)
   const doubtful = status.situation.unsureLeaders
     .filter(({ why }) => why !== 'mayLead')
@@ -196,7 +199,7 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
     healthy && underReplicated.length === 0
       ? `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
-      : `summary: ${times(offline.length, 'partition')} OFFLINE, ${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${underReplicated.length === 0 ? '' : `${counted(underReplicated.length, 'partition')} under-replicated, `}${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
+      : `summary: ${times(offline.length, 'partition')} OFFLINE, ${unserved.length === 0 ? '' : `${numberText(unserved.length)} whose leader cannot serve, `}${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${underReplicated.length === 0 ? '' : `${counted(underReplicated.length, 'partition')} under-replicated, `}${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
   ]
 }
 

@@ -1,12 +1,22 @@
-import type { Broker, ClusterSnapshot, PartitionState, TopicPartition } from '../../cluster/snapshot.js'
-import { brokerList } from '../../text/wording.js'
+import { PartitionMap } from '../../cluster/partition-map.js'
+import type {
+  Broker,
+  ClusterSnapshot,
+  PartitionState,
+  TopicPartition,
+  UnservedPartition,
+} from '../../cluster/snapshot.js'
+import { brokerList, counted } from '../../text/wording.js'
+import { someNames } from '../missing-brokers/alarm-lines.js'
 
 interface LedByUnreachable extends TopicPartition {
   readonly leader: number
 }
 
-/** What the metadata calls served, and may not be. Both lists by topic, then partition. */
+/** What the metadata calls served, and may not be. The lists are by topic, then partition. */
 export interface Reachability {
+  /** Their leader refuses requests, or the metadata itself calls its replica offline. */
+  readonly unserved: readonly UnservedPartition[]
   /** Their leader is in the metadata and does not answer: whether it serves is unknown. */
   readonly ledByUnreachable: readonly LedByUnreachable[]
   /** A broker leads them that has no address on the listener that was asked. They are not offline. */
@@ -15,17 +25,42 @@ export interface Reachability {
   readonly viewIsOld: string | null
 }
 
-type Seen = Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'readAt' | 'controllerHeardAt'>
+type Seen = Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'readAt' | 'controllerHeardAt' | 'refused'>
 
 export function reachabilityOf(snapshot: Seen): Reachability {
   const silent = new Set(unreachableListed(snapshot.brokers))
   return {
+    unserved: unservedIn(snapshot),
     ledByUnreachable: snapshot.partitions.flatMap(({ topic, partition, leader }) =>
       typeof leader === 'number' && silent.has(leader) ? [{ topic, partition, leader }] : [],
     ),
     notOnListener: leadersElsewhere(snapshot.partitions),
     viewIsOld: viewIsOld(snapshot),
   }
+}
+
+function unservedIn({ partitions, refused = [] }: Seen): UnservedPartition[] {
+  const refusals = new PartitionMap<UnservedPartition>()
+  for (const refusal of refused) refusals.set(refusal, refusal)
+  const found: UnservedPartition[] = []
+  for (const state of partitions) {
+    const { topic, partition, leader, offlineReplicas } = state
+    if (typeof leader !== 'number') continue
+    const refusal = refused.length === 0 ? undefined : refusals.get(state)
+    // A refresh keeps the refusals of the last full reading, and may bring another leader.
+    if (refusal?.leader === leader) found.push(refusal)
+    else if (offlineReplicas.includes(leader))
+      found.push({ topic, partition, leader, reason: 'its replica is offline' })
+  }
+  return found
+}
+
+/** The partitions that their leaders cannot serve, and what to do. Null: there are none. */
+export function unservedText({ unserved }: Reachability): string | null {
+  if (unserved.length === 0) return null
+  const leaders = brokerList([...new Set(unserved.map(({ leader }) => leader))].sort((a, b) => a - b))
+  const reasons = [...new Set(unserved.map(({ reason }) => reason))].join('; ')
+  return `LEADER CANNOT SERVE ${counted(unserved.length, 'partition')} (${reasons}): ${someNames(unserved)}. Check the disks and the server log of ${leaders}.`
 }
 
 /** Brokers that are in the metadata, and refuse or do not answer connections. */

@@ -37,7 +37,7 @@ export function statusOf(snapshot: ClusterSnapshot, situation: Situation): Clust
     reachability,
     situation,
     healthy:
-      offline.length + underMinIsr.length + failedLogDirs.length + alarms.length === 0 &&
+      offline.length + underMinIsr.length + failedLogDirs.length + alarms.length + reachability.unserved.length === 0 &&
       // The controllers are an optional source: that this program cannot read them is no fault of the cluster.
       snapshot.problems.every(({ code }) => code === 'controllers') &&
       snapshot.brokers.every(({ state }) => state === 'up'),

@@ -8,7 +8,7 @@ const brokers = [
 ]
 const INPUT = {
   snapshot: { clusterId: '4L6g3nSh', simulated: false, brokers, logDirs: null, partitions: { length: 9_412 } },
-  reachability: { ledByUnreachable: [], notOnListener: [], viewIsOld: null },
+  reachability: { unserved: [], ledByUnreachable: [], notOnListener: [], viewIsOld: null },
   offlineByTopic: new Map([
     ['__consumer_offsets', 11],
     ['orders', 1_189],

@@ -1,5 +1,6 @@
 import { systemTopic } from '../../../cluster/system-topics.js'
 import { alarmsSentence } from '../../../recovery/diagnosis/overview.js'
+import { unservedText } from '../../../recovery/diagnosis/reachability.js'
 import { brokerList, counted } from '../../../text/wording.js'
 import type { AppView } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -24,15 +25,17 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
   const alarms = alarmsSentence(overview)
   const counts =
     offline === 0
-      ? everyLeader(partitions, ledByUnreachable.length)
+      ? everyLeader(overview)
       : `${wholeNumber(offline)} OFFLINE of ${wholeNumber(partitions)}, in ${wholeNumber(offlineTopics)} ${offlineTopics === 1 ? 'topic' : 'topics'}.`
-  const served = offline + ledByUnreachable.length === 0
+  const unserved = unservedText(overview.reachability)
+  const served = offline + ledByUnreachable.length === 0 && unserved === null
   const lines = sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'title')
   const { snapshot } = data.watched
   if (rules && snapshot !== null && offline > 0 && ledByUnreachable.length === 0) {
     const { ledUnderMinIsr } = countsOf(snapshot)
     lines.push(partitionsBar({ offline, under: ledUnderMinIsr, all: partitions }, look))
   }
+  if (unserved !== null) lines.push(...sentenceLines(unserved, body.columns, 'offline'))
   if (ledByUnreachable.length > 0) {
     const brokers = [...new Set(ledByUnreachable.map(({ leader }) => leader))].sort((a, b) => a - b)
     lines.push(

@@ -1,4 +1,4 @@
-import type { ClusterSnapshot } from '../../../cluster/snapshot.js'
+import { type ClusterSnapshot, partitionName } from '../../../cluster/snapshot.js'
 import type { Overview } from '../../../recovery/diagnosis/overview.js'
 import { counted } from '../../../text/wording.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -46,11 +46,12 @@ export function healthLines({ watched, diagnosis, notices }: ConsoleData, width:
   )
 }
 
-/** The good news, with its number. `unanswered`: partitions whose leader does not answer, so that no one knows whether they are served. */
-export function everyLeader(partitions: number, unanswered: number): string {
+/** The good news, with its number. Leaders that cannot serve, or do not answer, are left out of it. */
+export function everyLeader({ partitions, reachability }: Overview): string {
+  const unanswered = new Set([...reachability.unserved, ...reachability.ledByUnreachable].map(partitionName)).size
   if (partitions === 0) return 'The cluster shows no partitions. Watching.'
   if (unanswered > 0) {
-    return `${wholeNumber(partitions - unanswered)} of ${counted(partitions, 'partition')} ${partitions - unanswered === 1 ? 'has' : 'have'} a leader that answers. Watching.`
+    return `${wholeNumber(partitions - unanswered)} of ${counted(partitions, 'partition')} ${partitions - unanswered === 1 ? 'has' : 'have'} a leader that ${reachability.unserved.length === 0 ? 'answers' : 'serves'}. Watching.`
   }
   return partitions === 1
     ? 'The only partition has a leader. Watching.'

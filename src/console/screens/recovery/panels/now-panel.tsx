@@ -2,6 +2,7 @@ import type { ReactElement } from 'react'
 import { leftBrokersText } from '../../../../guide/left-brokers.js'
 import type { Step } from '../../../../recovery/advice/step.js'
 import { alarmsSentence } from '../../../../recovery/diagnosis/overview.js'
+import { unservedText } from '../../../../recovery/diagnosis/reachability.js'
 import type { Alarm } from '../../../../recovery/missing-brokers/alarm.js'
 import { brokerList, counted } from '../../../../text/wording.js'
 import type { AppView } from '../../../app/screen.js'
@@ -122,19 +123,18 @@ function standing(data: ConsoleData): Standing {
   }
   const [next] = guide.steps
   if (next === undefined) {
-    const { offline, partitions, reachability } = diagnosis.overview
-    const unanswered = reachability.ledByUnreachable.length
+    const { offline, reachability } = diagnosis.overview
+    const unanswered = reachability.ledByUnreachable.length + reachability.unserved.length
     const account = guide.done.length > 0 ? shownAccount(data) : null
     const isWell = offline + unanswered === 0
     const state =
-      offline === 0
-        ? everyLeader(partitions, unanswered)
-        : `No step recovers the ${counted(offline, 'offline partition')}.`
+      offline === 0 ? everyLeader(diagnosis.overview) : `No step recovers the ${counted(offline, 'offline partition')}.`
     return {
       heading: isWell ? (guide.done.length > 0 ? 'Recovered' : 'Nothing to recover') : 'No step can help',
       tone: isWell ? 'ok' : 'warning',
       texts: [
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(diagnosis.overview)}`],
+        ['offline', unservedText(reachability) ?? ''],
         ...(account === null ? [] : verdictTexts(account)).map((text): Text => ['plain', text]),
         ['plain', leftBrokersText(guide) ?? ''],
       ],

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest'
+import { ErrorCode } from '../../src/protocol/error-codes.js'
+import { checkScenario } from '../../src/simulator/scenario.js'
+import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { played, unwrapped } from './played.js'
+
+const BROKERS = [1, 2]
+const LOG = { logDir: '/a', logStartOffset: 0, logEndOffset: 10, epochs: [[0, 0]] }
+
+function topic(name: string, partitions: number): object {
+  return {
+    name,
+    partitions: Array.from({ length: partitions }, (_, partition) => ({
+      partition,
+      assignment: BROKERS,
+      leader: 1,
+      isr: BROKERS,
+      logs: { 1: LOG, 2: LOG },
+    })),
+  }
+}
+
+/** The metadata and the directories look healthy, and broker 1 leads everything. */
+function clusterWith(fault: object, tolls = 1, others = 1): object {
+  return {
+    clusterId: 'SIMULATED-unserved',
+    brokers: BROKERS.map((id) => ({ id, logDirs: ['/a'] })),
+    faults: [{ broker: 1, api: 'ListOffsets', topic: 'tolls', error: ErrorCode.KAFKA_STORAGE_ERROR, ...fault }],
+    topics: [topic('orders', others), topic('tolls', tolls)],
+  }
+}
+
+test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR'] as const)(
+  'a leader that answers %s is reported by status, recover and the console',
+  async (reason) => {
+    const scenario = clusterWith({ error: ErrorCode[reason] })
+    const sentence = `LEADER CANNOT SERVE 1 partition (${reason}): tolls-0. Check the disks and the server log of broker 1.`
+    const { run } = await played(scenario)
+    for (const args of [['status', '--exit-code'], ['status', '--exit-code', '--all'], ['recover']]) {
+      const { exit, stdout } = await run(...args)
+      expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringContaining(sentence)])
+      expect(stdout).not.toContain('all is well')
+    }
+    expect(JSON.parse((await run('status', '--json')).stdout).leaderCannotServe).toEqual([
+      { topic: 'tolls', partition: 0, leader: 1, reason },
+    ])
+    const drawn = new DrawnConsole(await dataOf(checkScenario(scenario, 'test')), { columns: 160, rows: 40 })
+    expect(drawn.frame().text).toContain(sentence)
+    const { text } = drawn.show('recovery')
+    expect(text).toContain('LEADER CANNOT SERVE 1 partition')
+    expect(text).not.toContain('Nothing to recover')
+  },
+)
+
+test('a leader of more partitions than the sample has all of its refusals listed', async () => {
+  const { run } = await played(clusterWith({}, 100, 700))
+  expect(JSON.parse((await run('status', '--json')).stdout).leaderCannotServe).toHaveLength(100)
+})
+
+test('a leader that does not answer leaves it unknown whether it serves', async () => {
+  const { run } = await played(clusterWith({ error: undefined, delayMs: 60_000 }), '--request-timeout-ms', '500')
+  const { exit, stdout, stderr } = await run('status', '--exit-code')
+  expect([exit, stdout.includes('all is well')]).toEqual([1, false])
+  expect(unwrapped(stderr)).toContain('whether broker 1 serves the partitions that it leads is unknown')
+})
+
+test.each([
+  ['a follower refuses', { broker: 2 }],
+  ['the user may not describe the topic', { error: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
+  ['the partition is on its way to another broker', { error: ErrorCode.NOT_LEADER_OR_FOLLOWER }],
+])('the leader is not blamed if %s', async (_, fault) => {
+  const { run } = await played(clusterWith(fault))
+  const { exit, stdout } = await run('status', '--exit-code')
+  expect([exit, stdout]).toEqual([0, expect.stringContaining('all is well')])
+})
