@@ -42,9 +42,13 @@ function mergeSeenEmpty(local: SeenEmpty, imported: SeenEmpty): SeenEmpty {
   }
 }
 
-function mergeEmptyLog({ unsure, ...local }: SeenEmptyPartition, imported: SeenEmptyPartition): SeenEmptyPartition {
+function mergeEmptyLog(
+  { unsure, followsFirst, ...local }: SeenEmptyPartition,
+  imported: SeenEmptyPartition,
+): SeenEmptyPartition {
   return {
     ...local,
+    ...(followsFirst && imported.followsFirst && { followsFirst }),
     ...(unsure === true && imported.unsure === true ? { unsure } : {}),
     leaderEpoch: Math.max(local.leaderEpoch, imported.leaderEpoch),
     logDir: local.logDir ?? imported.logDir,

@@ -41,6 +41,8 @@ export interface ReplicaHistory {
   readonly leftIsrAt: Date | null
   /** An unclean election has chosen another replica since it was last in sync. `leaderEpoch`: the one before it. */
   readonly passedOver?: { readonly leaderEpoch: number }
+  /** Ever since then the partition has had a leader, each from the ISR: none lacks what this replica had committed. */
+  readonly isSucceeded?: true
   /**
    * Its broker started without the directory that held it, and it has not been in sync under another leader since: its
    * log began again from nothing, in this leader epoch or a later one. Null: the metadata shows no such start.

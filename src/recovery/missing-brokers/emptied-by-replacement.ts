@@ -1,4 +1,10 @@
-import { type ClusterSnapshot, isInSyncFollower, partitionName } from '../../cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  hasRole,
+  isInSyncFollower,
+  type PartitionState,
+  partitionName,
+} from '../../cluster/snapshot.js'
 import type { Declaration } from './declarations.js'
 import { type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
 import { type SeenEmptyPartition, seenPartition } from './seen-partition.js'
@@ -41,4 +47,20 @@ export function emptiedByReplacement(
     }
   }
   return [...found.values()]
+}
+
+/**
+ * Whether an emptied replica has been out of the ISR ever since, and has no role by which Kafka would elect it as it is.
+ * Null: the controllers do not show it as emptied, as they no longer do once it has caught up.
+ */
+export function followsFirst(
+  broker: number,
+  state: PartitionState,
+  { controllers, topicConfigs }: Pick<ClusterSnapshot, 'controllers' | 'topicConfigs'>,
+): boolean | null {
+  const replicas = controllers?.history?.partitions.get(partitionName(state))?.replicas
+  const { emptied = null, leftIsrAt = null } = replicas?.find((replica) => replica.broker === broker) ?? {}
+  if (emptied === null || isInSyncFollower(broker, state)) return null
+  const mayBeElected = hasRole(broker, state) || topicConfigs.get(state.topic)?.uncleanLeaderElection === true
+  return !mayBeElected && emptied.at !== null && (leftIsrAt === null || leftIsrAt <= emptied.at)
 }

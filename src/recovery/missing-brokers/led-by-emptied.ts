@@ -1,12 +1,18 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
-import { byTopicPartition, type PartitionState, type TopicPartition } from '../../cluster/snapshot.js'
+import {
+  byTopicPartition,
+  type ClusterSnapshot,
+  type PartitionState,
+  type TopicPartition,
+} from '../../cluster/snapshot.js'
 import { isEmptyLog } from '../planning/rank.js'
 import { hasRecords } from './all-empty.js'
 import { type Declaration, type Declared, declaredBrokers } from './declarations.js'
 import { emptiedLogs, type LooksEmptied, type RecordsOnDisk } from './emptied-or-unwritten.js'
 import { hasOlderThan, readLog } from './held-logs.js'
-import { type BrokerStates, beginning, mayBeLedByEmptied, unavailable } from './led-to-read.js'
+import { type BrokerStates, beginning, hasUnbrokenLead, mayBeLedByEmptied, unavailable } from './led-to-read.js'
 import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex, surelyEmptyOn } from './seen-empty.js'
+import { hasCaughtUp } from './wiped-partition.js'
 
 /** What was read of partitions that have a leader. */
 export interface LedReading {
@@ -70,6 +76,7 @@ export function ledFindings(
   brokers: BrokerStates,
   seen: readonly SeenEmpty[],
   declarations: readonly Declaration[] = [],
+  controllers?: ClusterSnapshot['controllers'],
 ): LedFindings {
   if (suspects.length === 0) return NOTHING_LED
   const declared = declaredBrokers(declarations)
@@ -80,6 +87,7 @@ export function ledFindings(
     logOf: seenEmptyIndex(seen),
     hasNothing: replicasWithNothing(seen),
     looksEmptied: emptiedLogs(records, offline, seen, nothingWritten && !hasRecords(offline)),
+    controllers,
   }
   const emptied = new Map<number, Found>()
   const unsure = new Map<UnsureLeaders['why'], FoundUnsure>()
@@ -144,6 +152,7 @@ interface Known {
   readonly logOf: ReturnType<typeof seenEmptyIndex>
   readonly hasNothing: ReturnType<typeof replicasWithNothing>
   readonly looksEmptied: LooksEmptied
+  readonly controllers: ClusterSnapshot['controllers']
 }
 
 function kindOf(
@@ -156,7 +165,10 @@ function kindOf(
   const { state } = evidence
   const alone = state.isr.length === 1
   // A replica that follows the leader has its log.
-  const entries = [leader, ...state.isr].flatMap((id) => known.logOf(id, state) ?? [])
+  const entries = [leader, ...state.isr].flatMap((id) => {
+    const seen = known.logOf(id, state)
+    return seen === undefined || hasCaughtUp(id, seen, state) ? [] : seen
+  })
   const remembered = entries.filter(isSurelyEmpty)
   if (remembered.length > 0) {
     if (log === null) return isSurelyEmpty(known.logOf(leader, state)) ? 'emptied' : 'unread'
@@ -167,7 +179,7 @@ function kindOf(
     )
     return hadNothing ? 'maybeEmptied' : 'emptied'
   }
-  if (!mayBeLedByEmptied(state, brokers)) return 'well'
+  if (!mayBeLedByEmptied(state, brokers) || hasUnbrokenLead(state, brokers, known.controllers)) return 'well'
   if (log === null) return alone ? 'unread' : 'well'
   const begins = beginningOf(log, state)
   if (begins === 'older') {

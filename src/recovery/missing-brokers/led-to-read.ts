@@ -36,10 +36,27 @@ export function mayBeLedByEmptied(state: PartitionState, brokers: BrokerStates):
 
 /** Of these the log starts of the leaders tell whether more has to be read. */
 export function leadersToAsk(
-  { partitions }: Pick<ClusterSnapshot, 'partitions'>,
+  { partitions, controllers }: Pick<ClusterSnapshot, 'partitions' | 'controllers'>,
   brokers: BrokerStates,
 ): PartitionState[] {
-  return partitions.filter((state) => mayBeLedByEmptied(state, brokers))
+  return partitions.filter(
+    (state) => mayBeLedByEmptied(state, brokers) && !hasUnbrokenLead(state, brokers, controllers),
+  )
+}
+
+/**
+ * Whether the controllers show that leadership has stayed within the ISR since each unavailable replica left it. No
+ * emptied log can have led since, so an empty one was never written.
+ */
+export function hasUnbrokenLead(
+  state: PartitionState,
+  brokers: BrokerStates,
+  controllers: ClusterSnapshot['controllers'],
+): boolean {
+  const history = controllers?.history?.partitions.get(partitionName(state))
+  if (history?.lastLeader?.leaderEpoch !== state.leaderEpoch) return false
+  const succeeded = history.replicas.flatMap(({ broker, isSucceeded }) => (isSucceeded ? broker : []))
+  return unavailable(state, brokers).every((broker) => succeeded.includes(broker))
 }
 
 /** Partitions with a leader that are remembered with an empty log, on whichever broker. */

@@ -22,6 +22,7 @@ const empty = z.object({
   replicas: z.array(z.number()).default([]),
   held,
   unsure,
+  followsFirst: z.literal(true).exactOptional(),
   lossKnownEpoch: z.number().exactOptional(),
 })
 const emptied = z.object({

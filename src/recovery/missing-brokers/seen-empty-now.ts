@@ -8,6 +8,7 @@ import {
   sameTopic,
 } from '../../cluster/snapshot.js'
 import { isEmptyLog } from '../planning/rank.js'
+import { followsFirst } from './emptied-by-replacement.js'
 import {
   hadRecordsBack,
   hasOlderThan,
@@ -26,7 +27,7 @@ import {
   type WipedPartition,
 } from './seen-partition.js'
 import { type ShownEmpty, type Sighting, sightings } from './sightings.js'
-import { areHoldersCut, furthestHeld, isLossKnown, wipedPartition, wipedSince } from './wiped-partition.js'
+import { areHoldersCut, furthestHeld, hasCaughtUp, isLossKnown, wipedPartition, wipedSince } from './wiped-partition.js'
 
 export interface SeenEmptyNow {
   readonly seenEmpty: readonly SeenEmpty[]
@@ -44,7 +45,7 @@ export interface SeenEmptyNow {
 export function seenEmptyNow(
   before: readonly SeenEmpty[],
   { alarms, doubtful }: ShownEmpty,
-  snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>,
+  snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'controllers'>,
   logs: LogsOfReading,
   now: Date,
 ): SeenEmptyNow {
@@ -69,7 +70,7 @@ export function seenEmptyNow(
       if (state === undefined || !sameTopic(one, state.topicId) || !state.replicas.includes(broker)) continue
       const evidence = logs.evidenceOf(one)
       const held = heldNow(broker, one, state, evidence)
-      const { unsure, lossKnownEpoch: _, ...rest } = one
+      const { unsure, lossKnownEpoch: _, followsFirst: followed, ...rest } = one
       const seen: SeenEmptyPartition = {
         ...rest,
         topicId: one.topicId ?? state.topicId,
@@ -77,7 +78,9 @@ export function seenEmptyNow(
         held,
         // Where another has records there is no doubt any more.
         ...(unsure === true && furthestHeld({ held }) === 0 ? { unsure } : {}),
+        ...((followsFirst(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
+      if (hasCaughtUp(broker, seen, state)) continue
       if (oldDiskIsBack(broker, seen, state, evidence) || hadRecordsBack(broker, seen, state, evidence)) continue
       const log = leaderLog(state, evidence)
       const lossKnownEpoch = knownLosses.get(partitionName(one))
@@ -185,6 +188,7 @@ function merged(earlier: SeenEmptyPartition, later: SeenEmptyPartition): SeenEmp
   const { unsure, ...rest } = later
   const { lossKnownEpoch } = earlier
   return {
+    ...(unsure && earlier.followsFirst && { followsFirst: true }),
     ...(lossKnownEpoch === undefined ? {} : { lossKnownEpoch }),
     ...rest,
     ...(unsure === true && earlier.unsure === true ? { unsure } : {}),

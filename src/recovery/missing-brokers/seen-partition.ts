@@ -36,6 +36,8 @@ export interface SeenEmptyPartition extends SeenPartition {
   readonly held: readonly HeldLog[]
   /** Perhaps nothing was ever written to it: its directory had older records of other partitions, and no other log with records was read. */
   readonly unsure?: true
+  /** The controllers showed that it has not led since it was emptied, and can do so only after copying from a leader. */
+  readonly followsFirst?: true
   /** The leader epoch in which the loss of `held` was reported, or chosen by an election. It is not reported again. */
   readonly lossKnownEpoch?: number
 }

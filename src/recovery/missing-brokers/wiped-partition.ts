@@ -29,6 +29,11 @@ export function wipedSince({ broker, seenAt, seen, state, log, hadNothing, now }
   return lacksOldRecords(seen, log) ? [wipedPartition(broker, seen, seenAt, now)] : []
 }
 
+/** Whether an emptied replica is in sync by copying. It has cut no other log, so its own explains nothing any more. */
+export function hasCaughtUp(broker: number, seen: SeenEmptyPartition, { leader, isr }: PartitionState): boolean {
+  return seen.followsFirst === true && furthestHeld(seen) === 0 && leader !== null && isr.includes(broker)
+}
+
 export function wipedPartition(broker: number, seen: SeenEmptyPartition, seenAt: Date, now: Date): WipedPartition {
   return { ...seenPartition(seen), broker, held: seen.held, seenAt, noticedAt: now }
 }

@@ -84,7 +84,14 @@ export class ReplayedPartition {
     }
     if (leader !== null) this.#ledBy = null
     else if (typeof before.leader === 'number') this.#ledBy = { broker: before.leader, leaderEpoch: before.leaderEpoch }
-    for (const broker of before.isr) if (!this.state.isr.includes(broker)) this.ensurePast(broker).leftIsrAt = at
+    for (const broker of before.isr) {
+      if (this.state.isr.includes(broker)) continue
+      const past = this.ensurePast(broker)
+      past.leftIsrAt = at
+      past.isSucceeded = true
+    }
+    const isHandedOn = before.leader !== null && typeof leader === 'number' && before.isr.includes(leader)
+    if (!isHandedOn) for (const past of this.#pasts) past.isSucceeded = false
     this.#settlePasts()
   }
 
@@ -130,6 +137,7 @@ export class ReplayedPartition {
             isRealDirectory(directory) && brokers.get(broker)?.hasOnline(directory) !== false ? directory : null,
           leftIsrAt: past?.leftIsrAt ?? null,
           ...(past?.passedOver === undefined ? {} : { passedOver: past.passedOver }),
+          ...(past?.isSucceeded === true && past.leftIsrAt !== null && { isSucceeded: true }),
           emptied: past?.emptied ?? null,
         }
       }),

@@ -16,6 +16,8 @@ interface StartWithout {
 export class ReplicaPast {
   leftIsrAt: Date | null = null
   passedOver: ReplicaHistory['passedOver']
+  /** As in `ReplicaHistory`. */
+  isSucceeded = false
   /** The broker runs without the assigned directory, and has reported no other. */
   #missing: StartWithout | null = null
   /** A new directory stands in for the missing one, so the broker creates the log there before it reports that. */
