@@ -1,6 +1,10 @@
-import { INTERNAL_TOPICS, partitionName } from '../cluster/snapshot.js'
-import type { StepResult } from '../recovery/incident/record.js'
-import type { IncidentTotals } from '../recovery/incident/totals.js'
+import { INTERNAL_TOPICS, partitionName, type TopicPartition } from '../cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
+import { partitionsText } from '../recovery/advice/text.js'
+import type { Incident, StepResult } from '../recovery/incident/record.js'
+import { type IncidentTotals, recentTotalLosses, type TotalLoss } from '../recovery/incident/totals.js'
+import type { ClusterView } from '../recovery/incident/view.js'
+import { someNames } from '../recovery/missing-brokers/alarm-lines.js'
 import { brokerList, count, counted, durationText, offsetsText, utcText } from '../text/wording.js'
 import type { Account, AccountEntry } from './account.js'
 import type { RunPart } from './run-parts.js'
@@ -12,7 +16,36 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   skipped: '',
 }
 
-/** The cost of an incident in at most four lines. */
+const LOST_ENTIRELY = 'LOST ENTIRELY'
+
+/** "audit-0 (began again at offset 0; the data of brokers 1 and 2 is lost)". Null: there is no total loss. */
+function totalLossText(losses: readonly TotalLoss[]): string | null {
+  const groups = [...groupBy(losses, ({ isOffline }) => isOffline)].map(([isOffline, some]) => {
+    const brokers = [...new Set(some.flatMap((loss) => loss.brokers))].sort((a, b) => a - b)
+    const cause = brokers.length === 0 ? '' : `; the data of ${brokerList(brokers)} is lost`
+    return `${someNames(some)} (${isOffline ? 'no replica has any records left' : 'began again at offset 0'}${cause})`
+  })
+  return groups.length === 0 ? null : groups.join('; ')
+}
+
+/** The sentence that stands above every summary. Null: there is no total loss. */
+export function totalLossLine(losses: readonly TotalLoss[]): string | null {
+  const text = totalLossText(losses)
+  return text === null ? null : `${LOST_ENTIRELY}: ${text}.`
+}
+
+/** The same above the state of a cluster. */
+export function recentLossLine({
+  incident,
+  view,
+}: {
+  readonly incident: Incident
+  readonly view: ClusterView
+}): string | null {
+  return totalLossLine(recentTotalLosses(incident.progress, view.snapshot.readAt))
+}
+
+/** The rest of an incident's cost, in at most four lines. */
 export function accountSummary({ totals, folders }: Account): string[] {
   const unknown = unknownText(totals)
   const left = unproducedText(totals)
@@ -32,19 +65,25 @@ export function accountSummary({ totals, folders }: Account): string[] {
 /** The account as tables, for text and Markdown. Parts without rows are left out. */
 export function accountParts(clusterId: string, account: Account): RunPart[] {
   const { timeline, totals, folders } = account
+  const lost = new Set(totals.lostEntirely.map(partitionName))
+  const isLost = (entry: TopicPartition): boolean => lost.has(partitionName(entry))
   return [
     { title: `Incident of cluster ${clusterId}`, heads: ['', ''], rows: factRows(account) },
     { title: 'Timeline (UTC)', heads: ['time', 'event'], rows: timeline.map(timelineRow) },
     {
       title: 'Partitions',
       heads: ['partition', 'offsets cut', 'saved', 'produced again', 'unknown on'],
-      rows: totals.partitions.map((entry) => [
-        partitionName(entry),
-        `${count(entry.cut)}${entry.unknownOn.length === 0 ? '' : ' + ?'}`,
-        count(entry.saved),
-        count(entry.produced),
-        entry.unknownOn.length === 0 ? '-' : brokerList(entry.unknownOn),
-      ]),
+      rows: totals.partitions
+        .toSorted((a, b) => Number(isLost(b)) - Number(isLost(a)))
+        .map((entry) => [
+          partitionName(entry),
+          isLost(entry)
+            ? `ALL${entry.cut === 0 ? '' : ` (${count(entry.cut)} seen)`}`
+            : `${count(entry.cut)}${entry.unknownOn.length === 0 ? '' : ' + ?'}`,
+          count(entry.saved),
+          count(entry.produced),
+          entry.unknownOn.length === 0 ? '-' : brokerList(entry.unknownOn),
+        ]),
     },
     { title: 'Salvages', heads: ['folder'], rows: folders.map((folder) => [folder]) },
   ].filter(({ rows }) => rows.length > 0)
@@ -53,7 +92,9 @@ export function accountParts(clusterId: string, account: Account): RunPart[] {
 function factRows({ startedAt, finishedAt, totals }: Account): string[][] {
   if (startedAt === null) return [['Began', 'no incident is recorded']]
   const finished = (at: Date): string => `${utcText(at)}, after ${durationText(at.getTime() - startedAt.getTime())}`
+  const lost = totalLossText(totals.lostEntirely)
   return [
+    ...(lost === null ? [] : [[LOST_ENTIRELY, lost]]),
     ['Began', utcText(startedAt)],
     ['Finished', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
     ['Cut', cutText(totals)],
@@ -68,7 +109,7 @@ function timelineRow({ at, text, result }: AccountEntry): string[] {
 }
 
 function cutText(totals: IncidentTotals): string {
-  if (totals.unknown === 0) return offsetsText(totals.cut)
+  if (totals.unknown + totals.lostEntirely.length === 0) return offsetsText(totals.cut)
   return totals.cut === 0 ? 'unknown' : `at least ${offsetsText(totals.cut)}`
 }
 
@@ -85,10 +126,23 @@ function unproducedText({ partitions }: IncidentTotals): string | null {
   return parts.length === 0 ? null : parts.join('; ')
 }
 
-function unknownText({ unknown, unreadBrokers }: IncidentTotals): string | null {
+/** The partitions that may have lost records with an unread replica, without those that are known to have lost all. */
+export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): TopicPartition[] {
+  const lost = new Set(lostEntirely.map(partitionName))
+  return partitions.filter((entry) => entry.unknownOn.length > 0 && !lost.has(partitionName(entry)))
+}
+
+function unknownText(totals: IncidentTotals): string | null {
+  const { lostEntirely, unreadBrokers } = totals
+  const unknown = uncertainOf(totals).length
   const parts = [
+    ...(lostEntirely.length === 0 ? [] : [`how many records ${partitionsText(lostEntirely)} held`]),
     ...(unknown === 0 ? [] : [`what ${counted(unknown, 'partition')} lost with replicas that were not read`]),
-    ...(unreadBrokers.length === 0 ? [] : [`whether ${brokerList(unreadBrokers)} held unreplicated records`]),
+    ...(unreadBrokers.length === 0
+      ? []
+      : [
+          `whether ${brokerList(unreadBrokers)}, never read, held records that the leaders lack, even acknowledged ones`,
+        ]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

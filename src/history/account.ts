@@ -92,7 +92,7 @@ function withElections(
     timeline.flatMap(({ step }) => (step?.kind === 'inspect' && step.result === 'done' ? (step.broker ?? []) : [])),
   )
   for (const broker of unreadBrokers) readBrokers.delete(broker)
-  for (const { plan, report, salvage } of elections.map(({ run }) => run)) {
+  for (const { plan, report, salvage, endedAt } of elections.map(({ run }) => run)) {
     const salvaged = new Map((salvage?.partitions ?? []).map((entry) => [partitionName(entry), entry]))
     const asPlanned = new Set(
       report.outcome
@@ -122,7 +122,9 @@ function withElections(
         isNew && taken !== undefined && taken.saved > 0
           ? [{ folder: salvage.folder, leaderEpoch: state.leaderEpoch, ranges: isWhole ? served : [] }]
           : []
+      const isEmptied = !isRecorded && asPlanned.has(name) && loss.all === true && loss.atLeast > 0
       byName.set(name, {
+        ...(isEmptied && { lost: { at: endedAt, leaderEpoch: state.leaderEpoch, brokers: [] } }),
         ...watched,
         cut: mergeRanges([...watched.cut, ...cut]),
         saved: [...watched.saved, ...saved],

@@ -105,8 +105,10 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
   const later = epochsAhead > 0 ? imported : local
   const united = (key: 'held' | 'cut' | 'givenUp' | 'produced'): WatchedPartition['held'] =>
     mergeRanges([...local[key], ...imported[key]])
+  const lost = later.lost ?? local.lost ?? imported.lost
   return {
     ...later,
+    ...(lost && { lost }),
     logs: unionBy(
       local.logs,
       imported.logs,

@@ -30,7 +30,7 @@ test('the summary gives the totals, what is unknown and the salvage in three lin
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Cut: at least 20 offsets, 12 of them saved. Produced again: 8 records.',
-    'Unknown: what 1 partition lost with replicas that were not read; whether broker 3 held unreplicated records.',
+    'Unknown: what 1 partition lost with replicas that were not read; whether broker 3, never read, held records that the leaders lack, even acknowledged ones.',
     'Saved in /salvages/first',
   ])
   expect(accountSummary(accountOf(OPEN))).toEqual(['Cut: 0 offsets. Produced again: 0 records.'])

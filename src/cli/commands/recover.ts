@@ -13,7 +13,7 @@ import { atTerminal, unattended } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
 import { endLines, isServed, stoppedLines } from '../text/recover-text.js'
-import { headingOf } from '../text/status-screen.js'
+import { headingOf, lossLines } from '../text/status-screen.js'
 import { labelled, nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -45,6 +45,7 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     const walk = new Walk(context, session, operator, walkOptions(options))
     const first = await session.read()
     walk.say(...headingOf(first.guide.view.snapshot, session.target, screenWidth(output.columns)))
+    if (first.guide.steps.length > 0) walk.say(...lossLines(first.guide, screenWidth(output.columns)))
     if (first.connected === null) walk.say('No broker answers. These steps come from the incident record.')
     const source = fromControllersText(first.guide.view.snapshot)
     if (source !== null) walk.say(source)

@@ -1,5 +1,7 @@
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS } from '../../cluster/snapshot.js'
 import { record } from '../../guide/incident-stores.js'
+import { recentLossLine } from '../../history/account-parts.js'
+import { recentTotalLosses } from '../../recovery/incident/totals.js'
 import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
 import { acknowledgeWiped } from '../../recovery/missing-brokers/remembered.js'
 import { type ClusterStatus, statusOf } from '../../recovery/use-cases/read-status.js'
@@ -113,12 +115,19 @@ function show(
   const { snapshot, ordersLeft } = guide.view
   if (output.json) {
     const steps = stepsToJson(guide)
+    const lostEntirely = recentTotalLosses(guide.incident.progress, snapshot.readAt)
     if (reading.connected === null)
-      output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, steps })
+      output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, lostEntirely, steps })
     else if (current !== null) {
       const message = fromControllersText(snapshot)
       const failure = message === null ? {} : { error: { exit: EXIT.unreachable, message } }
-      output.document({ ...failure, ...statusToJson(current, target.name, seen, guide.steps), ordersLeft, steps })
+      output.document({
+        ...failure,
+        ...statusToJson(current, target.name, seen, guide.steps),
+        lostEntirely,
+        ordersLeft,
+        steps,
+      })
     }
     return ''
   }
@@ -134,6 +143,7 @@ function show(
             width,
             seen,
             ordersLeft: ordersLeft.length,
+            lost: recentLossLine(guide),
           }),
           ...(guide.steps.length === 0 ? [] : ['', ...wholePathLines(guide, screenWidth(width)), '']),
           ...nextStepLines(guide, connection, width),

@@ -2,7 +2,7 @@ import { leftBrokersText } from '../../guide/left-brokers.js'
 import { copyAdvice } from '../../guide/name-copy-target.js'
 import type { Guide } from '../../guide/read-guide.js'
 import type { Account } from '../../history/account.js'
-import { accountSummary } from '../../history/account-parts.js'
+import { accountSummary, totalLossLine } from '../../history/account-parts.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
 import { partitionsText } from '../../recovery/advice/text.js'
 import { reachabilityOf, unservedText } from '../../recovery/diagnosis/reachability.js'
@@ -37,7 +37,14 @@ export function endLines(guide: Guide, account: Account, width: number): string[
   const reachability = reachabilityOf(guide.view.snapshot)
   const unanswered = reachability.ledByUnreachable
   const silent = unanswered.length === 0 ? null : `The leader of ${partitionsText(unanswered)} does not answer.`
-  const lines = [state, unservedText(reachability), silent, leftBrokersText(guide), ...cost]
+  const lines = [
+    totalLossLine(account.totals.lostEntirely),
+    state,
+    unservedText(reachability),
+    silent,
+    leftBrokersText(guide),
+    ...cost,
+  ]
   return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
 }
 

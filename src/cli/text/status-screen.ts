@@ -1,6 +1,7 @@
 import { type ClusterSnapshot, fromControllersText, type TopicPartition } from '../../cluster/snapshot.js'
 import { leftBrokersText } from '../../guide/left-brokers.js'
 import type { Guide } from '../../guide/read-guide.js'
+import { recentLossLine } from '../../history/account-parts.js'
 import { partitionsText } from '../../recovery/advice/text.js'
 import { unservedText } from '../../recovery/diagnosis/reachability.js'
 import { alarmSubject } from '../../recovery/missing-brokers/alarm.js'
@@ -38,7 +39,7 @@ export function statusScreen(status: ClusterStatus | null, guide: Guide, options
     status === null
       ? labelled('Brokers', 'none answers; these steps come from the incident record', LABEL_WIDTH, width)
       : factLines(status, guide, width)
-  const top = [...headingOf(guide.view.snapshot, options, width), ...facts]
+  const top = [...headingOf(guide.view.snapshot, options, width), ...lossLines(guide, width), ...facts]
   if (guide.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, guide), 0, width))]
   const next = nextStepLines(guide, options.connection, options.columns)
@@ -62,6 +63,12 @@ export function headingOf(
 ): string[] {
   const marks = [...(simulated ? ['SIMULATED'] : []), ...(readOnly ? ['READ-ONLY'] : [])]
   return labelled('', [...(name === null ? [] : [name]), clusterId, ...marks, utcText(readAt)].join('  '), 0, width)
+}
+
+/** The partitions that are lost entirely, which stand above everything else. */
+export function lossLines(guide: Guide, width: number): string[] {
+  const line = recentLossLine(guide)
+  return line === null ? [] : labelled('', line, 0, width)
 }
 
 function someBrokers(ids: readonly number[]): string {
@@ -138,7 +145,7 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
 
 function verdictOf({ healthy, underReplicated, snapshot, offline, reachability }: ClusterStatus, guide: Guide): string {
   if (healthy && underReplicated.length === 0) {
-    return `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+    return `all is well${recentLossLine(guide) === null ? '' : ' apart from that loss'}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
   }
   const rest =
     offline.length > 0

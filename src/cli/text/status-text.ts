@@ -24,17 +24,20 @@ export interface StatusTextOptions {
   readonly seen: readonly SeenFailure[]
   /** Assignments that earlier runs have left re-ordered; absent: none. */
   readonly ordersLeft?: number
+  /** The sentence about total losses; absent or null: there is none. */
+  readonly lost?: string | null
 }
 
 /** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then their sum. */
 export function statusText(
   status: ClusterStatus,
   heading: string,
-  { width, seen, ordersLeft = 0 }: StatusTextOptions,
+  { width, seen, ordersLeft = 0, lost = null }: StatusTextOptions,
 ): TextLine[] {
   const source = fromControllersText(status.snapshot)
   return [
     heading,
+    ...(lost === null ? [] : [lost]),
     ...(source === null ? [] : [source]),
     ...alarmText(status.alarms),
     '',
@@ -45,7 +48,7 @@ export function statusText(
     ...failedLogDirLines(status, width),
     ...seenFailureLines(seen),
     ...underReplicatedLines(status),
-    ...summaryLines(status, seen.length, ordersLeft),
+    ...summaryLines(status, seen.length, ordersLeft, lost !== null),
   ]
 }
 
@@ -184,7 +187,7 @@ function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
 }
 
 /** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
-function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number): string[] {
+function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number, hasLoss: boolean): string[] {
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
   const led = underMinIsr.filter(({ leader }) => leader !== null)
@@ -198,7 +201,7 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
       : `under min ISR: ${counted(led.length, 'online partition')}, where acks=all writes fail: ${namesText(led)}`,
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
     healthy && underReplicated.length === 0
-      ? `all is well: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+      ? `all is well${hasLoss ? ' apart from that loss' : ''}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
       : `summary: ${times(offline.length, 'partition')} OFFLINE, ${unserved.length === 0 ? '' : `${numberText(unserved.length)} whose leader cannot serve, `}${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${underReplicated.length === 0 ? '' : `${counted(underReplicated.length, 'partition')} under-replicated, `}${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
   ]
 }

@@ -29,10 +29,13 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
   const logOf = (broker: number, state: PartitionState, known: WatchedPartition): LogOnDisk | undefined => {
     const seen = known.logs.find(({ log, source }) => log.broker === broker && source === 'disk')
     if (seen === undefined || !brokers.has(broker) || mayHaveRun(seen, state)) return undefined
-    if (disks(broker).fateOf(state, seen) === 'lost') return undefined
+    const fate = disks(broker).fateOf(state, seen)
+    if (fate === 'lost') return undefined
     // A disk without any record may be the replacement of the one that earned the role.
     const mayBeNew = hasRole(broker, state) && !withRecords.has(broker)
-    return { log: seen.log, isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker) }
+    // No broker loads a readable disk, so all that can be saved from it counts.
+    const log = (fate === 'readable' ? seen.salvageable : undefined) ?? seen.log
+    return { log, isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker) }
   }
   return (evidence) => {
     const { state } = evidence

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../cluster/replica-log.js'
 import { sameRead, sameState } from '../../cluster/same-reads.js'
 import {
@@ -11,13 +12,15 @@ import {
 } from '../../cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
-import { seenPartition } from '../missing-brokers/seen-partition.js'
+import { withWiped } from '../missing-brokers/remembered.js'
+import { seenPartition, type WipedPartition } from '../missing-brokers/seen-partition.js'
 import { type UnreadDisk, withNewer, withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { byEpoch } from '../planning/loss.js'
 import type { LostRange } from '../planning/plan.js'
 import { mergeRanges, within, withoutRanges } from '../planning/ranges.js'
 import type { Incident, SeenLog, WatchedPartition } from './record.js'
-import { emptiedLeaders, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
+import { totalLossOf, unseenWipe } from './total-losses.js'
+import { emptiedLeaders, isUnwritten, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
 import type { ClusterView } from './view.js'
 
 /** Maximum partitions whose logs the record keeps as a precaution: about 10 MB. Those that are saved come on top. */
@@ -58,6 +61,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
   const { remembered, progress } = incident
   const knowledge = knowledgeOf(incident, view)
   const owed: UnreadDisk[] = []
+  const wiped: WipedPartition[] = []
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, view)) {
     if (watched.size % STRIDE === 0) yield
@@ -70,6 +74,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
     const name = partitionName(state)
     const evidence = view.logs.get(name)
+    const unwritten = isUnwritten(kept, state, evidence, knowledge)
     // The record shows an election that follows an outage which it has seen, and the controllers show any other.
     const seenEpoch = kept.state?.leaderEpoch ?? -1
     const elections = [
@@ -77,15 +82,23 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
       ...passedOverIn(view.snapshot, state).filter(
         ({ leaderEpoch }) => leaderEpoch > seenEpoch || (leaderEpoch === seenEpoch && kept.state?.leader !== null),
       ),
-    ]
+    ].filter(() => !(unwritten && kept.isUnwritten))
     for (const { broker, leaderEpoch } of elections) {
       owed.push({ broker, report: null, partitions: [seenPartition({ ...state, leaderEpoch })] })
     }
     const passed = elections.map(({ broker }) => broker)
-    const emptiedOnes = emptiedLeaders(kept, state, evidence, knowledge)
+    const emptiedOnes = unwritten ? [] : emptiedLeaders(kept, state, evidence, knowledge)
     const unknown = kept.unknownOn.concat(passed, emptiedOnes)
     const noted = unknown.length === 0 ? kept : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
-    const after = withLogs(noted, state, evidence, knowledge)
+    const { lost: _, isUnwritten: __, ...read } = withLogs(noted, state, evidence, knowledge)
+    const lost = totalLossOf(kept, state, evidence, knowledge, view.snapshot.readAt)
+    const after: WatchedPartition = {
+      ...read,
+      ...(lost && { lost }),
+      ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
+    }
+    const wipe = unseenWipe(kept, after, knowledge)
+    if (wipe !== null) wiped.push(wipe)
     if (after.logs.length > 0 || state.leader === null || hasAccount(after)) {
       watched.set(name, isAsBefore(kept, after) ? kept : after)
     }
@@ -104,7 +117,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     return disks.isGivenUp || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
   })
   return {
-    remembered: { ...remembered, unreadDisks },
+    remembered: withWiped({ ...remembered, unreadDisks }, wiped),
     progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
   }
 }
@@ -119,7 +132,9 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.held, after.held, isSameRange) &&
     sameLists(before.cut, after.cut, isSameRange) &&
     sameLists(before.produced, after.produced, isSameRange) &&
-    sameLists(before.unknownOn, after.unknownOn, Object.is)
+    sameLists(before.unknownOn, after.unknownOn, Object.is) &&
+    before.isUnwritten === after.isUnwritten &&
+    isDeepStrictEqual(before.lost, after.lost)
   )
 }
 
@@ -136,8 +151,8 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
   return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
-function hasAccount({ cut, saved, unknownOn }: WatchedPartition): boolean {
-  return cut.length + saved.length + unknownOn.length > 0
+function hasAccount({ cut, saved, unknownOn, lost }: WatchedPartition): boolean {
+  return cut.length + saved.length + unknownOn.length > 0 || lost !== undefined
 }
 
 /** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */

@@ -1,6 +1,7 @@
 import type { TopicPartition } from '../../cluster/snapshot.js'
 import { commonRanges, offsetsIn } from '../planning/ranges.js'
 import type { Progress } from './record.js'
+import { isLostEntirely } from './total-losses.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
 interface Totals {
@@ -19,18 +20,48 @@ interface PartitionTotals extends TopicPartition, Totals {
   readonly folders: readonly string[]
 }
 
+/** A partition that has lost its whole log, or has no replica left that could bring it back. */
+export interface TotalLoss extends TopicPartition {
+  /** When a reading first showed it. */
+  readonly at: Date
+  /** The replicas whose disks were declared lost. Empty: the others truncated to an empty leader. */
+  readonly brokers: readonly number[]
+  /** It had no leader at the last reading. Otherwise it has begun again at offset 0. */
+  readonly isOffline: boolean
+}
+
 export interface IncidentTotals extends Totals {
+  /** Without those of which all that was seen is saved. They are in `partitions`, too. By topic, then partition. */
+  readonly lostEntirely: readonly TotalLoss[]
   /** Partitions that lost records, or may have. By topic, then partition. */
   readonly partitions: readonly PartitionTotals[]
   /** The number of partitions whose loss is unknown. */
   readonly unknown: number
-  /** Brokers whose disks were never read: records that they had not replicated are in no total. */
+  /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
+}
+
+/** How long after its last step an incident's total losses still stand above the state of the cluster. ms */
+const SHOWN_MS = 12 * 3_600_000
+
+/** The total losses that the state of the cluster at this time is shown with. */
+export function recentTotalLosses({ finishedAt, partitions }: Progress, now: Date): TotalLoss[] {
+  return finishedAt !== null && now.getTime() - finishedAt.getTime() > SHOWN_MS ? [] : totalLossesOf(partitions)
+}
+
+function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
+  return watched
+    .filter(isLostEntirely)
+    .flatMap(({ topic, partition, state, lost }) =>
+      lost === undefined
+        ? []
+        : { topic, partition, at: lost.at, brokers: lost.brokers, isOffline: state?.leader === null },
+    )
 }
 
 export function totalsOf({ partitions: watched, unreadBrokers }: Progress): IncidentTotals {
   const partitions = watched
-    .filter(({ cut, unknownOn, producedRecords }) => cut.length + unknownOn.length + producedRecords > 0)
+    .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
     .map(({ topic, partition, cut, saved, producedRecords, unknownOn }): PartitionTotals => {
       const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
       const savedRanges = holding.flatMap(({ ranges }) => ranges)
@@ -46,6 +77,7 @@ export function totalsOf({ partitions: watched, unreadBrokers }: Progress): Inci
     })
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   return {
+    lostEntirely: totalLossesOf(watched),
     cut: sum('cut'),
     saved: sum('saved'),
     produced: sum('produced'),

@@ -1,5 +1,13 @@
 import type { PartitionEvidence, ReplicaLog } from '../../cluster/replica-log.js'
-import { hasRole, knownLeader, lastLeader, type PartitionState, type TopicPartition } from '../../cluster/snapshot.js'
+import {
+  hasRole,
+  knownLeader,
+  lastLeader,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../cluster/snapshot.js'
+import { hasRecords } from '../missing-brokers/all-empty.js'
 import { declaredBrokers } from '../missing-brokers/declarations.js'
 import { hasOlderThan, readLog } from '../missing-brokers/held-logs.js'
 import { LEAST_EPOCH } from '../missing-brokers/led-to-read.js'
@@ -14,39 +22,60 @@ export interface Knowledge {
   /** `log`: the replica's log now, if it was read. A broker can lose one directory and keep another. */
   readonly wasEmptied: (broker: number, partition: TopicPartition, log: ReplicaLog | null) => boolean
   /** Whether the log's directory was declared intact, or holds old records of which its broker is the leader. */
-  readonly isOriginal: (log: ReplicaLog) => boolean
+  readonly isOriginal: (log: ReplicaLog, partition: TopicPartition) => boolean
+  /** The second of these alone: it takes no one's word. */
+  readonly hasHistory: (log: ReplicaLog, partition: TopicPartition) => boolean
+  /** Whether all of the broker's disks were declared emptied. */
+  readonly hasLostDisks: (broker: number) => boolean
+  /** The leader epoch from which an emptied log began again. Undefined: it was not seen emptied. */
+  readonly seenEmptyIn: (broker: number, partition: TopicPartition) => number | undefined
+  /** Whether the partition's wipe was reported, or chosen by an election. */
+  readonly lossKnownIn: (state: PartitionState) => boolean
 }
 
 export function knowledgeOf(incident: Incident, view: ClusterView): Knowledge {
-  const { seenEmpty, declarations = [] } = incident.remembered
+  const { seenEmpty, wiped, declarations = [] } = incident.remembered
   const emptyLog = seenEmptyIndex(seenEmpty)
   const { emptied } = declaredBrokers(declarations)
   const intact = new Set(
     declarations.filter(({ disks, phase }) => disks === 'intact' && phase !== 'past').map(({ broker }) => broker),
   )
   let original: ReadonlySet<string> | undefined
+  const hasHistory = (log: ReplicaLog, partition: TopicPartition): boolean => {
+    original ??= directoriesWithHistory(incident, view)
+    return original.has(directoryOf(log, partition))
+  }
+  const wipedNames = new Set(wiped.map(partitionName))
   return {
     disks: disksIn(incident),
     wasEmptied: (broker, partition, log) =>
       isSurelyEmpty(emptyLog(broker, partition)) ||
       (emptied.has(broker) && (log === null || (log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)))),
-    isOriginal(log) {
-      if (intact.has(log.broker) && !emptied.has(log.broker)) return true
-      original ??= directoriesWithHistory(incident, view)
-      return original.has(directoryOf(log))
+    isOriginal: (log, partition) => (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
+    hasHistory,
+    hasLostDisks: (broker) =>
+      declarations.some((fact) => fact.broker === broker && fact.disks === 'emptied' && fact.logDir === null),
+    seenEmptyIn(broker, partition) {
+      const seen = emptyLog(broker, partition)
+      return isSurelyEmpty(seen) ? seen?.leaderEpoch : undefined
     },
+    lossKnownIn: (state) =>
+      wipedNames.has(partitionName(state)) ||
+      state.replicas.some((broker) => emptyLog(broker, state)?.lossKnownEpoch !== undefined),
   }
 }
 
-function directoryOf({ broker, logDir }: ReplicaLog): string {
-  return `${broker} ${logDir}`
+/** A log that was read from a disk names its own folder, and not the log directory around it. */
+function directoryOf({ broker, logDir }: ReplicaLog, partition: TopicPartition): string {
+  const folder = `/${partitionName(partition)}`
+  return `${broker} ${logDir?.endsWith(folder) === true ? logDir.slice(0, -folder.length) : logDir}`
 }
 
 /** A follower's records prove nothing: a new disk copies them from the leader. */
 function directoriesWithHistory({ progress }: Incident, { logs }: ClusterView): ReadonlySet<string> {
   const found = new Set<string>()
   const note = (state: PartitionState, log: ReplicaLog | null): void => {
-    if (log !== null && hasOlderThan(state.leaderEpoch, log)) found.add(directoryOf(log))
+    if (log !== null && hasOlderThan(state.leaderEpoch, log)) found.add(directoryOf(log, state))
   }
   for (const evidence of logs.values()) note(evidence.state, leadingLog(evidence.state, evidence, []))
   for (const { state, logs: seen } of progress.partitions)
@@ -65,6 +94,35 @@ function leadingLog(
   const onDisk =
     state.leader === null ? seen.find(({ log, source }) => log.broker === broker && source === 'disk') : undefined
   return readLog(broker, evidence) ?? onDisk?.log ?? null
+}
+
+/**
+ * Whether nothing was ever written to the partition: its leader or last leader has an empty log at offset 0, in a
+ * directory that still has the history of other partitions. That stays known over one change of leader. Two changes
+ * leave room for writes and a wipe between two readings.
+ */
+export function isUnwritten(
+  { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { wasEmptied, hasHistory }: Knowledge,
+): boolean {
+  if (held.length + unknownOn.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
+  const log = leadingLog(state, evidence, logs)
+  if (was === true && before !== null && state.leader !== null && state.leaderEpoch === before.leaderEpoch + 1)
+    return log !== null
+  if (log === null || log.logEndOffset > 0 || wasEmptied(log.broker, state, log)) return false
+  if (was === true && state.leaderEpoch === before?.leaderEpoch) return true
+  // A stale replica that was elected is empty whatever was written.
+  const wasCurrent = before === null || hasRole(log.broker, before)
+  const isWhole = logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
+  return wasCurrent && isWhole && !isPassed(log, state, evidence) && hasHistory(log, state)
+}
+
+/** With its original disk, a last leader that is up would have been elected at once. */
+function isPassed({ broker }: ReplicaLog, state: PartitionState, evidence: PartitionEvidence | undefined): boolean {
+  const isAlone = (state.elr ?? []).every((id) => id === broker)
+  return state.leader === null && readLog(broker, evidence)?.logEndOffset === 0 && isAlone
 }
 
 /**
@@ -102,11 +160,6 @@ export function emptiedLeaders(
 ): number[] {
   const log = leadingLog(state, evidence, logs)
   if (log === null) return []
-  // With its original disk, a last leader that is up would have been elected at once.
-  const isPassed =
-    state.leader === null &&
-    readLog(log.broker, evidence)?.logEndOffset === 0 &&
-    (state.elr ?? []).every((id) => id === log.broker)
   // A log without a record from before the outage was emptied, unless nothing was ever written to the partition.
   const outage = [before, state].find((at) => at?.leader === null)
   const hasBegunAgain =
@@ -114,6 +167,6 @@ export function emptiedLeaders(
     hasRole(log.broker, outage) &&
     log.logStartOffset === 0 &&
     (log.logEndOffset === 0 || (log.epochs[0]?.epoch ?? 0) >= outage.leaderEpoch) &&
-    (held.length > 0 || !isOriginal(log))
-  return isPassed || hasBegunAgain || wasEmptied(log.broker, state, log) ? [log.broker] : []
+    (held.length > 0 || !isOriginal(log, state))
+  return isPassed(log, state, evidence) || hasBegunAgain || wasEmptied(log.broker, state, log) ? [log.broker] : []
 }

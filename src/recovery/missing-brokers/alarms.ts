@@ -58,11 +58,18 @@ interface WholeReading extends Omit<AlarmFindings, 'led'> {
 
 /** The alarms, and where it is unknown whether one is due. Pure. */
 export function alarmsAndDoubts(
-  snapshot: Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'internalTopics'>,
+  snapshot: Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'internalTopics' | 'controllers'>,
   { touches, offline, led, allEmpty, remembered }: WholeReading,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
 ): { readonly alarms: readonly Alarm[]; readonly unsure: readonly UnsureLeaders[] } {
-  const leaders = ledFindings(led, offline, context.brokers, remembered.seenEmpty, remembered.declarations)
+  const leaders = ledFindings(
+    led,
+    offline,
+    context.brokers,
+    remembered.seenEmpty,
+    remembered.declarations,
+    snapshot.controllers,
+  )
   const doubtful = new Set(doubtfulTouches(touches, offline, snapshot, remembered.seenEmpty))
   const certain = doubtful.size === 0 ? touches : touches.filter((touch) => !doubtful.has(touch))
   const unmounted: typeof allEmpty = allEmpty.size > 0 && looksNew(snapshot, offline) ? new Map() : allEmpty
@@ -139,9 +146,13 @@ export function alarmsAmong(
     ...harmful,
     ...nothing,
     ...unread,
-    ...wipedAlarm(remembered.wiped),
-    ...contradictionAlarms(remembered.declarations),
+    ...rememberedAlarms(remembered),
   ]
+}
+
+/** The alarms that last from one reading to the next. */
+export function rememberedAlarms({ wiped, declarations }: Pick<Remembered, 'wiped' | 'declarations'>): Alarm[] {
+  return [...wipedAlarm(wiped), ...contradictionAlarms(declarations)]
 }
 
 function uncleanFinding({ topic, partition, effect, unclean }: TouchFinding): UncleanFinding[] {

@@ -5,7 +5,7 @@ import type { ClusterStore } from '../files/cluster-store.js'
 import type { Declaration } from './declarations.js'
 import { emptiedByReplacement } from './emptied-by-replacement.js'
 import type { LogsOfReading } from './held-logs.js'
-import { type SeenEmpty, sameSeen } from './seen-empty.js'
+import { type SeenEmpty, sameSeen, withLossKnown } from './seen-empty.js'
 import { seenEmptyNow } from './seen-empty-now.js'
 import type { WipedPartition } from './seen-partition.js'
 import type { ShownEmpty } from './sightings.js'
@@ -48,6 +48,17 @@ export function withReplacedDisks(
 ): Remembered {
   const added = emptiedByReplacement(snapshot, remembered.seenEmpty, remembered.declarations)
   return added.length === 0 ? remembered : { ...remembered, seenEmpty: [...remembered.seenEmpty, ...added] }
+}
+
+/** With wipes that the incident record has shown. */
+export function withWiped(remembered: Remembered, wiped: readonly WipedPartition[]): Remembered {
+  if (wiped.length === 0) return remembered
+  const epochs = new Map(wiped.map((one) => [partitionName(one), one.leaderEpoch]))
+  return {
+    ...remembered,
+    seenEmpty: withLossKnown(remembered.seenEmpty, epochs),
+    wiped: [...remembered.wiped, ...wiped],
+  }
 }
 
 /** Whether there is anything to keep. */

@@ -63,6 +63,15 @@ export function seenEmptyIndex(
   return (broker, partition) => byBroker.get(broker)?.get(partitionName(partition))
 }
 
+/** Notes the leader epochs, by partitionName, in which losses were reported or chosen: they are not reported again. */
+export function withLossKnown(seen: readonly SeenEmpty[], epochs: ReadonlyMap<string, number>): SeenEmpty[] {
+  const mark = (log: SeenEmptyPartition): SeenEmptyPartition => {
+    const lossKnownEpoch = epochs.get(partitionName(log))
+    return lossKnownEpoch === undefined ? log : { ...log, lossKnownEpoch }
+  }
+  return seen.map((one) => ({ ...one, partitions: one.partitions.map(mark), elected: one.elected.map(mark) }))
+}
+
 type HasNothing = (broker: number, partition: TopicPartition) => boolean
 
 /**

@@ -8,7 +8,7 @@ import {
 } from '../../cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { type Alarm, forbidsStarts } from './alarm.js'
-import { alarmsAndDoubts, logsDecide } from './alarms.js'
+import { alarmsAndDoubts, logsDecide, rememberedAlarms } from './alarms.js'
 import { upAndInSyncWithNone } from './all-empty.js'
 import { isWhollyLost } from './declarations.js'
 import type { LedReading, UnsureLeaders } from './led-by-emptied.js'
@@ -143,4 +143,11 @@ export function situationOf(
     noneAlive,
     onlyEmpty,
   }
+}
+
+/** The situation once its reading is in the incident record, which may find a wipe or a contradicted declaration. */
+export function withRecorded(situation: Situation, recorded: Remembered): Situation {
+  const others = situation.alarms.filter(({ code }) => code !== 'wiped' && code !== 'declarationContradicted')
+  const remembered = { ...situation.remembered, wiped: recorded.wiped }
+  return { ...situation, remembered, alarms: [...others, ...rememberedAlarms(recorded)] }
 }

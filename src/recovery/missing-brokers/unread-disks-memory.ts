@@ -4,8 +4,7 @@ import { errorText } from '../../text/error-text.js'
 import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 import type { RecoveryPlan } from '../planning/plan.js'
 import type { SeenEmptyStorage } from './remembered.js'
-import { replicasWithNothing } from './seen-empty.js'
-import type { SeenEmptyPartition } from './seen-partition.js'
+import { replicasWithNothing, withLossKnown } from './seen-empty.js'
 import { awayAmong, disksLeftUnread, electedOf, type UnreadDisk, withNewer, withoutPartitions } from './unread-disks.js'
 
 /** What an election leaves unread, and one line where that cannot be kept. */
@@ -66,18 +65,9 @@ async function noteChosenLosses(memory: SeenEmptyStorage, plan: RecoveryPlan, re
       .map((planned) => [partitionName(planned), planned.evidence.state.leaderEpoch + 1]),
   )
   if (epochs.size === 0) return
-  const mark = (seen: SeenEmptyPartition): SeenEmptyPartition => {
-    const lossKnownEpoch = epochs.get(partitionName(seen))
-    return lossKnownEpoch === undefined ? seen : { ...seen, lossKnownEpoch }
-  }
-  await memory.update(plan.clusterId, (kept) => {
-    const seenEmpty = kept.seenEmpty.map((seen) => ({
-      ...seen,
-      partitions: seen.partitions.map(mark),
-      elected: seen.elected.map(mark),
-    }))
-    return seenEmpty.length === 0 ? kept : { ...kept, seenEmpty }
-  })
+  await memory.update(plan.clusterId, (kept) =>
+    kept.seenEmpty.length === 0 ? kept : { ...kept, seenEmpty: withLossKnown(kept.seenEmpty, epochs) },
+  )
 }
 
 /**

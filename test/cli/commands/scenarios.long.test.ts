@@ -48,7 +48,7 @@ test('the default demo takes one command and under 800 words to a healthy cluste
   expect(stdout).toMatch(/^SIMULATED-night-shift/)
   expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
   expect(stdout).toMatch(/Cut: at least ([\d,]+) offsets, \1 of them saved/)
-  expect(stdout).not.toContain('unreplicated records')
+  expect(stdout).not.toContain('never read')
   expect(`${stdout} ${stderr}`.trim().split(/\s+/).length).toBeLessThan(800)
   expectShort(`${stdout}${stderr}`)
 })

@@ -1,6 +1,6 @@
 import { useEffect } from 'react'
 import { type Account, accountOf } from '../../../history/account.js'
-import { accountSummary } from '../../../history/account-parts.js'
+import { accountSummary, uncertainOf } from '../../../history/account-parts.js'
 import type { Progress } from '../../../recovery/incident/record.js'
 import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
 import type { ConsoleControl } from '../../app/screen.js'
@@ -23,7 +23,15 @@ export async function readAccount(
 export function useAccount({ steps: { guide }, finished }: ConsoleData, services: ConsoleServices): void {
   const progress = guide?.incident.progress
   const totals = progress === undefined ? undefined : recorded(progress).totals
-  const news = [progress?.id, progress?.timeline.length, totals?.cut, totals?.saved, totals?.produced, totals?.unknown]
+  const news = [
+    progress?.id,
+    progress?.timeline.length,
+    totals?.cut,
+    totals?.saved,
+    totals?.produced,
+    totals?.unknown,
+    totals?.lostEntirely.map(({ isOffline }) => isOffline),
+  ]
   // biome-ignore lint/correctness/useExhaustiveDependencies: the account is read again when its sources have news
   useEffect(() => {
     if (progress?.id != null) services.inBackground((control) => readAccount(control, services))
@@ -40,7 +48,7 @@ export function shownAccount({ steps: { guide }, saved }: ConsoleData): Account 
 
 /** What the incident has cost in records, and where that is unknown. */
 export function verdictTexts(account: Account): string[] {
-  const unknown = account.totals.partitions.filter(({ unknownOn }) => unknownOn.length > 0)
+  const unknown = uncertainOf(account.totals)
   return [
     ...accountSummary({ ...account, folders: [] }),
     ...(unknown.length === 0 ? [] : [`Check ${someNames(unknown)} for lost records.`]),

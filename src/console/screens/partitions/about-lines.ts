@@ -1,4 +1,5 @@
 import { systemTopic } from '../../../cluster/system-topics.js'
+import { recentLossLine } from '../../../history/account-parts.js'
 import { alarmsSentence } from '../../../recovery/diagnosis/overview.js'
 import { unservedText } from '../../../recovery/diagnosis/reachability.js'
 import { brokerList, counted } from '../../../text/wording.js'
@@ -29,7 +30,11 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
       : `${wholeNumber(offline)} OFFLINE of ${wholeNumber(partitions)}, in ${wholeNumber(offlineTopics)} ${offlineTopics === 1 ? 'topic' : 'topics'}.`
   const unserved = unservedText(overview.reachability)
   const served = offline + ledByUnreachable.length === 0 && unserved === null
-  const lines = sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'title')
+  const lost = data.steps.guide === null ? null : recentLossLine(data.steps.guide)
+  const lines = [
+    ...(lost === null ? [] : sentenceLines(lost, body.columns, 'offline')),
+    ...sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'title'),
+  ]
   const { snapshot } = data.watched
   if (rules && snapshot !== null && offline > 0 && ledByUnreachable.length === 0) {
     const { ledUnderMinIsr } = countsOf(snapshot)

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { type ReactElement, useEffect } from 'react'
 import { partitionName } from '../../../cluster/snapshot.js'
+import { totalLossLine } from '../../../history/account-parts.js'
 import { bytesText } from '../../../text/bytes.js'
 import { count, counted, utcText } from '../../../text/wording.js'
 import { ListPanel } from '../../app/list-panel.js'
@@ -103,7 +104,9 @@ function SavedFolders({ view, rows, totals, services }: SavedFoldersProps): Reac
 function totalsTexts(data: ConsoleData): string[] {
   const account = shownAccount(data)
   if (account === null) return ['The incident record has not been read yet.']
-  return account.startedAt === null ? ['No incident is recorded.'] : verdictTexts(account)
+  return account.startedAt === null
+    ? ['No incident is recorded.']
+    : [totalLossLine(account.totals.lostEntirely) ?? [], verdictTexts(account)].flat()
 }
 
 function folderRow(saved: SavedFolder): FolderRow {

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react'
 import { leftBrokersText } from '../../../../guide/left-brokers.js'
+import { recentLossLine } from '../../../../history/account-parts.js'
 import type { Step } from '../../../../recovery/advice/step.js'
 import { alarmsSentence } from '../../../../recovery/diagnosis/overview.js'
 import { unservedText } from '../../../../recovery/diagnosis/reachability.js'
@@ -74,8 +75,10 @@ export function nowOf(view: AppView<ConsoleData>, width: number): Now {
   ]
   const { heading, tone, texts } = running === null ? standing(data) : underWay(running)
   const isNextUrgent = running === null && urgent !== undefined && urgent === next
+  const lost = guide === null ? null : recentLossLine(guide)
   const all: readonly Text[] = [
     ...dangers.map((text): Text => ['danger', text]),
+    ...(lost === null ? [] : [['offline', lost] as const]),
     ...(dangers.length > 0 && !isNextUrgent ? [['title', `${heading}.`] as const] : []),
     ...(guide?.view.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident record.'] as const]

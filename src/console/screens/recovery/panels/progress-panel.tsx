@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react'
+import { uncertainOf } from '../../../../history/account-parts.js'
 import type { IncidentTotals } from '../../../../recovery/incident/totals.js'
 import { count, counted } from '../../../../text/wording.js'
 import { Lines } from '../../../components/lines.js'
@@ -34,9 +35,11 @@ export function ProgressPanel({ view: { data, look }, width, height }: PanelPlac
 
 function totalsLine(totals: IncidentTotals | undefined): Line {
   if (totals === undefined) return 'Records  ?'
-  const { cut, saved, produced, unknown } = totals
+  const { cut, saved, produced, lostEntirely } = totals
+  const unknown = uncertainOf(totals).length
   return [
     'Records  ',
+    span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
     span(cut > saved ? 'offline' : 'plain', `${count(cut)} cut`),
     cut === 0 ? '' : `, ${count(saved)} of them saved`,
     `, ${count(produced)} produced again`,
