@@ -104,3 +104,8 @@ export function keptRunFromJson(value: unknown, file: string): KeptRun {
   const saved = salvage && { ...salvage, partitions: salvage.partitions.map((entry) => ({ ...entry, ...mark(entry) })) }
   return { endedAt: new Date(endedAt), by, clusterName, report: { ...report, outcome }, plan, salvage: saved }
 }
+
+/** Every folder that holds what was saved before an election. */
+export function foldersOf({ folder, otherFolders = [] }: NonNullable<KeptRun['salvage']>): string[] {
+  return [folder, ...otherFolders]
+}

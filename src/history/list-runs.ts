@@ -5,7 +5,7 @@ import { incompleteIn, isDone, type LossSums, lossSums } from '../recovery/apply
 import { readRegularFile } from '../recovery/files/input-file.js'
 import { salvageTotals } from '../salvage/report.js'
 import { errorText } from '../text/error-text.js'
-import { type KeptRun, keptRunFromJson } from './kept-run.js'
+import { foldersOf, type KeptRun, keptRunFromJson } from './kept-run.js'
 
 /** One earlier election, as lists show it. */
 export interface EarlierRun extends Pick<KeptRun, 'endedAt' | 'by' | 'clusterName'> {
@@ -60,7 +60,7 @@ export async function salvageFoldersOf(folder: string, clusterId: string): Promi
   const found: string[] = []
   for (const id of await reportIds(folder).catch(() => [])) {
     const run = await readRun(pathOf(folder, id)).catch(() => null)
-    if (run?.plan.clusterId === clusterId && run.salvage !== null) found.push(run.salvage.folder)
+    if (run?.plan.clusterId === clusterId && run.salvage !== null) found.push(...foldersOf(run.salvage))
   }
   return found
 }

@@ -18,7 +18,7 @@ import { choiceReason } from '../recovery/planning/rank-reason.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { commandText } from '../text/command-text.js'
 import { capitalized, count, counted, durationText, lostOffsetsText, secondsText, utcText } from '../text/wording.js'
-import type { KeptRun } from './kept-run.js'
+import { foldersOf, type KeptRun } from './kept-run.js'
 
 /** One table of what is said about an election; text and Markdown are made of the same. Cells are not escaped. */
 export interface RunPart {
@@ -80,7 +80,10 @@ function factRows({ by, clusterName, report, plan, salvage }: KeptRun): string[]
         : `${lostOffsetsText(lost.measured)}${lost.measured.allIn === undefined ? '' : '; measured'} in ${count(lost.measuredIn)} of ${counted(lost.elected, 'partition')}`,
     ],
     ...(open.length === 0 ? [] : [['Unknown', unknownLossText(open.map(({ evidence }) => evidence))]]),
-    ['Saved before', salvage === null ? 'nothing' : `${savedText(salvageTotals(salvage))}, in ${salvage.folder}`],
+    [
+      'Saved before',
+      salvage === null ? 'nothing' : `${savedText(salvageTotals(salvage))}, in ${foldersOf(salvage).join(', ')}`,
+    ],
     ['Plan', plan.planId],
   ]
 }
@@ -95,10 +98,13 @@ function diskRows(unread: readonly UnreadDisk[]): string[][] {
 function salvageRows({ salvage }: KeptRun): string[][] {
   if (salvage === null || salvageTotals(salvage).records === 0) return []
   return [
-    ['Look at the records that were saved.', commandOf(['salvage', 'show', salvage.folder])],
+    ...foldersOf(salvage).map((folder) => [
+      'Look at the records that were saved.',
+      commandOf(['salvage', 'show', folder]),
+    ]),
     [
       'Produce them again (it asks first).',
-      commandOf(['salvage', 'produce', salvage.folder, '--bootstrap-server', 'SERVERS']),
+      commandOf(['salvage', 'produce', ...foldersOf(salvage), '--bootstrap-server', 'SERVERS']),
     ],
   ]
 }

@@ -59,7 +59,9 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     const closing = await closingLines(context, ended, options)
     if (closing.length > 0) walk.say('', ...closing)
     if (output.json) output.document(recoverToJson(walk, ended))
-    return exitOf(ended, options)
+    // An election that another broker has won is failed, and no longer a step.
+    const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(walk)
+    return isFailedStep ? EXIT.failed : exitOf(ended, options)
   })
 }
 
