@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
+import { seenFolder } from '../../src/cli/tasks/journals.js'
+import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
+import { checkScenario } from '../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { contentsOf } from './harness.js'
 import { type Played, played, unwrapped } from './played.js'
 
@@ -96,6 +100,15 @@ describe('a total loss', () => {
       alarms: [],
     })
     expect((await night.run('status')).stdout).not.toContain('all is well:')
+  })
+
+  test('stands first in the console', async () => {
+    const scenario = clusterOf({ scratch: offline({ 1: 60 }) }, DOWN)
+    await (await played(scenario)).run('declare', '--broker', '1', '--disks', 'gone')
+    const data = await dataOf(checkScenario(scenario, 'test'), [], nodeSeenEmptyStorage(seenFolder()))
+    const drawn = new DrawnConsole(data, { columns: 80, rows: 24 })
+    expect(drawn.frame().body[0]).toContain('LOST ENTIRELY: scratch-0')
+    expect(drawn.show('recovery').text).toMatch(/LOST ENTIRELY: scratch-0[\s\S]*Records +1 partition LOST ENTIRELY/)
   })
 
   test('is none if the readable disk of the only replica is saved', async () => {
