@@ -2,6 +2,7 @@ import type { Broker } from '../../cluster/snapshot.js'
 import type { Guide } from '../../guide/read-guide.js'
 import { isFetch, lastHostOf } from '../../recovery/advice/inspect-rules.js'
 import type { Action, Step } from '../../recovery/advice/step.js'
+import { byHandReason } from '../../recovery/advice/text.js'
 import type { Progress } from '../../recovery/incident/record.js'
 import { fillCommand } from '../../repair/repair-commands.js'
 import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
@@ -19,7 +20,7 @@ export function hostCommandOf(
   const place = { broker, host: lastHostOf(broker, view, progress), logDir: onlyDirectoryOf(action, progress) }
   const filled = fillCommand(target.repairCommands, name, place)
   if (filled.kind === 'impossible') return filled.reason
-  return filled.kind === 'command' ? { name, argv: filled.argv } : null
+  return filled.kind === 'command' ? (byHandReason(action) ?? { name, argv: filled.argv }) : null
 }
 
 function commandNameOf(action: Action): HostCommand['name'] | null {
