@@ -22,9 +22,9 @@ import { isOpen, observing, update } from '../recovery/incident/update.js'
 import type { ClusterView } from '../recovery/incident/view.js'
 import type { WellLed } from '../recovery/live/read-led-logs.js'
 import type { Alarm } from '../recovery/missing-brokers/alarm.js'
-import { contradictionAlarms, declaredBrokers } from '../recovery/missing-brokers/declarations.js'
+import { declaredBrokers } from '../recovery/missing-brokers/declarations.js'
 import { unavailable } from '../recovery/missing-brokers/led-to-read.js'
-import { type Situation, situationContext } from '../recovery/missing-brokers/situation.js'
+import { type Situation, situationContext, withRecorded } from '../recovery/missing-brokers/situation.js'
 import { electionsBy } from '../recovery/planning/election-method.js'
 import { reportsReassignments } from '../recovery/use-cases/plan-recovery.js'
 import { readConsistently, type SituationCluster, takeSnapshot } from '../recovery/use-cases/read-situation.js'
@@ -125,12 +125,7 @@ export async function readGuide(cluster: GuideCluster, ports: GuidePorts, option
     ports,
     stored.trouble,
   )
-  // A declaration is found contradicted only once this reading is in the record.
-  const alarms = [
-    ...situation.alarms.filter(({ code }) => code !== 'declarationContradicted'),
-    ...contradictionAlarms(guide.incident.remembered.declarations),
-  ]
-  return { ...guide, situation: { ...situation, alarms }, capabilities }
+  return { ...guide, situation: withRecorded(situation, guide.incident.remembered), capabilities }
 }
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
