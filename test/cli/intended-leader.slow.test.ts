@@ -65,6 +65,13 @@ describe('recover', () => {
     expect(unwrapped(stderr)).toMatch(/broker 1 leads it, not broker 2.*Not done.*Failed: another broker .* orders-0/)
   })
 
+  test('--step fails as well', async () => {
+    const night = await returningDuringElection('emptied')
+    const { exit, stdout } = await night.run('recover', '--step', 'elect', ...RISKS)
+    expect(exit).toBe(1)
+    expect(stdout).toContain('Not done')
+  })
+
   test('does not call the election done when the best replica returns, and ends well', async () => {
     const night = await returningDuringElection('intact')
     const { stdout, stderr } = await night.run('recover', '--json', ...RISKS)

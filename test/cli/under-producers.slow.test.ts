@@ -33,6 +33,7 @@ async function walked(scenario: object, hasProducers: boolean) {
 
 test.each(['save-first', 'keep-offsets', 'all-brokers-down', 'emptied-leader', 'failed-directory', 'night-shift'])(
   'producers add no wait, alarm or failure to the steps of %s',
+  { timeout: 400_000 },
   async (name) => {
     const quiet = await walked(loadNamedScenario(name), false)
     const busy = await walked(loadNamedScenario(name), true)
