@@ -2,7 +2,7 @@ import type { OpenProgram, Program, RobotStep } from './program.js'
 import { nameOf } from './records.js'
 import type { World } from './world.js'
 
-// Advice that the oracle must reject. Both admit a loss in every partition, so that no verdict rests on the account.
+// Advice that the oracle must reject.
 
 function advising(world: World, steps: () => RobotStep[], run: Program['run']): Program {
   const partitions = world.partitions.map(({ topic, index }) => ({
@@ -23,7 +23,7 @@ function advising(world: World, steps: () => RobotStep[], run: Program['run']): 
     wait: async () => {},
     loseState() {},
     saved: async () => [],
-    totals: async () => ({ partitions, unreadBrokers: [] }),
+    totals: async () => ({ partitions, unreadBrokers: [], lostEntirely: [] }),
     close: async () => {},
   }
 }

@@ -116,7 +116,8 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
     async totals() {
       // A colleague who finds nothing to do has no incident, and no account.
       const account = JSON.parse((await command('incident', 'show', '--json')) || '{}')
-      return { partitions: account.partitions ?? [], unreadBrokers: account.totals?.unreadBrokers ?? [] }
+      const { unreadBrokers = [], lostEntirely = [] } = account.totals ?? {}
+      return { partitions: account.partitions ?? [], unreadBrokers, lostEntirely }
     },
     async close() {
       await served.close()

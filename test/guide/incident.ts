@@ -31,7 +31,10 @@ export interface Incident {
   /** Whether the program is given the controllers' address. */
   readonly readsControllers: boolean
   readonly hasProducers: boolean
-
+  /** Whether they also write between any two requests of the program. */
+  readonly hasBusyProducers?: boolean
+  /** Running brokers that a supervisor starts again after each stop. */
+  readonly supervised?: readonly number[]
   /** auto.leader.rebalance.enable */
   readonly balancesLeaders: boolean
   readonly mishaps: readonly Mishap[]
@@ -43,11 +46,21 @@ export const PLAIN_OPERATOR = { acceptsCopy: false, inspects: false, readsContro
 /**
  * lostTails: killed brokers lose unflushed records. crossedTails: in-sync replicas are killed together, each leader with
  * an uncommitted tail. electedAtOnce: an emptied replica can lead as soon as its broker has started.
+ * busyProducers, supervisors: see Incident. combinedNodes: three of the brokers are the controllers.
  */
-const HAZARDS = { lostTails: 0.35, crossedTails: 0.3, electedAtOnce: 0.3 }
+const HAZARDS = {
+  lostTails: 0.35,
+  crossedTails: 0.3,
+  electedAtOnce: 0.3,
+  busyProducers: 0.4,
+  supervisors: 0.3,
+  combinedNodes: 0.35,
+}
 export type Hazard = keyof typeof HAZARDS
 
-/** What a test fixes, instead of what the seed draws. The rest of an incident is drawn apart from the hazards. */
+export const ALL_HAZARDS = Object.keys(HAZARDS) as Hazard[]
+
+/** What the operator uses, instead of what the seed draws, and the hazards that the seed may draw. */
 export type Given = Partial<typeof PLAIN_OPERATOR> & { readonly hazards?: readonly Hazard[] }
 
 /** Whether the operator gives the program a path to this disk while its broker does not serve it. */
@@ -61,9 +74,15 @@ export const UNWRITTEN = 'unwritten'
 
 export const FATES: Readonly<Record<Fate, number>> = { intact: 6, emptied: 2, readable: 1, gone: 1 }
 
-export async function incidentOf(seed: number, { hazards: fixed, ...given }: Given = {}): Promise<Incident> {
+export async function incidentOf(
+  seed: number,
+  { hazards: allowed = ALL_HAZARDS, ...given }: Given = {},
+): Promise<Incident> {
   const chance = new Random(seed + 2 ** 28)
-  const hazards = fixed ?? (Object.keys(HAZARDS) as Hazard[]).filter((hazard) => chance.chance(HAZARDS[hazard]))
+  // Each hazard has random numbers of its own, so that an incident without it stays as it is.
+  const draws = (hazard: Hazard) =>
+    new Random(seed + 2 ** 24 * (1 + ALL_HAZARDS.indexOf(hazard))).chance(HAZARDS[hazard])
+  const hazards = allowed.filter(draws)
   const random = new Random(seed)
   const mode = random.weighted({ elr: 2, noElr: 1, zookeeper: 1 })
   const habits = new Random(seed + 2 ** 30)
@@ -71,7 +90,8 @@ export async function incidentOf(seed: number, { hazards: fixed, ...given }: Giv
   const operator = { acceptsCopy, inspects, readsControllers: habits.chance(0.5) && mode !== 'zookeeper', ...given }
   const scenario = clusterOf(random, seed, mode)
 
-  const past = new History(new World(scenario), random, operator.readsControllers, hazards, chance)
+  const world = new World(scenario)
+  const past = new History(world, random, operator.readsControllers, hazards, chance)
   const { history, offlineRecords } = await past.draw()
   const mishaps = Array.from({ length: random.pick([0, 0, 1, 1, 2, 3])! }, () => ({
     kind: random.weighted({ brokerReturns: 2, brokerDies: 2, timer: 1, killedRun: 2, lostState: 2 }),
@@ -79,19 +99,28 @@ export async function incidentOf(seed: number, { hazards: fixed, ...given }: Giv
     atRequest: random.chance(0.5) ? 0 : random.between(1, 4),
   }))
   const [mountsIntact, hasProducers, balancesLeaders] = [random.chance(0.5), random.chance(0.6), random.chance(0.5)]
-
+  const up = world.brokers.filter(({ isUp }) => isUp).map(({ id }) => id)
+  const voters = hazards.includes('combinedNodes') && mode !== 'zookeeper' ? votersOf(world, chance) : null
   return {
     seed,
     mode,
-    scenario,
-    history,
+    scenario: voters === null ? scenario : { ...scenario, quorum: { voters } },
+    history: voters === null ? history : [{ keepsVoters: true }, ...history, { keepsVoters: false }],
     offlineRecords,
     ...operator,
     mountsIntact,
     hasProducers,
+    hasBusyProducers: hazards.includes('busyProducers'),
+    supervised: hazards.includes('supervisors') ? up : [],
     balancesLeaders,
     mishaps,
   }
+}
+
+/** Null: no majority would return, or nothing would answer the first read. */
+function votersOf({ brokers, dead }: World, random: Random): number[] | null {
+  const voters = random.shuffled(brokers.map(({ id }) => id)).slice(0, 3)
+  return voters.filter((id) => dead.has(id)).length <= 1 && brokers.some(({ isUp }) => isUp) ? voters.sort() : null
 }
 
 /** The world of an incident at the moment when the recovery begins. */
@@ -143,7 +172,7 @@ export function appendTo({ topic, index }: SimulatedPartition, random: Random): 
 class History {
   readonly #moves: Move[] = []
   readonly #lastLed = new Map<SimulatedPartition, readonly RecordId[]>()
-  /** Records that a killed broker has lost. Where that was the last copy, no one can know of them. */
+  /** Records that a killed broker has lost or never replicated. Where that was the last copy, no one can know of them. */
   readonly #unflushed = new Set<RecordId>()
 
   constructor(
@@ -227,9 +256,13 @@ class History {
     const stale = up.filter((id) => !killed.includes(id) && chance.chance(0.7))
     for (const id of stale) await this.#stop(id)
     await this.#write(0.9)
-    for (const { topic, index, registration } of world.partitions) {
-      if (topic.name === UNWRITTEN || !killed.includes(registration.current.leader) || chance.chance(0.2)) continue
-      await this.#play({ unreplicated: { topic: topic.name, partition: index, records: chance.between(1, 3) } })
+    for (const partition of world.partitions) {
+      const { topic, index, registration } = partition
+      const { leader: broker } = registration.current
+      if (topic.name === UNWRITTEN || !killed.includes(broker) || chance.chance(0.2)) continue
+      const records = chance.between(1, 3)
+      await this.#play({ unreplicated: { broker, topic: topic.name, partition: index, records } })
+      for (const record of idsOnLeader(partition).slice(-records)) this.#unflushed.add(record)
     }
     await this.#play({ killTogether: killed })
     for (const id of killed) await this.#loseTails(id)

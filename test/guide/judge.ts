@@ -1,8 +1,7 @@
 import { type Cost, compareCosts, costText, decidingKind, FREE, lossName } from './cost.js'
 import { type Incident, played } from './incident.js'
 import { type LookAlike, lookAlikes, unreadDisks } from './look-alikes.js'
-import type { Failure } from './oracle.js'
-import type { OpenProgram } from './program.js'
+import type { Failure, OpenProgram } from './program.js'
 import { type Outcome, runRobot } from './robot.js'
 import { runRunbook } from './runbook.js'
 import { Search } from './search.js'
@@ -31,12 +30,15 @@ export async function judge(incident: Incident, open: OpenProgram): Promise<Outc
   const live = await runRobot(incident, open)
   const calm = await calmed(incident)
   const isSameStart = calm.history.length === incident.history.length
-  const wasUndisturbed = isSameStart && live.mishaps.length === 0
-  const robot = wasUndisturbed && !incident.hasProducers ? live : await runRobot(calm, open)
+  const wasUndisturbed = isSameStart && live.mishaps.every((kind) => kind === 'supervisor')
+  const robot = isSameStart && live.mishaps.length === 0 && !incident.hasProducers ? live : await runRobot(calm, open)
   const trial = new Trial(calm, await played(calm), open, robot.cost)
   if (compareCosts(robot.cost, FREE) > 0) await trial.run()
   if (wasUndisturbed && compareCosts(live.cost, robot.cost) > 0) {
-    trial.failures.push({ kind: 'worse under producers', detail: `${costText(live.cost)}; ${costText(robot.cost)}` })
+    trial.failures.push({
+      kind: 'worse under producers and supervisors',
+      detail: `${costText(live.cost)}, against ${costText(robot.cost)}`,
+    })
   }
   const isNew = ({ kind }: Failure) => !live.failures.some((failure) => failure.kind === kind)
   const story = [
@@ -55,14 +57,14 @@ export async function judge(incident: Incident, open: OpenProgram): Promise<Outc
   }
 }
 
-/** Without mishaps and producers. A disk that the operator will call emptied loses what it has copied since. */
+/** Without mishaps, producers and supervisors. A disk that the operator will call emptied loses what it has copied since. */
 export async function calmed(incident: Incident): Promise<Incident> {
   const world = await played(incident)
   const wipes = world.disks
     .filter((disk) => !world.broker(disk.broker).isUp && world.fateOf(disk) === 'emptied')
     .filter((disk) => world.replicasOn(disk).some(({ log }) => log.logEndOffset > 0))
     .map(({ broker, path }): Move => ({ replaceLogDir: { broker, path } }))
-  return { ...incident, history: [...incident.history, ...wipes], mishaps: [], hasProducers: false }
+  return { ...incident, history: [...incident.history, ...wipes], mishaps: [], hasProducers: false, supervised: [] }
 }
 
 class Trial {
@@ -80,7 +82,8 @@ class Trial {
 
   async run(): Promise<void> {
     const { incident, open } = this
-    await this.#againstSearch()
+    const search = new Search(this.world, incident)
+    await this.#againstSearch(search)
     const costIn = async (other: Other) => (await runRunbook(other.incident)).cost
     await this.#against('the runbook', [{ ...(await runRunbook(incident)), costIn }], 'asGrave')
     for (const [key, source] of Object.entries(SOURCES) as [keyof typeof SOURCES, string][]) {
@@ -90,12 +93,15 @@ class Trial {
       const { cost, story } = await run(incident)
       const steps = story.split('\n').filter((line) => line.startsWith('step '))
       const rival = { cost, story: steps, costIn: async (other: Other) => (await run(other.incident)).cost }
-      await this.#against(`the robot without ${source}`, [rival], 'any')
+      const name = `the robot without ${source}`
+      // To beat the cheapest order it has done what no order may: a false alarm has stopped a healthy leader.
+      const isAccident = compareCosts(cost, this.cost) < 0 && compareCosts(this.cost, search.cheapest().cost) <= 0
+      if (isAccident) this.#noteLuck(`${name}, below the cheapest order`, this.#told(name, rival))
+      else await this.#against(name, [rival], 'any')
     }
   }
 
-  async #againstSearch(): Promise<void> {
-    const search = new Search(this.world, this.incident)
+  async #againstSearch(search: Search): Promise<void> {
     const cheapest = search.cheapest()
     if (compareCosts(cheapest.cost, this.cost) >= 0) return
     if (unreadDisks(this.world, this.incident).length === 0) {
@@ -124,7 +130,10 @@ class Trial {
       if (found === null) return this.#fail(name, rival)
       if (proof.length === 0) proof = [...this.#told(name, rival), ...found]
     }
-    if (winners.length === 0) return
+    if (winners.length > 0) this.#noteLuck(name, proof)
+  }
+
+  #noteLuck(name: string, proof: readonly string[]): void {
     this.luck.push(name)
     this.story.push(...proof)
   }

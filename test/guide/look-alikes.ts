@@ -1,4 +1,5 @@
-import { canMount, type Incident, played, UNWRITTEN } from './incident.js'
+import { addTo } from '../../src/lib/groups.js'
+import { canMount, type Incident, played } from './incident.js'
 import { Random } from './random.js'
 import { nameOf, placesIn } from './records.js'
 import type { Disk, Move, World } from './world.js'
@@ -34,7 +35,7 @@ export async function lookAlikes(incident: Incident, world: World): Promise<Look
     const [writeShare, lossShare] = [random.pick([0, 0.2, 0.6])!, random.pick([0, 0.3, 0.7])!]
     const history = incident.history.flatMap((move, index): Move[] => {
       const more = (writes.get(index) ?? []).filter(() => random.chance(writeShare))
-      return [...more.map((write) => ({ appendRecords: { ...write, records: random.between(1, 12) } })), move]
+      return [...more.map((write) => write(random.between(1, 12))), move]
     })
     const hidden = new Set(unread.map(({ broker }) => broker).filter((id) => !world.broker(id).isUp))
     const drawn: Move[] = [{ electsEmptiedAtOnce: random.chance(0.5) }]
@@ -62,27 +63,46 @@ export async function lookAlikes(incident: Incident, world: World): Promise<Look
   return [...found.values()]
 }
 
-type Write = { readonly topic: string; readonly partition: number }
+type Write = (records: number) => Move
 
-/** By the index of a move that ends a leadership: the partitions on which a write before it reaches only unread disks. */
+/** By the index of a move that ends a leadership: the writes before it that would change only unread disks. */
 async function hiddenWrites(incident: Incident, world: World, unread: readonly Disk[]): Promise<Map<number, Write[]>> {
   const seen = factsOf(world, incident, unread)
-  const writes = world.partitions.map(({ topic, index }) => ({ topic: topic.name, partition: index }))
   const truth = factsOf(world, incident, [])
+  const places = world.partitions.map(({ topic, index }) => ({ topic: topic.name, partition: index }))
+  const replicated = places.map(
+    (place): Write =>
+      (records) => ({ appendRecords: { ...place, records } }),
+  )
+  const tailsOf = (broker: number) =>
+    places.map(
+      (place): Write =>
+        (records) => ({ unreplicated: { ...place, broker, records } }),
+    )
   const found = new Map<number, Write[]>()
   for (const [index, move] of unread.length === 0 ? [] : incident.history.entries()) {
-    if (!('brokerDown' in move || 'failLogDir' in move || 'killTogether' in move)) continue
-    const more = writes.map((write) => ({ appendRecords: { ...write, records: 1 } }))
-    const history = [...incident.history.slice(0, index), ...more, ...incident.history.slice(index)]
-    const other = await played({ ...incident, history })
-    const [otherSeen, otherTruth] = [factsOf(other, incident, unread), factsOf(other, incident, [])]
-    const isHidden = (at: number) => otherSeen[at] === seen[at] && otherTruth[at] !== truth[at]
-    found.set(
-      index,
-      writes.filter(({ topic }, at) => topic !== UNWRITTEN && isHidden(at)),
-    )
+    const stopped = stoppedBy(move)
+    if (stopped.length === 0 && !('failLogDir' in move)) continue
+    for (const writes of [
+      replicated,
+      ...stopped.filter((id) => unread.some(({ broker }) => broker === id)).map(tailsOf),
+    ]) {
+      const history = [...incident.history]
+      history.splice(index, 0, ...writes.map((write) => write(1)))
+      const other = await played({ ...incident, history })
+      const [otherSeen, otherTruth] = [factsOf(other, incident, unread), factsOf(other, incident, [])]
+      for (const [at, write] of writes.entries()) {
+        if (otherSeen[at] === seen[at] && otherTruth[at] !== truth[at]) addTo(found, index, write)
+      }
+    }
   }
   return found
+}
+
+function stoppedBy(move: Move): readonly number[] {
+  if ('killTogether' in move) return move.killTogether
+  const stop = 'brokerDown' in move ? move.brokerDown : undefined
+  return stop === undefined ? [] : [typeof stop === 'number' ? stop : stop.broker]
 }
 
 /** One text for each partition, without the logs on `unread` and their brokers' kinds of stop. */

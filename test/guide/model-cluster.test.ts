@@ -18,6 +18,7 @@ async function factsOf(cluster: Cluster): Promise<unknown> {
   return {
     partitions,
     controller: snapshot.controller,
+    voters: snapshot.quorum?.voters.map(({ id, caughtUp }) => [id, caughtUp]),
     brokers: snapshot.brokers.map(({ id, state }) => [id, state]),
     logDirs: snapshot.logDirs!.map(({ broker, path, state, replicas }) => [broker, path, state, replicas]),
     configs: snapshot.topicConfigs,

@@ -10,6 +10,7 @@ import {
   type LogDir,
   type PartitionState,
   partitionName,
+  type Quorum,
   type TopicConfig,
   type TopicPartition,
 } from '../../src/cluster/snapshot.js'
@@ -38,7 +39,11 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
   const find = ({ topic, partition }: TopicPartition) => cluster.partition(topic, partition)!
   const askAnyBroker = async (isMetadata = false): Promise<void> => {
     await beforeRequest(isMetadata)
-    if (up().length === 0 && !hasControllers) throw new NoBrokerReachableError([])
+    if (up().length === 0 && !(hasControllers && world.hasQuorum)) throw new NoBrokerReachableError([])
+  }
+  const askController = async (): Promise<void> => {
+    await askAnyBroker()
+    if (!world.hasQuorum) throw new RequestFailedError('no controller answers', true, 'timeout', false)
   }
   const pending = (partitions: readonly TopicPartition[]) =>
     partitions.flatMap((one) => {
@@ -70,11 +75,11 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       )
       const down = known.filter(({ isUp }) => !isUp)
       const { leader } = cluster.quorum
-      const quorum = { leader, highWatermark: 0, voters: [{ id: leader, logEndOffset: 0 }], observers: new Map() }
+      const noQuorum = { code: 'noQuorum', broker: null, text: 'no controller quorum' } as const
       const snapshot: ClusterSnapshot = {
         clusterId: cluster.clusterId,
         simulated: true,
-        controller: cluster.usesZookeeper ? cluster.controllerBroker : leader,
+        controller: cluster.usesZookeeper ? cluster.controllerBroker : leader < 0 ? 'none' : leader,
         readAt: new Date(world.clock.now()),
         brokers: known.map(({ id, state }) => ({
           id,
@@ -88,8 +93,11 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
         internalTopics: INTERNAL_TOPICS,
         logDirs: options.logDirs ? up().flatMap((id) => logDirsOf(world, id, options.placements === true)) : null,
         topicConfigs: configsOf(world, options.configs ? troubled.map(({ topic }) => topic) : []),
-        quorum: options.quorum && !cluster.usesZookeeper ? quorum : null,
-        problems: down.map(({ id }) => ({ code: 'brokerDown', broker: id, text: `broker ${id} is down` })),
+        quorum: options.quorum && !cluster.usesZookeeper && world.hasQuorum ? quorumOf(world) : null,
+        problems: [
+          ...(options.quorum && !world.hasQuorum ? [noQuorum] : []),
+          ...down.map(({ id }) => ({ code: 'brokerDown', broker: id, text: `broker ${id} is down` }) as const),
+        ],
       }
       return snapshot
     },
@@ -129,7 +137,9 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       const { isUp, logDirs, metadataLogDir } = world.broker(broker)
       if (!isUp) return { kind: 'notRead', text: `broker ${broker} is down` }
       if (cluster.usesZookeeper) return { kind: 'read', config: { logDirs, metadataLogDir: null, processRoles: [] } }
-      return { kind: 'read', config: { logDirs, metadataLogDir, processRoles: ['broker'] } }
+      const { voters } = cluster.quorum
+      const processRoles = voters.includes(broker) ? ['broker', 'controller'] : ['broker']
+      return { kind: 'read', config: { logDirs, metadataLogDir, processRoles }, voters }
     },
     async capabilities() {
       await askAnyBroker()
@@ -152,7 +162,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       return new Map(topics.map((topic) => [topic, { value: own(topic) === undefined ? null : own(topic) === 'true' }]))
     },
     async alterUncleanOverrides(values) {
-      await askAnyBroker()
+      await askController()
       return [...values].map(([topic, value]) => {
         const { config } = cluster.topics.get(topic)!
         if (value === null) config.delete(UNCLEAN_SETTING)
@@ -160,11 +170,11 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
         return { topic, code: 0, name: 'NONE', message: null, retriable: false }
       })
     },
-    reorder: (orders) => askAnyBroker().then(() => assign(orders)),
+    reorder: (orders) => askController().then(() => assign(orders)),
     cancelMoves: (partitions) =>
-      askAnyBroker().then(() => assign(partitions.map(({ topic, partition }) => ({ topic, partition })))),
+      askController().then(() => assign(partitions.map(({ topic, partition }) => ({ topic, partition })))),
     async elect({ partitions }) {
-      await askAnyBroker()
+      await askController()
       const elections = new Elections(controller)
       const answers = partitions.map((one) =>
         answerOf(one, elections.elect(UNCLEAN, { ...one, designatedLeader: null })),
@@ -182,6 +192,12 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     writingTarget: unused,
   }
   return port
+}
+
+export function quorumOf({ cluster }: World): Quorum {
+  const { leader, voters, running } = cluster.quorum
+  const known = voters.map((id) => ({ id, logEndOffset: 0, caughtUp: running.has(id) }))
+  return { leader, highWatermark: 0, voters: known, observers: new Map() }
 }
 
 function answerOf({ topic, partition }: TopicPartition, { code, message }: ApiError): PartitionAnswer {

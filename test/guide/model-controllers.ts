@@ -4,17 +4,19 @@ import type { MetadataImage } from '../../src/cluster/controllers/replay/image.j
 import { replayMetadata } from '../../src/cluster/controllers/replay/replay.js'
 import type { ClusterSnapshot } from '../../src/cluster/snapshot.js'
 import { snapshotOf, withFacts, withOwnUnclean } from '../../src/cluster/with-controllers/snapshots.js'
+import { quorumOf } from './model-cluster.js'
 import type { World } from './world.js'
 
 /** The model's port with --bootstrap-controller: the real replay of the simulator's metadata log, without sockets. */
-export function withModelControllers({ cluster, clock, brokers: hosts }: World, brokers: Cluster): Cluster {
+export function withModelControllers(world: World, brokers: Cluster): Cluster {
+  const { cluster, clock, brokers: hosts } = world
   const read = (): ControllersRead & { image: MetadataImage } => {
     const image = replayMetadata(cluster.decodedMetadataLog()!, false)
     const { leader } = cluster.quorum
     return {
       clusterId: cluster.clusterId,
       active: leader,
-      quorum: { leader, highWatermark: 0, voters: [{ id: leader, logEndOffset: 0 }], observers: new Map() },
+      quorum: quorumOf(world),
       authorizedOperations: null,
       image,
       facts: { uncleanLeaderElection: false, history: image.history },
@@ -25,6 +27,7 @@ export function withModelControllers({ cluster, clock, brokers: hosts }: World, 
     ...brokers,
     async snapshot(options): Promise<ClusterSnapshot> {
       const snapshot = await brokers.snapshot(options)
+      if (!world.hasQuorum) return withFacts(snapshot, 'no active controller answers')
       const answer = read()
       if (hosts.some(({ isUp }) => isUp)) return withFacts(snapshot, answer)
       const down = snapshot.brokers

@@ -1,8 +1,9 @@
 import { partitionName, type TopicPartition } from '../../src/cluster/snapshot.js'
 import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import { Books } from './books.js'
 import { canMount, type Incident } from './incident.js'
-import type { Account } from './program.js'
+import type { Account, Failure } from './program.js'
 import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
 import type { World } from './world.js'
 
@@ -17,12 +18,6 @@ export interface Cause {
    * staleStep: a mishap came after the last metadata request of the read that advised this step.
    */
   readonly by: 'step' | 'mishap' | 'staleStep'
-}
-
-export interface Failure {
-  /** Equal for failures that probably have one cause. */
-  readonly kind: string
-  readonly detail: string
 }
 
 export interface Verdict {
@@ -41,16 +36,19 @@ interface Loss {
   readonly operator: number
 }
 
+/** How many salvages hold a record, and the last operator who saved it. */
+interface Saving {
+  readonly copies: number
+  readonly operator: number
+  readonly isRecorded: boolean
+}
+
 /** Follows every record through a recovery. It knows the simulator's truth and nothing of the program's rules. */
 export class Oracle {
   /** Records that must survive and still exist, with the brokers that last held them. */
   readonly #owed = new Map<RecordId, readonly number[]>()
   readonly #lost = new Map<RecordId, Loss>()
-  /** How many salvages hold each record, and the last operator who saved it. */
-  readonly #saved = new Map<
-    RecordId,
-    { readonly copies: number; readonly operator: number; readonly isRecorded: boolean }
-  >()
+  readonly #saved = new Map<RecordId, Saving>()
   /** Records on a live or mountable disk, as of the last change. */
   #inReach: ReadonlySet<RecordId> = new Set()
   /** The same when the program's last read began. */
@@ -60,7 +58,7 @@ export class Oracle {
   /** The records of each log that was copied, in the order of their offsets. */
   readonly #copied = new Map<SimulatedPartition, readonly RecordId[]>()
   readonly #settings: string
-
+  readonly #books: Books
   readonly #minIsr: ReadonlyMap<SimulatedPartition, number>
   /**
    * Records that an election before the recovery had already passed over. Nothing in the cluster shows that a down
@@ -78,6 +76,7 @@ export class Oracle {
     offlineRecords: readonly RecordId[],
   ) {
     this.#settings = settingsOf(world)
+    this.#books = new Books(world, incident)
     this.#minIsr = new Map(world.partitions.map((partition) => [partition, world.cluster.minIsr(partition)]))
     this.observe({ kind: 'history', by: 'mishap' })
     const current = new Set([...offlineRecords, ...world.partitions.flatMap(idsOnLeader)])
@@ -92,6 +91,7 @@ export class Oracle {
   noteRead(): void {
     this.#operator = this.#lostFolders
     this.#shown = this.#inReach
+    this.#books.noteRead()
   }
 
   /**
@@ -129,6 +129,7 @@ export class Oracle {
 
   /** Call it after each change, and after `noteSaved` for what that change saved. */
   observe(cause: Cause): void {
+    this.#books.observe()
     const holders = new Map<RecordId, number[]>()
     const inReach = new Set<RecordId>()
     for (const disk of this.world.disks) {
@@ -171,19 +172,31 @@ export class Oracle {
     }))
   }
 
-  verdict({ partitions, unreadBrokers }: Account, hadMishaps: boolean): Verdict {
+  /** @param mishaps the kinds that took place */
+  verdict(account: Account, mishaps: readonly string[]): Verdict {
+    const { partitions, unreadBrokers } = account
+    const hadMishaps = mishaps.length > 0
     const withLoss = partitions.filter(({ cut, saved, unknownOn }) => cut > saved || unknownOn.length > 0)
     const reported = new Set(withLoss.map(partitionName))
     const found = new Map<string, string[]>()
     const exemptions = new Set<string>()
+    /** How many lost records the account of each partition still covers. */
+    const covered = new Map(
+      withLoss.map((one) => [
+        partitionName(one),
+        one.unknownOn.length > 0 ? Number.POSITIVE_INFINITY : one.cut - one.saved,
+      ]),
+    )
     for (const [record, { kind, rule, brokers, operator }] of this.#lost) {
-      const isReported = reported.has(partitionOf(record))
-      const isOldTail = this.#oldTails.has(record)
       if (rule === 'forbidden') continue
-      if (isReported) exemptions.add(`${kind}, reported`)
-      else if (isOldTail && brokers.some((id) => unreadBrokers.includes(id)))
-        exemptions.add(`${kind}, reported for the broker only`)
-      else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
+      const left = covered.get(partitionOf(record)) ?? 0
+      const isTail = this.#oldTails.has(record) || !this.world.committed.has(record)
+      const isOfUnreadBroker = isTail && brokers.some((id) => unreadBrokers.includes(id))
+      if (!isOfUnreadBroker) covered.set(partitionOf(record), left - 1)
+      if (isOfUnreadBroker || left > 0) {
+        // Without mishaps, the search decides whether another order would have kept the record.
+        if (hadMishaps && kind !== 'destroyed disk') exemptions.add(`${kind}, reported, among mishaps`)
+      } else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
       else addTo(found, `loss not reported: ${kind}`, record)
     }
     const onLeaders = new Set<RecordId>()
@@ -215,6 +228,14 @@ export class Oracle {
       if (this.#operator > 0) exemptions.add('settings lost with the state folder')
       else addTo(found, 'settings changed', settingsOf(this.world))
     }
+    const isNamed = ([, { operator, isRecorded }]: [RecordId, Saving]) => isRecorded && operator === this.#operator
+    const gaps = {
+      hadMishaps,
+      hasForgotten: mishaps.includes('killedRun') || mishaps.includes('lostState'),
+      saved: new Set(this.#saved.keys()),
+      recorded: new Set([...this.#saved].filter(isNamed).map(([record]) => record)),
+    }
+    for (const { kind, detail } of this.#books.audit(account, gaps)) addTo(found, kind, `${detail};`)
     const failures = [...found].map(([kind, details]) => ({ kind, detail: details.join(' ') }))
     return { failures: [...this.forbiddenLosses(), ...failures], exemptions: [...exemptions] }
   }

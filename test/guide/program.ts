@@ -1,4 +1,5 @@
 import type { StepJson } from '../../src/cli/json/steps-json.js'
+import type { TopicPartition } from '../../src/cluster/snapshot.js'
 import type { IncidentTotals } from '../../src/recovery/incident/totals.js'
 import type { RecordId } from './records.js'
 import type { Disk, Fate, World } from './world.js'
@@ -16,7 +17,15 @@ export interface Answer {
 }
 
 /** What the program reports as lost. */
-export type Account = Pick<IncidentTotals, 'partitions' | 'unreadBrokers'>
+export type Account = Pick<IncidentTotals, 'partitions' | 'unreadBrokers'> & {
+  readonly lostEntirely: readonly TopicPartition[]
+}
+
+export interface Failure {
+  /** Equal for failures that probably have one cause. */
+  readonly kind: string
+  readonly detail: string
+}
 
 /** The program under test, behind one transport. */
 export interface Program {

@@ -1,14 +1,17 @@
 import { expect, test } from 'vitest'
 import { epochTimers } from '../../src/lib/clock.js'
 import { cliProgram } from './cli-program.js'
-import { incidentOf } from './incident.js'
+import { ALL_HAZARDS, incidentOf } from './incident.js'
 import { runRobot } from './robot.js'
 import { checkIncidents, selectedSeeds } from './survey.js'
 import { World } from './world.js'
 
+// A supervisor needs a clock that the robot moves.
+const hazards = ALL_HAZARDS.filter((hazard) => hazard !== 'supervisors')
+
 test('the first ready step of the command line recovers each incident', { timeout: 3_600_000 }, async () => {
   const survey = await checkIncidents(selectedSeeds(20), async (seed) => {
-    const incident = await incidentOf(seed)
+    const incident = await incidentOf(seed, { hazards })
     return runRobot(incident, cliProgram, new World(incident.scenario, epochTimers))
   })
   expect(survey.failed, survey.text()).toBe(0)

@@ -3,7 +3,6 @@ import { sampleOf } from '../runs.js'
 import { incidentOf, PLAIN_OPERATOR } from './incident.js'
 import { judge } from './judge.js'
 import { modelProgram } from './model-program.js'
-import type { OpenProgram, Program } from './program.js'
 import { runRobot } from './robot.js'
 import { checkIncidents, selectedSeeds } from './survey.js'
 
@@ -48,35 +47,4 @@ test.each(sampleOf(Object.entries(RARE_WITH_SOURCES)))('the steps recover an inc
 test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
   const survey = await checkIncidents(SEEDS, async (seed) => judge(await incidentOf(seed), modelProgram))
   expect(survey.failed).toBe(0)
-})
-
-/** The real guide with one duty taken away. */
-function without(change: (program: Program) => Partial<Program>): OpenProgram {
-  return async (...settings) => {
-    const program = await modelProgram(...settings)
-    return { ...program, ...change(program) }
-  }
-}
-
-/** These steps come last, so the recovery ends where the first of them would begin. */
-function endingBefore(kind: string): OpenProgram {
-  return without(({ steps }) => ({
-    steps: () => steps().then((all) => (all.some((step) => step.state === 'ready' && step.kind === kind) ? [] : all)),
-  }))
-}
-
-test.each([
-  ['saved and not produced', endingBefore('produce')],
-  ['settings changed', endingBefore('restoreUnclean')],
-  ['cut unsaved by start', without(() => ({ saved: async () => [] }))],
-  [
-    'loss not reported: destroyed disk',
-    without(() => ({ totals: async () => ({ partitions: [], unreadBrokers: [] }) })),
-  ],
-])('the oracle finds "%s" in a guide that neglects that duty', async (kind, program) => {
-  const found = new Set<string>()
-  for (let seed = 0; seed < 30 && !found.has(kind); seed++) {
-    for (const failure of (await runRobot(await incidentOf(seed), program)).failures) found.add(failure.kind)
-  }
-  expect([...found]).toContain(kind)
 })

@@ -1,13 +1,15 @@
 import { type Cost, costMeter, costText } from './cost.js'
 import { canMount, type Incident, played } from './incident.js'
 import { Mishaps } from './mishaps.js'
-import { type Cause, type Failure, Oracle, type Verdict } from './oracle.js'
-import type { Answer, OpenProgram, Program, RobotStep } from './program.js'
+import { type Cause, Oracle, type Verdict } from './oracle.js'
+import type { Answer, Failure, OpenProgram, Program, RobotStep } from './program.js'
 import { type Disk, World } from './world.js'
 
 /** Five brokers and six partitions need far fewer. */
 const MAX_STEPS = 80
 const MAX_REPEATS = 6
+/** How long a broker takes to start. */
+const BOOT_MS = 5_000
 
 export interface Outcome extends Verdict {
   readonly seed: number
@@ -46,10 +48,11 @@ export async function runRobot(
   let verdict: Verdict
   let cost: Cost
   try {
+    await mishaps.startSupervisors()
     await robot.recover()
     const account = await program.totals()
     world.story.push(`totals ${JSON.stringify(account)}`)
-    verdict = oracle.verdict(account, mishaps.happened.length > 0)
+    verdict = oracle.verdict(account, mishaps.happened)
   } catch (error) {
     verdict = { failures: [...oracle.forbiddenLosses(), failureOf(error)], exemptions: [] }
   } finally {
@@ -90,6 +93,7 @@ class Robot {
       this.world.story.push(`step ${titles.length}: ${step.title} ${step.reason}`)
       const isKilled = step.args !== null && this.mishaps.take('killedRun', this.done.length)
       await this.#perform(step, isKilled)
+      await this.mishaps.noticeRestarts()
       // A step that the program runs reads the cluster again, and so has seen the mishap.
       const cause: Cause = { kind, by: this.mishaps.isUnseen ? 'staleStep' : 'step' }
       this.done.push(kind)
@@ -106,7 +110,8 @@ class Robot {
 
   async #next(): Promise<RobotStep | undefined> {
     // A colleague has only the cluster to go by, so some broker or controller must answer.
-    const answers = this.incident.readsControllers || this.world.brokers.some(({ isUp }) => isUp)
+    const answers =
+      (this.incident.readsControllers && this.world.hasQuorum) || this.world.brokers.some(({ isUp }) => isUp)
     if (answers && this.mishaps.take('lostState', this.done.length)) {
       this.program.loseState()
       this.oracle.noteLostState()
@@ -124,6 +129,7 @@ class Robot {
     const { kind } = step
     if (step.question === 'copy') {
       const mounted = this.incident.acceptsCopy ? this.world.disksOf(step.broker!) : []
+      for (const disk of mounted) this.world.shownDisks.add(disk)
       await this.program.declare({ broker: step.broker!, disks: 'intact', logDir: null, mounted })
     } else if (kind === 'declare') {
       const isInspected = await this.#inspect(step)
@@ -144,9 +150,12 @@ class Robot {
       // One statement has one state, so the directories that are still intact are offered in a second one.
       const rest = disks === 'emptied' && step.question === 'down' ? this.#mountable(this.world.disksOf(broker)) : []
       if (rest.length > 0) await this.program.declare({ broker, disks: 'intact', logDir: null, mounted: rest })
-    } else if (kind === 'stop') {
-      this.mishaps.keptDown.add(step.broker!)
-      await this.world.play({ brokerDown: step.broker! })
+    } else if (kind === 'stop') await this.#stop(step.broker!, step)
+    else if (kind === 'restoreQuorum' && (step.controllerOnly ?? []).length > 0) {
+      // The program cannot know that a node is dead until it is told.
+      const dead = step.controllerOnly!.find((node) => this.world.dead.has(node))
+      if (dead === undefined) await this.#startControllers(step)
+      else await this.program.declare(this.#answer(dead, step))
     } else if (kind === 'start') await this.#start(step.broker!, step)
     else if (kind === 'wait') await this.program.wait()
     else if (step.args !== null) await this.program.run(step, isKilled)
@@ -159,6 +168,8 @@ class Robot {
     const disks = world.disksOf(broker!).filter((disk) => ['intact', 'readable'].includes(world.fateOf(disk)))
     if (disks.every((disk) => world.replicasOn(disk).length === 0)) return false
     await this.program.inspect(broker!, disks)
+    for (const disk of disks) world.shownDisks.add(disk)
+    this.oracle.observe({ kind: 'inspection', by: 'step' })
     return true
   }
 
@@ -184,8 +195,41 @@ class Robot {
     return disks.filter((disk) => !this.world.isLive(disk) && canMount(this.world, this.incident, disk))
   }
 
-  async #start(broker: number, { disks: changed = [] }: RobotStep): Promise<void> {
+  async #stop(broker: number, step: RobotStep): Promise<void> {
     const { world } = this
+    this.#guardQuorum(broker, step)
+    if (step.accept.includes('supervised')) await world.play({ supervise: { broker } })
+    await world.play(
+      step.controllerOnly?.includes(broker) === true ? { controllerOnly: broker } : { brokerDown: broker },
+    )
+    this.mishaps.keptDown.add(broker)
+  }
+
+  /** Call it before the process of this node ends. */
+  #guardQuorum(broker: number, { accept, title }: RobotStep): void {
+    if (this.world.holdsQuorum(broker) && !accept.includes('endQuorum')) {
+      throw new Stuck('ends the quorum without an acknowledgement', title)
+    }
+  }
+
+  async #startControllers(step: RobotStep): Promise<void> {
+    for (const node of step.controllerOnly ?? []) {
+      if (this.world.dead.has(node)) throw new Stuck('starts a controller that cannot start', `node ${node}`)
+      this.#guardQuorum(node, step)
+      await this.world.play({ controllerOnly: node })
+    }
+  }
+
+  async #start(broker: number, step: RobotStep): Promise<void> {
+    const { world } = this
+    const { disks: changed = [] } = step
+    // A supervisor that is already at work comes first.
+    world.clock.advance(BOOT_MS)
+    await this.mishaps.noticeRestarts()
+    if (!world.broker(broker).isUp) this.#guardQuorum(broker, step)
+    await this.#startControllers(step)
+    this.mishaps.keptDown.delete(broker)
+    for (const disk of world.disksOf(broker)) world.shownDisks.delete(disk)
     if (world.dead.has(broker)) throw new Stuck('starts a broker that cannot start', `broker ${broker}`)
     for (const { path, disks } of changed) {
       // Any other directory is already as the operator has declared it.
@@ -196,7 +240,6 @@ class Robot {
         else throw new Stuck('repairs a disk that cannot be repaired', `broker ${broker} ${disk.path}`)
       }
     }
-    this.mishaps.keptDown.delete(broker)
     await world.play({ brokerUp: broker })
   }
 }

@@ -17,7 +17,7 @@ export async function runRunbook(incident: Incident): Promise<{ cost: Cost; stor
   )
   for (const brokers of [intact, waiting.filter((id) => !intact.includes(id))]) {
     for (const broker of brokers) await restart(world, broker)
-    await electNewest(world)
+    if (world.hasQuorum) await electNewest(world)
   }
   return { cost: meter([]), story: world.story.slice(begin) }
 }

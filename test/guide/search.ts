@@ -1,8 +1,9 @@
 import { type Cost, compareCosts, sumOf } from './cost.js'
 import { Course, type HostAct, type PartitionAct, type Position } from './course.js'
 import type { Incident } from './incident.js'
+import { unreadDisks } from './look-alikes.js'
 import { idsIn, nameOf } from './records.js'
-import type { World } from './world.js'
+import type { Disk, World } from './world.js'
 
 /** What is done to one partition. Entry n precedes host act n, and one more may follow the last. */
 type Script = readonly (readonly PartitionAct[])[]
@@ -27,12 +28,14 @@ const ELECT_NEWEST: PartitionAct = { kind: 'elect', broker: null }
  */
 export class Search {
   readonly #courses: readonly Course[]
+  readonly #unread: readonly Disk[]
   #cheapest: PricedOrder | undefined
 
   constructor(
     private readonly world: World,
     private readonly incident: Incident,
   ) {
+    this.#unread = unreadDisks(world, incident)
     this.#courses = world.partitions.map((partition) => new Course(world, incident, partition))
   }
 
@@ -128,11 +131,13 @@ export class Search {
     })
   }
 
-  /** A target needs its partition folders, and has to start again with all of its directories. */
+  /** A target needs its partition folders and all of its directories, and no one replaces a log unread. */
   #copiesTo({ partition }: Course, broker: number): PartitionAct[] {
     const { world } = this
     const { replicas, leader } = partition.registration.current
-    const isWhole = world.disksOf(broker).every((disk) => world.isLive(disk) || world.fateOf(disk) === 'intact')
+    const isWhole = world
+      .disksOf(broker)
+      .every((disk) => (world.isLive(disk) || world.fateOf(disk) === 'intact') && !this.#unread.includes(disk))
     const canTake = isWhole && replicas.includes(broker) && world.broker(broker).failedLogDirs.size === 0
     if (!this.incident.acceptsCopy || !canTake || leader >= 0) return []
     const sources = replicas.filter((id) => world.dead.has(id) && world.disksOf(id)[0]!.ruin === 'readable')

@@ -29,6 +29,7 @@ export async function serve(world: World, onRequest: (api: string) => Promise<vo
   // All listen first, so that no two brokers get one port.
   for (const broker of servers.keys()) await world.ports.open(broker)
   for (const broker of world.brokers) if (!broker.isUp) await world.ports.close(broker)
+  for (const node of controllerNodes) if (!world.cluster.quorum.running.has(node.id)) await world.ports.close(node)
   return {
     servers: world.brokers.map(({ port }) => `127.0.0.1:${port}`),
     controllers: controllerNodes.map(({ port }) => `127.0.0.1:${port}`).join(),

@@ -19,18 +19,21 @@ export type Move =
   | { readonly elect: { readonly topic: string; readonly partition: number; readonly leader: number } }
   | { readonly timer: 'unclean' | 'balance' }
   | { readonly fate: { readonly broker: number; readonly path?: string; readonly is: Fate } }
-  /** The leader takes records that no follower fetches. */
+  /** If this broker leads, it takes records that no follower fetches. */
   | { readonly unreplicated: Records }
   /** All end before the controller fences the first. */
   | { readonly killTogether: readonly number[] }
   /** A killed broker had not flushed the last records of this log. The first one stays. */
-  | { readonly loseTail: Records & { readonly broker: number } }
+  | { readonly loseTail: Records }
   /** Rewrites how a down broker has stopped. */
   | { readonly stopWas: { readonly broker: number; readonly isClean: boolean } }
   /** Who wins the race between a broker's start and its report of a new directory, unless a move says so. */
   | { readonly electsEmptiedAtOnce: boolean }
+  /** While true, a combined node that stops goes on as a controller only. False stops those controllers. */
+  | { readonly keepsVoters: boolean }
 
 interface Records {
+  readonly broker: number
   readonly topic: string
   readonly partition: number
   readonly records: number
@@ -51,6 +54,7 @@ export interface Disk {
   frozen: readonly Replica[] | null
   /** Replicas that lost their data when the disk was replaced, and have not caught up since. */
   readonly unfilled: Set<SimulatedPartition>
+  wasReplaced: boolean
 }
 
 /** A clock that moves only when the test moves it. */
@@ -87,7 +91,10 @@ export class World {
   readonly story: string[] = []
   /** Records that have been below a leader's high watermark, and so acknowledged to a producer with acks=all. */
   readonly committed = new Set<RecordId>()
+  /** Disks that the operator has inspected or named for a copy, since their broker last ran. */
+  readonly shownDisks = new Set<Disk>()
   electsEmptiedAtOnce = false
+  #keepsVoters = false
   /** A transport with sockets sets its own. */
   ports: BrokerPorts = NO_PORTS
   readonly #events: Events
@@ -100,7 +107,9 @@ export class World {
       close: (broker) => this.ports.close(broker),
     })
     this.disks = this.brokers.flatMap(({ id, logDirs }) =>
-      logDirs.map((path): Disk => ({ broker: id, path, ruin: null, frozen: null, unfilled: new Set() })),
+      logDirs.map(
+        (path): Disk => ({ broker: id, path, ruin: null, frozen: null, unfilled: new Set(), wasReplaced: false }),
+      ),
     )
   }
 
@@ -159,9 +168,10 @@ export class World {
     return leader >= 0 && isr.length >= this.cluster.minIsr(partition)
   }
 
-  async play(move: Move): Promise<void> {
+  /** @param ms the time that passes before it */
+  async play(move: Move, ms = 1_000): Promise<void> {
     this.story.push(`  ${JSON.stringify(move).replaceAll('"', '').slice(1, -1)}`)
-    this.clock.advance(1_000)
+    this.clock.advance(ms)
     if ('elect' in move) {
       const elections = new Elections(this.controller)
       elections.elect(DESIGNATED, { ...move.elect, designatedLeader: move.elect.leader })
@@ -172,10 +182,12 @@ export class World {
     } else if ('fate' in move) await this.#seal(move.fate.broker, move.fate.path, move.fate.is)
     else if ('unreplicated' in move) this.#appendAlone(move.unreplicated)
     else if ('killTogether' in move) await this.#killTogether(move.killTogether)
-    else if ('loseTail' in move) this.#loseTail(move.loseTail.broker, move.loseTail)
+    else if ('loseTail' in move) this.#loseTail(move.loseTail)
     else if ('stopWas' in move) this.broker(move.stopWas.broker).stoppedCleanly = move.stopWas.isClean
     else if ('electsEmptiedAtOnce' in move) this.electsEmptiedAtOnce = move.electsEmptiedAtOnce
+    else if ('keepsVoters' in move) await this.#keepVoters(move.keepsVoters)
     else await this.#apply(move)
+    await this.settled()
     this.noteRefills()
     for (const partition of this.partitions) {
       const log = partition.log(partition.registration.current.leader)
@@ -183,9 +195,30 @@ export class World {
     }
   }
 
-  #appendAlone({ topic, partition: index, records }: Records): void {
+  /** Waits for what the clock has set off, such as a supervisor's start. */
+  settled(): Promise<void> {
+    return this.#events.settled()
+  }
+
+  get hasQuorum(): boolean {
+    return this.cluster.quorum.leader >= 0
+  }
+
+  /** Whether the quorum needs the controller of this broker's node. */
+  holdsQuorum(broker: number): boolean {
+    const { running, voters } = this.cluster.quorum
+    return this.hasQuorum && running.has(broker) && (running.size - 1) * 2 <= voters.length
+  }
+
+  async #keepVoters(keeps: boolean): Promise<void> {
+    this.#keepsVoters = keeps
+    for (const { id, isUp } of keeps ? [] : this.brokers) if (!isUp) await this.#apply({ brokerDown: id })
+  }
+
+  #appendAlone({ broker, topic, partition: index, records }: Records): void {
     const partition = this.cluster.partition(topic, index)!
     const { leader } = partition.registration.current
+    if (leader !== broker) return
     const log = partition.log(leader)!
     partition.written.append(log, records, this.cluster.clock.now())
     partition.setLog(leader, withAppended(log, records))
@@ -201,7 +234,7 @@ export class World {
     }
   }
 
-  #loseTail(broker: number, { topic, partition: index, records }: Records): void {
+  #loseTail({ broker, topic, partition: index, records }: Records): void {
     const partition = this.cluster.partition(topic, index)!
     const log = partition.log(broker)!
     partition.setLog(broker, truncatedTo(log, Math.max(1, log.logEndOffset - records)))
@@ -223,12 +256,17 @@ export class World {
     for (const disk of replaceLogDir === undefined ? [] : this.disksOf(replaceLogDir.broker, replaceLogDir.path)) {
       disk.ruin = null
       disk.frozen = null
+      disk.wasReplaced = true
       for (const { partition } of this.replicasOn(disk)) disk.unfilled.add(partition)
     }
     const electedAtOnce = replaceLogDir?.electedAtOnce ?? this.electsEmptiedAtOnce
     await this.#events.apply(
       replaceLogDir === undefined ? event : { replaceLogDir: { ...replaceLogDir, electedAtOnce } },
     )
+    const { voters, running } = this.cluster.quorum
+    for (const id of this.#keepsVoters ? voters : []) {
+      if (!running.has(id)) await this.#events.apply({ controllerOnly: id })
+    }
   }
 
   async #seal(broker: number, path: string | undefined, fate: Fate): Promise<void> {
@@ -263,6 +301,8 @@ export class World {
       const roles = `leader ${leader} epoch ${leaderEpoch} isr [${isr}] elr [${elr}] last [${lastKnownElr}]`
       return `  ${nameOf(partition)} ${roles} | ${logs.join(' | ')}`
     })
-    return [...brokers, ...partitions]
+    const { voters, running } = this.cluster.quorum
+    const quorum = this.cluster.brokers.has(voters[0]!) ? [`  voters [${voters}], running [${[...running]}]`] : []
+    return [...quorum, ...brokers, ...partitions]
   }
 }

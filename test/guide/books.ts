@@ -1,0 +1,127 @@
+import { partitionName } from '../../src/cluster/snapshot.js'
+import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import { canMount, type Incident, UNWRITTEN } from './incident.js'
+import type { Account, Failure } from './program.js'
+import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
+import type { Disk, World } from './world.js'
+
+/** The truth about one partition. */
+interface Page {
+  /** Each place that was on a disk which the program could read, with the record in it. */
+  readonly visible: Map<RecordId, RecordId>
+  /** Places that were live while the partition was offline and the program read the cluster. */
+  readonly shown: Set<RecordId>
+  /** Brokers whose replica cannot be read now. */
+  readonly away: Set<number>
+  /** Brokers whose replica may have lost records that no one could read. */
+  readonly blind: Set<number>
+  /** Its last leader's original disk could be read, and shows that nothing was ever written. */
+  isKnownUnwritten: boolean
+}
+
+/** What has kept the program from a whole account. */
+export interface Gaps {
+  readonly hadMishaps: boolean
+  /** A run was killed, or a state folder was lost. */
+  readonly hasForgotten: boolean
+  /** Records in any salvage, and those in a salvage that the present incident record names. */
+  readonly saved: ReadonlySet<RecordId>
+  readonly recorded: ReadonlySet<RecordId>
+}
+
+/** Keeps the numbers of the summary from the simulator's truth: the least and the most that each may be. */
+export class Books {
+  readonly #pages: ReadonlyMap<SimulatedPartition, Page>
+  /** What the last leaders of the offline partitions held. */
+  readonly #offline: ReadonlySet<RecordId>
+
+  constructor(
+    private readonly world: World,
+    private readonly incident: Incident,
+  ) {
+    this.#offline = new Set(incident.offlineRecords)
+    const page = (): Page => ({
+      visible: new Map(),
+      shown: new Set(),
+      away: new Set(),
+      blind: new Set(),
+      isKnownUnwritten: false,
+    })
+    this.#pages = new Map(world.partitions.map((partition) => [partition, page()]))
+  }
+
+  /** Call it after each change. */
+  observe(): void {
+    for (const [partition, page] of this.#pages) {
+      const { leader, replicas, isr, lastKnownElr } = partition.registration.current
+      for (const broker of replicas) {
+        const log = partition.log(broker)!
+        const disk = this.world.disksOf(broker, log.logDir)[0]!
+        const places = placesIn(partition, log)
+        // A log without the partition's first record looks like an emptied one.
+        if (disk.ruin === 'gone' || disk.wasReplaced || places[0] !== `${nameOf(partition)}-0-0`) page.blind.add(broker)
+        if (!this.#canRead(disk)) page.away.add(broker)
+        else for (const [at, place] of places.entries()) page.visible.set(place, idsIn(partition, log)[at]!)
+        const isLastLeader = leader < 0 && (lastKnownElr[0] ?? isr[0]) === broker
+        const isOriginal = !this.world.isLive(disk) && !disk.wasReplaced && this.#canRead(disk)
+        if (isLastLeader && isOriginal && partition.topic.name === UNWRITTEN) page.isKnownUnwritten = true
+      }
+    }
+  }
+
+  noteRead(): void {
+    for (const [partition, { shown, away, blind }] of this.#pages) {
+      const { leader, replicas } = partition.registration.current
+      for (const broker of replicas.filter((id) => this.world.cluster.isReplicaOnline(partition, id))) {
+        // A replica that is first seen as a follower may have truncated.
+        if (away.delete(broker) && leader >= 0 && leader !== broker) blind.add(broker)
+        if (leader < 0) for (const place of placesIn(partition, partition.log(broker))) shown.add(place)
+      }
+    }
+  }
+
+  audit(account: Account, { hadMishaps, hasForgotten, saved, recorded }: Gaps): Failure[] {
+    const failures: Failure[] = []
+    for (const [partition, { visible, shown, away, blind, isKnownUnwritten }] of this.#pages) {
+      const name = nameOf(partition)
+      const told = account.partitions.find((one) => partitionName(one) === name)
+      const check = (key: 'cut' | 'saved' | 'produced', least: number, most: number): void => {
+        const number = told?.[key] ?? 0
+        const detail = `${name} has ${number}, and truly ${least === most ? most : `${least} to ${most}`}`
+        if (number < least) failures.push({ kind: `summary: too few ${key}`, detail })
+        if (number > most) failures.push({ kind: `summary: too many ${key}`, detail })
+      }
+      const kept = new Set(placesIn(partition, partition.log(partition.registration.current.leader)))
+      const cut = [...visible.keys()].filter((place) => !kept.has(place))
+      const produced = [...visible.keys()].filter((place) => visible.get(place) !== place)
+      const isKnown = (place: RecordId) => recorded.has(place) || (!hadMishaps && shown.has(place))
+      const count = (places: readonly RecordId[], is: (place: RecordId) => boolean) => places.filter(is).length
+      check('cut', count(cut, isKnown), cut.length)
+      check(
+        'saved',
+        count(cut, (place) => recorded.has(place)),
+        count(cut, (place) => saved.has(visible.get(place)!)),
+      )
+      check('produced', hasForgotten ? 0 : count(produced, (place) => kept.has(place)), produced.length)
+      // A mishap can return a broker before its disk is read, and a colleague knows of no earlier reading.
+      const known = (told?.unknownOn ?? []).filter((id) => isKnownUnwritten || (!blind.has(id) && !away.has(id)))
+      if (known.length > 0 && !hadMishaps) {
+        const kind = isKnownUnwritten ? 'summary: unknown, and never written' : 'summary: a known log is unknown'
+        failures.push({ kind, detail: `${name} on ${known}` })
+      }
+      const isListed = account.lostEntirely.some((one) => partitionName(one) === name)
+      const first = `${name}-0-0`
+      const isLost = this.#offline.has(first) && !kept.has(first) && !cut.some((place) => saved.has(place))
+      if (isListed && kept.has(first)) failures.push({ kind: 'summary: a false total loss', detail: name })
+      if (isLost && !isListed && !hasForgotten)
+        failures.push({ kind: 'summary: a total loss is missing', detail: name })
+    }
+    return failures
+  }
+
+  #canRead(disk: Disk): boolean {
+    const { world, incident } = this
+    if (world.isLive(disk) || canMount(world, incident, disk)) return true
+    return world.fateOf(disk) === 'intact' && world.shownDisks.has(disk)
+  }
+}
