@@ -64,7 +64,8 @@ export function startBroker(world: World): Draft | null {
     if (host === undefined || path.awaitCopy.has(id)) continue
     if (place > 0 && isCheaper(path.best.cost, path.starting(id).cost, 'remote')) continue
     const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
-    if (blockers.length === 0) return saveBeforeUnread(world, ledUnread(world, id)) ?? bringBack(world, host)
+    if (blockers.length === 0)
+      return (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? bringBack(world, host)
     if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))
       preparations.push(() => prepareStart(world, id, blockers))
   }
@@ -87,13 +88,11 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
   return whole.length > 0 ? saveFromMounts(world, holder, whole) : reachDisk(world, holder, [...held])
 }
 
-/** The partitions that the broker may lead with a log that was not read, and may have lost its unflushed tail. */
-function ledUnread(world: World, broker: number): Set<Case> {
+/** Whether the broker may lead with a log that was not read, and may have lost its unflushed tail. */
+function mayLeadUnread(world: World, broker: number): boolean {
   const isUnread = (copy: Copy): boolean => copy.broker === broker && copy.log === null && copy.stop !== 'clean'
-  return new Set(
-    pathOf(world).partitions.filter(
-      (partition) => partition.copies.some(isUnread) && leadersAfter(partition, broker).includes(broker),
-    ),
+  return pathOf(world).partitions.some(
+    (partition) => partition.copies.some(isUnread) && leadersAfter(partition, broker).includes(broker),
   )
 }
 

@@ -6,8 +6,9 @@ import type { Alarm } from '../missing-brokers/alarm.js'
 import type { LostRange } from '../planning/plan.js'
 import { withoutRanges } from '../planning/ranges.js'
 import { isCheaper } from './cost.js'
-import { mayHold, type Risk } from './finding.js'
+import { mayHold, type Risk, type StartEffect, type Unsaved } from './finding.js'
 import { findingsOf } from './findings.js'
+import { truncatedUnder } from './findings-offline.js'
 import { afterStop } from './forecast.js'
 import { candidateOf } from './outlook.js'
 import { pathOf } from './path.js'
@@ -143,9 +144,13 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
     for (const holder of doubtedBrokers(world, partition)) blockers.push({ code: 'doubt', holder, partition: state })
-    // Saving does not help a partition that a better order keeps whole.
-    if (dearer.has(state)) continue
-    for (const { code, holder } of [...effect.risks, ...unexplained(world, partition, broker)]) {
+    // What a better order keeps in the log needs no saving.
+    const isNeeded = !dearer.has(state)
+    const risks = effect.risks.filter(({ code }) => isNeeded || code !== 'replaces')
+    for (const { code, holder } of risks.concat(
+      unsavedRisks(partition, effect, isNeeded),
+      unexplained(world, partition, broker),
+    )) {
       const owner = code === 'emptiedLeader' ? broker : holder
       const isLifted = code !== 'silent' && code !== 'unsaved' && isHandled(world, partition, owner)
       if (!isLifted) blockers.push({ code, holder, partition: state })
@@ -153,6 +158,22 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   }
   // Skipping the step that names a silent broker's partitions is the operator's decision to go on without its logs.
   return world.settled.has('chooseLeader') ? blockers.filter(({ code }) => code !== 'silent') : blockers
+}
+
+/**
+ * A start that gives an offline partition its leader truncates the running replicas at once, and the started one.
+ * `isWhole` false: only what any likely leader truncates counts.
+ */
+function unsavedRisks(partition: Case, { broker, leaders }: StartEffect, isWhole: boolean): Risk[] {
+  if (leaders.length === 0) return []
+  const follows = ({ copy }: Unsaved): boolean =>
+    copy.broker === broker ? leaders.some((id) => id !== broker) : copy.access !== 'away'
+  const truncated = isWhole ? truncatedUnder(partition, leaders, broker) : []
+  const unsaved = findingsOf(partition).unsaved.filter(follows).concat(truncated)
+  return [...new Set(unsaved.map(({ copy }) => copy))].map(({ source, broker: holder }) => ({
+    code: source === null ? 'unreadDisk' : 'unsaved',
+    holder,
+  }))
 }
 
 /** The partitions that lose more if this broker starts now than on the cheapest path, unless others make up for it. */

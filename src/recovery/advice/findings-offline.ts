@@ -44,7 +44,7 @@ export function offlineFindings(partition: Case): Findings {
       .filter(({ holders }) => holders.length > 0),
     unsaved,
     exposed: isExposed ? [live, ...copies.filter((copy) => copy !== live && isLiveEqual(copy, live))] : [],
-    starts: [...returning.keys()].map((copy) => startEffect(copy, partition, contest, unsaved)),
+    starts: [...returning.keys()].map((copy) => startEffect(copy, partition, contest)),
   }
 }
 
@@ -181,8 +181,9 @@ export function truncatedUnder(
   { copies, secured }: Case,
   brokers: readonly number[],
   started: number | null,
-): Unsaved[] {
-  const leaders = copies.filter(({ broker }) => brokers.includes(broker))
+): readonly Unsaved[] {
+  const leaders = copies.filter(({ broker, log, isSuspect }) => brokers.includes(broker) && (log !== null || isSuspect))
+  if (leaders.length === 0) return NONE
   return copies
     .filter(({ broker, access }) => access !== 'away' || broker === started)
     .flatMap((copy) => {
@@ -215,7 +216,7 @@ function unsavedOn(copy: Copy, { state, copies, secured }: Case, contest: Contes
   return unsavedUnder(leaders, copy, secured, tail)
 }
 
-function startEffect(copy: Copy, partition: Case, contest: Contest, unsaved: readonly Unsaved[]): StartEffect {
+function startEffect(copy: Copy, partition: Case, contest: Contest): StartEffect {
   const leaders = contest.returning.get(copy) ?? NONE
   if (leaders.length === 0) return { broker: copy.broker, risks: NONE, leaders: NONE }
   const brokers = leaders.map(({ broker }) => broker)
@@ -223,21 +224,13 @@ function startEffect(copy: Copy, partition: Case, contest: Contest, unsaved: rea
   const silent = partition.copies.filter(
     (other) => other.access === 'silent' && (suspects.length > 0 || leaders.includes(other)),
   )
-  const replaced = distinct(suspects.flatMap((leader) => victimsOf(leader, contest)))
-  // Live replicas, and the started one, follow the new leader at once.
-  const follows = (other: Copy): boolean =>
-    other === copy ? leaders.some((leader) => leader !== copy) : other.access !== 'away'
-  const truncated = [...unsaved, ...truncatedUnder(partition, brokers, copy.broker)].map((entry) => entry.copy)
+  if (silent.length + suspects.length === 0) return { broker: copy.broker, risks: NONE, leaders: brokers }
+  const victims = distinct(suspects.flatMap((leader) => victimsOf(leader, contest)))
+  const replaced = victims.filter((other) => other.access === 'away' && other !== copy)
   const risk = (code: Risk['code'], { broker }: Copy): Risk => ({ code, holder: broker })
   return {
     broker: copy.broker,
-    risks: [
-      ...silent.map((other) => risk('silent', other)),
-      ...replaced.filter((other) => !follows(other)).map((other) => risk('replaces', other)),
-      ...distinct(truncated.filter(follows)).map((other) =>
-        risk(other.source === null ? 'unreadDisk' : 'unsaved', other),
-      ),
-    ],
+    risks: [...silent.map((other) => risk('silent', other)), ...replaced.map((other) => risk('replaces', other))],
     leaders: brokers,
   }
 }

@@ -1,5 +1,6 @@
 import { orNone } from '../../lib/shared-lists.js'
 import type { LostRange } from '../planning/plan.js'
+import { withoutRanges } from '../planning/ranges.js'
 import { SharedParts } from '../planning/shared-parts.js'
 import type { Findings, StartEffect } from './finding.js'
 import { ledFindings } from './findings-led.js'
@@ -22,6 +23,16 @@ export function withSecured(partition: Case, ranges: readonly LostRange[]): Case
   const secured = { ...partition, secured: partition.secured.concat(ranges) }
   const known = cache.get(partition)
   if (known?.unsaved.length === 0) cache.set(secured, known)
+  else if (known !== undefined && partition.state.leader === null) {
+    const left = known.unsaved
+      .map(({ copy, diverged, doubtful }) => ({
+        copy,
+        diverged: withoutRanges(diverged, ranges),
+        doubtful: withoutRanges(doubtful, ranges),
+      }))
+      .filter(({ diverged, doubtful }) => diverged.length + doubtful.length > 0)
+    cache.set(secured, { ...known, unsaved: orNone(left) })
+  }
   return secured
 }
 

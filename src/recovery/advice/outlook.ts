@@ -90,12 +90,13 @@ export class Outlook {
   }
 }
 
-const outlooks = new WeakMap<Case, Outlook>()
+/** By the replicas, which a forecast save leaves as they are: the costs take everything in reach to be saved. */
+const outlooks = new WeakMap<Case['copies'], Outlook>()
 const classes = new WeakMap<World['incident'], Map<string, Outlook>>()
 
 /** `partition`: one without a leader. */
 export function outlookOf({ view, incident }: World, partition: Case): Outlook {
-  const known = outlooks.get(partition)
+  const known = outlooks.get(partition.copies)
   if (known !== undefined) return known
   const shared = classes.get(incident) ?? new Map<string, Outlook>()
   classes.set(incident, shared)
@@ -103,7 +104,7 @@ export function outlookOf({ view, incident }: World, partition: Case): Outlook {
   const key = classOf(partition, obeys)
   const outlook = (key === null ? undefined : shared.get(key)) ?? new Outlook(partition, obeys)
   if (key !== null) shared.set(key, outlook)
-  outlooks.set(partition, outlook)
+  outlooks.set(partition.copies, outlook)
   return outlook
 }
 
@@ -113,19 +114,24 @@ export function candidateOf(world: World, partition: Case): Copy | null {
   return partition.copies.find((copy) => copy.broker === broker) ?? null
 }
 
-/** All that decides the costs of a partition in which no likely leader lacks a known record. Null: one does. */
+/** All that decides the costs of a partition whose likely leaders cost no known offset. Null: one may. */
 function classOf(partition: Case, obeys: boolean): string | null {
   const { state, copies } = partition
   const { live } = findingsOf(partition)
-  let key = `${obeys} ${live?.broker} ${state.isr}/${state.elr}/${state.lastKnownElr}`
+  const { isr, elr, lastKnownElr } = state
+  const isRival = ({ broker, access }: Copy): boolean => access === 'away' || hasRole(broker, state)
+  let key = `${obeys} ${live?.broker} ${isr.length} ${elr?.length} ${lastKnownElr?.length}`
   for (const copy of copies) {
     const { broker, access, log, held } = copy
     if (held !== null && held !== log) return null
-    const mayLead = copy === live || access === 'away' || hasRole(broker, state)
-    if (log !== null && mayLead && copy.returns && copies.some((other) => lacks(log, other))) return null
-    const size = log === null ? '?' : Number(isEmptyLog(log))
-    const flags = [copy.returns, copy.isSuspect, copy.isOwed, copy.mayHaveGrown, copy.awaitsRepair].map(Number).join('')
-    key += ` ${broker}${access}${size}${copy.fate}${copy.source}${copy.stop}${flags}`
+    // The best running replica lacks only superseded records of the other running ones, and those are saved.
+    const matters = (other: Copy): boolean => copy !== live || isRival(other)
+    const lacksAny = log !== null && copies.some((other) => matters(other) && lacks(log, other))
+    if (lacksAny && copy.returns && (copy === live || isRival(copy))) return null
+    const roles = [isr.includes(broker), elr?.includes(broker), lastKnownElr?.includes(broker)]
+    const facts = [copy.returns, copy.isSuspect, copy.isOwed, copy.mayHaveGrown, copy.awaitsRepair]
+    const flags = [...roles, ...facts, log === null, log !== null && isEmptyLog(log)]
+    key += ` ${broker}${access}${copy.fate}${copy.source}${copy.stop}${flags.reduce((bits, is) => 2 * bits + (is ? 1 : 0), 0)}`
   }
   return key
 }

@@ -121,7 +121,7 @@ function awaitFreshView({ view, isForecast }: World): Draft | null {
 }
 
 function declare(world: World): Draft[] {
-  const { hosts, cases, view, incident, declared } = world
+  const { hosts, cases, view, incident, declared, settled } = world
   const ask = (
     broker: number,
     question: Question,
@@ -145,7 +145,9 @@ function declare(world: World): Draft[] {
     cases
       .filter(({ state }) => state.leader === null && state.offlineReplicas.includes(broker))
       .map(({ state }) => state)
-  const down = missingHosts(world).filter(({ state, disks }) => state === 'down' && disks.pending.length === 0)
+  const down = missingHosts(world).filter(
+    ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
+  )
   const directories = [...hosts.values()]
     .filter(({ state, disks }) => state === 'up' || disks.isAsLastRead)
     .flatMap(({ id, failedDirs, disks }) =>

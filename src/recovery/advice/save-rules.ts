@@ -1,4 +1,3 @@
-import type { ReplicaLog } from '../../cluster/replica-log.js'
 import { lastLeader } from '../../cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { rangesOf } from '../incident/observe-partitions.js'
@@ -31,8 +30,9 @@ interface Wanted {
 /**
  * urgent: what another log is known to lack, and what was written to an emptied log or to the last leader alone.
  * doubtful: also what a leader that was not read may lack above any high watermark. newest: also the precaution below it.
+ * deep: that precaution without its limit of offsets.
  */
-type Extent = 'urgent' | 'doubtful' | 'newest'
+type Extent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 
 /** The records of a partition that a step needs saved. */
 type Due = (partition: Case) => readonly Unsaved[]
@@ -44,20 +44,9 @@ export function saveBefore(world: World, due: Due): Draft | null {
   return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
 }
 
-/** The whole precaution, for the partitions that the next start may give to a replica that was not read. */
-export function saveBeforeUnread(world: World, partitions: ReadonlySet<Case>): Draft | null {
-  if (partitions.size === 0) return null
-  return saveFromBrokers(world, null, (partition) => {
-    const { exposed } = findingsOf(partition)
-    const copy = exposed.find(({ broker }) => !hasFailedDir(world, broker)) ?? exposed[0]
-    if (copy?.log == null || !partitions.has(partition)) return NONE
-    const doubtful = lastOffsets(partition, copy.log, offsetsWithin(copy.log, PRECAUTION_BYTES / partitions.size))
-    return doubtful.length === 0 ? NONE : [{ copy, diverged: NONE, doubtful }]
-  })
-}
-
-function hasFailedDir({ hosts }: World, broker: number): boolean {
-  return (hosts.get(broker)?.failedDirs.length ?? 0) > 0
+/** The whole precaution, before a start that may make a leader of a replica that was not read. */
+export function saveBeforeUnread(world: World): Draft | null {
+  return saveFromBrokers(world, null, () => NONE, 'deep')
 }
 
 /**
@@ -68,9 +57,9 @@ export function saveFromBrokers(
   world: World,
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
   due = AHEAD,
+  extent: Extent = toStop?.isUrgent === true ? 'urgent' : 'newest',
 ): Draft | null {
-  const extent = toStop?.isUrgent === true ? 'urgent' : 'newest'
-  const isFailing = (broker: number): boolean => hasFailedDir(world, broker)
+  const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Copy): boolean =>
       source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
@@ -110,7 +99,7 @@ function takenAway(
     const { broker, log } = own
     const isWhole =
       log !== null && leadsAloneWithoutHistory(broker, partition.state, log) && (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
-    const newest = extent === 'newest' ? newestRecords(partition, own, PRECAUTION_BYTES / contested.length) : []
+    const newest = extent === 'newest' ? newestRecords(partition, own, PRECAUTION_BYTES / contested.length, extent) : []
     const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest
     return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [] }]
   })
@@ -145,14 +134,15 @@ export function saveFromMounts(
 }
 
 function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Extent, due: Due): Wanted[] {
-  const exposedCount =
-    extent !== 'newest' ? 0 : world.cases.filter((partition) => findingsOf(partition).exposed.length > 0).length
+  const hasPrecaution = extent === 'newest' || extent === 'deep'
+  const exposedCount = hasPrecaution ? world.cases.filter((one) => findingsOf(one).exposed.length > 0).length : 0
   const wanted: Wanted[] = []
   for (const partition of world.cases) {
     const unsaved = due(partition)
-    const exposed = extent === 'newest' ? findingsOf(partition).exposed.find(isSource) : undefined
+    const exposed = hasPrecaution ? findingsOf(partition).exposed.find(isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
-    const newest = exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount)
+    const newest =
+      exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount, extent)
     const entries = unsaved.filter(({ copy }) => isSource(copy))
     if (entries.length + newest.length === 0) continue
     const replicas: WantedRecords['replicas'][number][] = []
@@ -171,20 +161,15 @@ function wantedFrom(world: World, isSource: (copy: Copy) => boolean, extent: Ext
   return wanted
 }
 
-/** Nothing once the log's last record is saved: the share of each partition grows as others recover. */
-function newestRecords(partition: Case, { log }: Copy, bytes: number): readonly LostRange[] {
-  if (log === null || lastOffsets(partition, log, 1).length === 0) return []
-  return lastOffsets(partition, log, Math.min(PRECAUTION_OFFSETS, offsetsWithin(log, bytes)))
-}
-
-/** The unsaved ones among the last offsets of a log. */
-function lastOffsets({ secured }: Case, log: ReplicaLog, offsets: number): readonly LostRange[] {
-  return withoutRanges(byEpoch(log, log.logEndOffset - offsets, log.logEndOffset), secured)
-}
-
-function offsetsWithin({ logStartOffset, logEndOffset, sizeBytes }: ReplicaLog, bytes: number): number {
-  const recordBytes = sizeBytes ? sizeBytes / (logEndOffset - logStartOffset) : ASSUMED_RECORD_BYTES
-  return Math.max(1, Math.floor(bytes / recordBytes))
+/** The share of each partition grows as others recover, so it is saved again only if much of it is unsaved. */
+function newestRecords({ secured }: Case, { log }: Copy, bytes: number, extent: Extent): readonly LostRange[] {
+  if (log === null) return []
+  const { logStartOffset, logEndOffset, sizeBytes } = log
+  const unsavedOfLast = (offsets: number): readonly LostRange[] =>
+    withoutRanges(byEpoch(log, logEndOffset - Math.max(1, Math.floor(offsets)), logEndOffset), secured)
+  const share = bytes / (sizeBytes ? sizeBytes / (logEndOffset - logStartOffset) : ASSUMED_RECORD_BYTES)
+  if (unsavedOfLast(extent === 'deep' ? share / 4 : 1).length === 0) return []
+  return unsavedOfLast(extent === 'deep' ? share : Math.min(PRECAUTION_OFFSETS, share))
 }
 
 function saveDraft(

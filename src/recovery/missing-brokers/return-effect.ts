@@ -55,13 +55,20 @@ type EffectContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
  */
 export function stateAfterReturn(
   state: PartitionState,
-  { broker, stop }: Pick<BrokerReturn, 'broker' | 'stop'>,
+  returning: Pick<BrokerReturn, 'broker' | 'stop'>,
 ): PartitionState {
   return {
     ...state,
-    elr: stop === 'clean' || state.elr === null ? state.elr : state.elr.filter((id) => id !== broker),
-    offlineReplicas: state.offlineReplicas.filter((id) => id !== broker),
+    elr: elrAfterReturn(state, returning),
+    offlineReplicas: state.offlineReplicas.filter((id) => id !== returning.broker),
   }
+}
+
+function elrAfterReturn(
+  { elr }: PartitionState,
+  { broker, stop }: Pick<BrokerReturn, 'broker' | 'stop'>,
+): PartitionState['elr'] {
+  return stop === 'clean' || elr === null || !elr.includes(broker) ? elr : elr.filter((id) => id !== broker)
 }
 
 /** What anything that touches the partition right now would do: a timer, a re-ordering, a broker that comes back. */
@@ -91,7 +98,7 @@ export function winnerOfReturn(
   acceptable: (broker: number) => boolean,
   cause: ElectionCause,
 ): PredictedWinner {
-  const after = stateAfterReturn(state, returning)
+  const after = { isr: state.isr, elr: elrAfterReturn(state, returning), lastKnownElr: state.lastKnownElr }
   // It registers, and leaves the ELR where its stop was unclean, before it is unfenced: that alone may elect another.
   const atRegistration = isTouchedAtRegistration(state, returning)
     ? predictedWinner(after, state.replicas, acceptable, cause)
