@@ -60,6 +60,7 @@ export class Books {
         const places = placesIn(partition, log)
         // A log without the partition's first record looks like an emptied one.
         if (disk.ruin === 'gone' || disk.wasReplaced || places[0] !== `${nameOf(partition)}-0-0`) page.blind.add(broker)
+        if (page.away.has(broker) && this.world.isLive(disk) && leader >= 0 && leader !== broker) page.blind.add(broker)
         if (!this.#canRead(disk)) page.away.add(broker)
         else for (const [at, place] of places.entries()) page.visible.set(place, idsIn(partition, log)[at]!)
         const isLastLeader = leader < 0 && (lastKnownElr[0] ?? isr[0]) === broker

@@ -85,7 +85,7 @@ class Trial {
     const search = new Search(this.world, incident)
     await this.#againstSearch(search)
     const costIn = async (other: Other) => (await runRunbook(other.incident)).cost
-    await this.#against('the runbook', [{ ...(await runRunbook(incident)), costIn }], 'asGrave')
+    await this.#against('the runbook', [{ ...(await runRunbook(incident)), costIn }])
     for (const [key, source] of Object.entries(SOURCES) as [keyof typeof SOURCES, string][]) {
       // Only the controllers answer while every broker is down.
       if (!incident[key] || (key === 'readsControllers' && !this.world.brokers.some(({ isUp }) => isUp))) continue
@@ -97,7 +97,7 @@ class Trial {
       // To beat the cheapest order it has done what no order may: a false alarm has stopped a healthy leader.
       const isAccident = compareCosts(cost, this.cost) < 0 && compareCosts(this.cost, search.cheapest().cost) <= 0
       if (isAccident) this.#noteLuck(`${name}, below the cheapest order`, this.#told(name, rival))
-      else await this.#against(name, [rival], 'any')
+      else await this.#against(name, [rival])
     }
   }
 
@@ -114,19 +114,15 @@ class Trial {
       story: search.describe(order),
       costIn: (other: Other) => other.search.costOf(order),
     }))
-    await this.#against('an order without hidden facts', rivals, 'any')
+    await this.#against('an order without hidden facts', rivals)
   }
 
-  /**
-   * A rival that wins here has only been lucky if the robot wins in some look-alike.
-   * @param needed asGrave: the robot must win there by a kind of loss that is at least as grave
-   */
-  async #against(name: string, rivals: readonly Rival[], needed: 'any' | 'asGrave'): Promise<void> {
+  /** A rival that wins here has only been lucky if, in some look-alike, the robot wins by a loss at least as grave. */
+  async #against(name: string, rivals: readonly Rival[]): Promise<void> {
     const winners = rivals.filter(({ cost }) => compareCosts(cost, this.cost) < 0)
     let proof: string[] = []
     for (const rival of winners) {
-      const lightest = needed === 'any' ? FREE.length : decidingKind(rival.cost, this.cost)
-      const found = await this.#whereRobotWins(rival, lightest)
+      const found = await this.#whereRobotWins(rival)
       if (found === null) return this.#fail(name, rival)
       if (proof.length === 0) proof = [...this.#told(name, rival), ...found]
     }
@@ -138,7 +134,8 @@ class Trial {
     this.story.push(...proof)
   }
 
-  async #whereRobotWins(rival: Rival, lightest: number): Promise<string[] | null> {
+  async #whereRobotWins(rival: Rival): Promise<string[] | null> {
+    const lightest = decidingKind(rival.cost, this.cost)
     const others = await this.#lookAlikes()
     // Those in which the robot has run cost nothing to ask.
     for (const other of [...others].sort((a, b) => Number(a.robot === undefined) - Number(b.robot === undefined))) {

@@ -1,4 +1,5 @@
 import { addTo } from '../../src/lib/groups.js'
+import type { Scenario } from '../../src/simulator/scenario.js'
 import { canMount, type Incident, played } from './incident.js'
 import { Random } from './random.js'
 import { nameOf, placesIn } from './records.js'
@@ -17,13 +18,13 @@ export function unreadDisks(world: World, incident: Incident): Disk[] {
   return world.disks.filter((disk) => {
     const isInspected = incident.inspects && !world.broker(disk.broker).isUp
     const isKnown = world.isLive(disk) || canMount(world, incident, disk) || isInspected
-    return !isKnown && world.fateOf(disk) === 'intact' && world.replicasOn(disk).length > 0
+    return !isKnown && world.fateOf(disk) === 'intact' && world.cluster.partitionsOn(disk.broker).length > 0
   })
 }
 
 /**
  * Incidents that the operator cannot tell from this one when the recovery begins. Their histories have other kinds of
- * stop, other lost tails and more writes, so each is a state that a cluster can reach.
+ * stop, other lost tails, more writes, and replicas in other directories, so each is a state that a cluster can reach.
  */
 export async function lookAlikes(incident: Incident, world: World): Promise<LookAlike[]> {
   const random = new Random(incident.seed + 2 ** 29)
@@ -54,13 +55,27 @@ export async function lookAlikes(incident: Incident, world: World): Promise<Look
         if (random.chance(lossShare)) drawn.push({ loseTail: { ...place, records: random.between(1, 12) } })
       }
     }
-    const other = { ...incident, history: drawn }
+    const halfEmptied = [...hidden].filter((id) => world.disksOf(id).some((disk) => world.fateOf(disk) === 'emptied'))
+    const scenario = random.chance(0.5) ? shuffled(incident.scenario, halfEmptied, random) : incident.scenario
+    const other = { ...incident, scenario, history: drawn }
     const otherWorld = await played(other)
     if (factsOf(otherWorld, other, unread).join() !== seen) continue
     const key = [...factsOf(otherWorld, other, []), otherWorld.electsEmptiedAtOnce].join()
     found.set(key, { incident: other, world: otherWorld })
   }
   return [...found.values()]
+}
+
+/** A down broker does not show which of its replicas were in the directory that it has lost. */
+function shuffled(scenario: Scenario, brokers: readonly number[], random: Random): Scenario {
+  const copy = structuredClone(scenario)
+  for (const { id, logDirs } of copy.brokers.filter((broker) => brokers.includes(broker.id))) {
+    for (const { logs } of copy.topics.flatMap(({ partitions }) => partitions ?? [])) {
+      const log = logs?.[id]
+      if (log !== undefined && random.chance(0.5)) log.logDir = random.pick(logDirs)!
+    }
+  }
+  return copy
 }
 
 type Write = (records: number) => Move
@@ -111,9 +126,11 @@ function factsOf(world: World, incident: Incident, unread: readonly Disk[]): str
     const logs = partition.registration.current.replicas.map((broker) => {
       const log = partition.log(broker)!
       const disk = world.disksOf(broker, log.logDir)[0]!
-      const isUnread = unread.some((one) => one.broker === broker && one.path === disk.path)
+      const isUnread =
+        !world.isLive(disk) &&
+        unread.some((one) => one.broker === broker && (one.path === disk.path || !world.broker(broker).isUp))
       const isLost = !world.isLive(disk) && !canMount(world, incident, disk) && world.fateOf(disk) !== 'intact'
-      if (isUnread || isLost) return world.fateOf(disk)
+      if (isUnread || isLost) return isUnread ? 'unread' : 'lost'
       return [placesIn(partition, log), log.highWatermark, world.broker(broker).stoppedCleanly]
     })
     return JSON.stringify([nameOf(partition), partition.registration.current, logs])
