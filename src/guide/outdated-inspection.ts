@@ -1,4 +1,4 @@
-import { reportedLog } from '../cluster/replica-log.js'
+import { type ReplicaLog, reportedLog } from '../cluster/replica-log.js'
 import { isCountedOn, lastLeader, type PartitionState, partitionName } from '../cluster/snapshot.js'
 import type { SeenLog } from '../recovery/incident/record.js'
 import type { InspectedLog, Inspection } from '../salvage/inspection/inspection.js'
@@ -74,12 +74,13 @@ function laterLog({ view, incident }: Guide, inspection: Inspection, logs: reado
     const { logEndOffset, latestEpoch } = log.offsets
     const name = partitionName(state)
     const isLater = (epoch: number | undefined): boolean => epoch !== undefined && epoch > (latestEpoch ?? -1)
-    const isCommittedBeyond = (highWatermark: number | null): boolean =>
-      isFlushed && (highWatermark ?? 0) > logEndOffset
+    // An unclean election may have truncated what was committed in an older epoch.
+    const isCommittedBeyond = ({ highWatermark, epochs }: ReplicaLog): boolean =>
+      isFlushed && (highWatermark ?? 0) > logEndOffset && (epochs.at(-1)?.epoch ?? -1) >= (latestEpoch ?? -1)
     const isSeenLater = ({ log: seen, source, isDamaged }: SeenLog): boolean =>
       source === 'disk'
         ? isEarlier && isDamaged !== true && seen.logEndOffset !== logEndOffset
-        : isLater(seen.epochs.at(-1)?.epoch) || isCommittedBeyond(seen.highWatermark)
+        : isLater(seen.epochs.at(-1)?.epoch) || isCommittedBeyond(seen)
     if (watched.get(name)?.some((seen) => seen.log.broker === broker && isSeenLater(seen)) === true) {
       return `the broker was seen with a later log of ${name}`
     }
@@ -90,7 +91,7 @@ function laterLog({ view, incident }: Guide, inspection: Inspection, logs: reado
     const hasLed = lastLeader(state) === broker && others.some(({ epochs }) => epochs.at(-1)?.epoch === ledEpoch)
     if (hasLed && isLater(ledEpoch)) return `the broker has led ${name} since, in leader epoch ${ledEpoch}`
     const isEligible = state.isr.includes(broker) || state.elr?.includes(broker) === true
-    if (isEligible && others.some(({ highWatermark }) => isCommittedBeyond(highWatermark))) {
+    if (isEligible && others.some(isCommittedBeyond)) {
       return `the broker has been in sync for ${name} since`
     }
   }

@@ -167,6 +167,31 @@ test('a disk that is repaired and declared again may start', async () => {
   expect([(await night.next()).kind, (await night.json('status')).seenEmpty]).toEqual(['start', []])
 })
 
+test('an inspection is not outdated by the high watermark of a replica from before an unclean election', async () => {
+  const logs = {
+    1: {
+      ...log(60),
+      highWatermark: 60,
+      epochs: [
+        [0, 0],
+        [2, 50],
+      ],
+    },
+    2: { ...log(80), highWatermark: 80 },
+  }
+  const partition = { partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 3, isr: [], elr: [1], logs }
+  const { simulator, folder, run } = await played({
+    clusterId: 'SIMULATED-unloadable',
+    brokers: [1, 2].map((id) => ({ id, state: id === 1 ? 'down' : 'up', logDirs: ['/a'] })),
+    topics: [{ name: 't', partitions: [partition] }],
+  })
+  const [disk, file] = [join(folder, 'disk'), join(folder, 'inspection.json')]
+  await simulator.writeDisk(1, '/a', disk)
+  writeFileSync(join(disk, '.kafka_cleanshutdown'), '')
+  await runInProcess(['kafka-recovery', 'inspect', '--log-dir', disk, '--output', file])
+  expect((await run('incident', 'import', file)).stdout).toContain('Read 1 log ')
+})
+
 describe.runIf(process.platform === 'linux')('a readable disk', () => {
   async function withTarget(checkpointed = 100) {
     const night = await outage()
