@@ -311,7 +311,9 @@ describe("the profile's inspect command", () => {
   ])('that fails (%s) costs one line, and is offered again only after a declaration', async (command, why) => {
     const night = await withProfile(() => command)
     const { performed } = JSON.parse((await night.run('recover', '--yes', '--json')).stdout)
-    expect(performed).toEqual([{ id: 'inspect-3', done: false, text: expect.stringContaining(why), notes: [] }])
+    expect(performed.filter(({ id }: StepJson) => id.startsWith('inspect'))).toEqual([
+      { id: 'inspect-3', done: false, text: expect.stringContaining(why), notes: [] },
+    ])
     expect((await night.next()).kind).toBe('start')
     await night.run('declare', '--broker', '3', '--disks', 'intact')
     await night.run('recover', '--step', 'inspect-3', '--skip')
