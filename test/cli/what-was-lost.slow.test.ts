@@ -106,7 +106,7 @@ describe('a total loss', () => {
     const scenario = clusterOf({ scratch: offline({ 1: 60 }) }, DOWN)
     await (await played(scenario)).run('declare', '--broker', '1', '--disks', 'gone')
     const data = await dataOf(checkScenario(scenario, 'test'), [], nodeSeenEmptyStorage(seenFolder()))
-    const drawn = new DrawnConsole(data, { columns: 80, rows: 24 })
+    const drawn = new DrawnConsole(data, { columns: 120, rows: 40 })
     expect(drawn.frame().body[0]).toContain('LOST ENTIRELY: scratch-0')
     expect(drawn.show('recovery').text).toMatch(/LOST ENTIRELY: scratch-0[\s\S]*Records +1 partition LOST ENTIRELY/)
   })
