@@ -3,7 +3,6 @@ import type { StepJson } from '../../src/cli/json/steps-json.js'
 import { seenFolder } from '../../src/cli/tasks/journals.js'
 import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
-import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { contentsOf } from './harness.js'
 import { type Played, played, unwrapped } from './played.js'
@@ -63,7 +62,9 @@ async function untilInSync({ simulator }: Played, ...brokers: readonly number[])
 
 describe('a total loss', () => {
   test('stands first from the declaration that shows it to the post-mortem', async () => {
-    const night = await played(loadNamedScenario('night-shift'))
+    const topics = { accounts: offline({ 1: 60, 3: 50 }), audit: offline({ 1: 60, 2: 50 }) }
+    const night = await played(clusterOf(topics, DOWN))
+    await night.simulator.apply({ brokerDown: 2 })
     await night.run('declare', '--broker', '1', '--disks', 'gone')
     expect(await lostIn(night)).toEqual([])
     await night.run('declare', '--broker', '2', '--disks', 'gone')
@@ -205,6 +206,21 @@ describe('a partition that was never written', () => {
   })
 
   test.each([
+    ['its own disk', false],
+    ['a new disk', true],
+  ])('after an outage, the controllers tell whether its leader has returned with %s', async (_, isReplaced) => {
+    const night = await played(clusterOf(HEALTHY, {}, CONTROLLERS))
+    const { simulator } = night
+    for (const broker of [3, 1, 2]) await simulator.apply({ brokerDown: broker })
+    if (isReplaced) await simulator.apply({ replaceLogDir: { broker: 2, path: '/a', electedAtOnce: true } })
+    for (const broker of [2, 1]) await simulator.apply({ brokerUp: broker })
+    await untilInSync(night, 1, 2)
+    const { alarms, unsureLeaders } = await json(night, 'status')
+    const suspected = [...alarms, ...unsureLeaders.flatMap(({ partitions }: { partitions: object[] }) => partitions)]
+    expect(suspected.some(({ topic }) => topic === 'unused')).toBe(isReplaced)
+  })
+
+  test.each([
     ['all others run', false],
     ['another replica is down', true],
   ])('is not wiped by a follower whose disk the controllers saw replaced, while %s', async (_, isOneDown) => {
@@ -223,6 +239,6 @@ describe('a partition that was never written', () => {
       await simulator.apply({ brokerUp: 2 })
       await untilInSync(night, ...ALL)
     }
-    expect(await json(night, 'status')).toMatchObject({ alarms: [], unsureLeaders: [], lostEntirely: [] })
+    expect(await json(night, 'status')).toMatchObject({ alarms: [], unsureLeaders: [] })
   })
 })

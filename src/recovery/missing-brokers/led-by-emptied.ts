@@ -11,6 +11,7 @@ import { type Declaration, type Declared, declaredBrokers } from './declarations
 import { emptiedLogs, type LooksEmptied, type RecordsOnDisk } from './emptied-or-unwritten.js'
 import { hasOlderThan, readLog } from './held-logs.js'
 import { type BrokerStates, beginning, hasUnbrokenLead, mayBeLedByEmptied, unavailable } from './led-to-read.js'
+import { haveKeptDisks } from './replaced-disks.js'
 import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex, surelyEmptyOn } from './seen-empty.js'
 import { hasCaughtUp } from './wiped-partition.js'
 
@@ -103,7 +104,8 @@ export function ledFindings(
     if (leader === null || whole.length === 0) continue
     const log = readLog(leader, evidence)
     const found = kindOf(evidence, leader, log, known, brokers)
-    const kind = found === 'maybeEmptied' ? asDeclared(state, leader, log, declared, emptiedBrokers) : found
+    const kind =
+      found === 'maybeEmptied' ? asDeclared(state, leader, log, declared, emptiedBrokers, controllers) : found
     if (kind === 'well') continue
     if (kind === 'emptied') {
       const entry = emptied.get(leader) ?? newFound()
@@ -196,14 +198,18 @@ function kindOf(
  * so a log without any record, which most often was never written to, needs the leader itself emptied and alone.
  */
 function asDeclared(
-  { isr, replicas }: PartitionState,
+  state: PartitionState,
   leader: number,
   log: ReplicaLog | null,
   { emptied, explained }: Declared,
   emptiedBrokers: ReadonlySet<number>,
+  controllers: Known['controllers'],
 ): 'emptied' | 'well' | 'maybeEmptied' {
-  if (!replicas.some((id) => emptiedBrokers.has(id)))
-    return isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
+  const { isr, replicas } = state
+  if (!replicas.some((id) => emptiedBrokers.has(id))) {
+    const isUnused = log?.logEndOffset === 0 && haveKeptDisks(state, controllers)
+    return isUnused || isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
+  }
   const signs = [emptied.has(leader), isr.length === 1, log !== null && !isEmptyLog(log)]
   return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
 }

@@ -1,4 +1,4 @@
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../../cluster/snapshot.js'
 import { utcText } from '../../text/wording.js'
 
 /** A log directory that its broker registered earlier, and then started without. */
@@ -17,6 +17,21 @@ export function replacedDisks({ controllers }: Pick<ClusterSnapshot, 'controller
   return [...history.brokers]
     .flatMap(([broker, { replaced }]) => replaced.map(({ directory, at }) => ({ broker, directory, at })))
     .sort((a, b) => (b.at?.getTime() ?? 0) - (a.at?.getTime() ?? 0) || a.broker - b.broker)
+}
+
+/**
+ * Whether the metadata log goes back to when the partition's replicas fell out of sync, and shows that none of their
+ * brokers has lost a directory. That answers what the operator would be asked.
+ */
+export function haveKeptDisks(state: PartitionState, controllers: ClusterSnapshot['controllers']): boolean {
+  const history = controllers?.history
+  const replicas = history?.partitions.get(partitionName(state))?.replicas
+  return (
+    replicas?.every(({ broker, leftIsrAt }) => {
+      const { directories = [], replaced = [] } = history?.brokers.get(broker) ?? {}
+      return directories.length > 0 && replaced.length === 0 && (leftIsrAt !== null || state.isr.includes(broker))
+    }) === true
+  )
 }
 
 /** "at 2026-01-31 02:15:00 UTC" */
