@@ -220,25 +220,28 @@ describe('a partition that was never written', () => {
     expect(suspected.some(({ topic }) => topic === 'unused')).toBe(isReplaced)
   })
 
-  test.each([
-    ['all others run', false],
-    ['another replica is down', true],
-  ])('is not wiped by a follower whose disk the controllers saw replaced, while %s', async (_, isOneDown) => {
+  /** Broker 1 falls out of sync, and is read with a new disk while no one leads. */
+  async function withReplacedFollower(): Promise<Played> {
     const night = await played(clusterOf(HEALTHY, {}, CONTROLLERS))
     const { simulator } = night
-    if (isOneDown) await simulator.apply({ brokerDown: 3 })
-    await simulator.apply({ brokerDown: 1 })
+    for (const broker of [1, 3, 2]) await simulator.apply({ brokerDown: broker })
     await simulator.apply({ replaceLogDir: { broker: 1, path: '/a' } })
     await simulator.apply({ brokerUp: 1 })
-    await simulator.apply({ brokerDown: 1 })
-    expect(await alarmsOf(night)).toEqual([])
-    await simulator.apply({ brokerUp: 1 })
+    await night.run('status')
+    await simulator.apply({ brokerUp: 2 })
     await untilInSync(night, 1, 2)
-    if (!isOneDown) {
-      await simulator.apply({ brokerDown: 2 })
-      await simulator.apply({ brokerUp: 2 })
-      await untilInSync(night, ...ALL)
-    }
-    expect(await json(night, 'status')).toMatchObject({ alarms: [], unsureLeaders: [] })
+    return night
+  }
+
+  test('raises no alarm once a follower with a replaced disk has caught up, while a third replica is down', async () => {
+    expect(await alarmsOf(await withReplacedFollower())).toEqual([])
+  })
+
+  test('is not called wiped once that follower has taken over', async () => {
+    const night = await withReplacedFollower()
+    for (const event of [{ brokerUp: 3 }, { brokerDown: 2 }, { brokerUp: 2 }]) await night.simulator.apply(event)
+    await untilInSync(night, ...ALL)
+    expect(contentsOf(night.simulator).map(({ leader }) => leader)).toEqual([1, 1])
+    expect(await alarmsOf(night)).toEqual([])
   })
 })

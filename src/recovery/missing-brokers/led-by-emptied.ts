@@ -9,7 +9,7 @@ import { isEmptyLog } from '../planning/rank.js'
 import { hasRecords } from './all-empty.js'
 import { type Declaration, type Declared, declaredBrokers } from './declarations.js'
 import { emptiedLogs, type LooksEmptied, type RecordsOnDisk } from './emptied-or-unwritten.js'
-import { hasOlderThan, readLog } from './held-logs.js'
+import { hasOlderThan, leaderLog, readLog } from './held-logs.js'
 import { type BrokerStates, beginning, hasUnbrokenLead, mayBeLedByEmptied, unavailable } from './led-to-read.js'
 import { haveKeptDisks } from './replaced-disks.js'
 import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex, surelyEmptyOn } from './seen-empty.js'
@@ -84,10 +84,17 @@ export function ledFindings(
   // A broker that was seen with an emptied log is stopped at once, so no one is asked to declare it.
   const seenEmptied = seen.filter(({ broker }) => surelyEmptyOn(broker, seen).length > 0).map(({ broker }) => broker)
   const emptiedBrokers = new Set([...declared.emptied, ...seenEmptied])
+  const logOf = seenEmptyIndex(seen)
+  // A partition that is read only because a follower was emptied still shows that its leader's disk has records.
+  const ledWell = suspects.flatMap((evidence) => {
+    const log = leaderLog(evidence.state, evidence)
+    const isOld = log !== null && beginningOf(log, evidence.state) === 'older'
+    return isOld && logOf(log.broker, evidence.state) === undefined ? log : []
+  })
   const known: Known = {
-    logOf: seenEmptyIndex(seen),
+    logOf,
     hasNothing: replicasWithNothing(seen),
-    looksEmptied: emptiedLogs(records, offline, seen, nothingWritten && !hasRecords(offline)),
+    looksEmptied: emptiedLogs([...records, ...ledWell], offline, seen, nothingWritten && !hasRecords(offline)),
     controllers,
   }
   const emptied = new Map<number, Found>()
