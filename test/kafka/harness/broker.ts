@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, rm, rmdir } from 'node:fs/promises'
-import { join } from 'node:path'
+import { mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { DescribeLogDirs } from '../../../src/protocol/rpc/describe-log-dirs.js'
 import { Metadata } from '../../../src/protocol/rpc/metadata.js'
 import type { AnyRpc, RequestInput, ResponseOf } from '../../../src/protocol/schema/rpc.js'
 import { commonVersion } from '../../../src/protocol/transport/versions.js'
 import type { KafkaProcess } from './kafka-process.js'
+import { properties, type Settings } from './server-properties.js'
 import { type UntilOptions, until } from './until.js'
 import { WireClient } from './wire.js'
 
@@ -139,6 +140,19 @@ export class TestBroker {
   async setLogDirs(line: string): Promise<void> {
     await this.process.editProperties(line)
     this.#logDirs = line.replace(/^log\.dirs=/, '').split(',')
+  }
+
+  /** Launches the stopped node with these settings in place of its own. The result stops it, and puts its own back. */
+  async launchWith(change: (own: Settings) => Settings): Promise<() => Promise<void>> {
+    const path = join(dirname(this.#logDirs[0] ?? ''), 'server.properties')
+    const text = await readFile(path, 'utf8')
+    const own = Object.fromEntries([...text.matchAll(/^(.*?)=(.*)$/gm)].map(([, key, value]) => [key, value]))
+    await writeFile(path, properties({ ...own, ...change(own) }))
+    await this.launch()
+    return async () => {
+      await this.stop()
+      await writeFile(path, text)
+    }
   }
 
   /** The log directory in which this broker keeps the partition, looked up on disk: works also while it is stopped. */

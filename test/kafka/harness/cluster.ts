@@ -15,7 +15,7 @@ import { removeFolder, temporaryFolder } from './leftovers.js'
 import { describePartitions, type PartitionView } from './partition-view.js'
 import { recordBatch, type StoredRecord, storedRecords } from './records.js'
 import { CreateTopics } from './rpcs.js'
-import { brokerProperties, controllerProperties, type Settings } from './server-properties.js'
+import { brokerProperties, combinedSettings, controllerProperties, type Settings } from './server-properties.js'
 import { type UntilOptions, until } from './until.js'
 
 export type { PartitionView } from './partition-view.js'
@@ -28,6 +28,8 @@ export interface ClusterOptions {
   readonly logDirsPerBroker?: number
   /** Default 1. Ids are 100, 101 and so on. */
   readonly controllers?: number
+  /** The brokers are the voters, each with a metadata directory apart from its log.dirs. No other controller runs. */
+  readonly combined?: boolean
   /** Put on top of `config` on one controller: controllerLogins of controller-logins.ts, say. */
   readonly controllerConfig?: (controller: { readonly id: number; readonly port: number }) => Settings
   /** Put on top of the harness's own server.properties, on brokers and controller. */
@@ -70,11 +72,14 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   const jars = await kafkaJars(version)
   const folder = temporaryFolder()
   const clusterId = newClusterId()
-  const [freePort, ...ports] = await freePorts(count + (options.controllers ?? 1))
-  const otherControllers = ports.splice(count).map((port, index) => ({ id: CONTROLLER_ID + 1 + index, port }))
+  const { combined = false } = options
+  const firstVoter = combined ? 1 : CONTROLLER_ID
+  const [freePort, ...ports] = await freePorts(count + (combined ? count : (options.controllers ?? 1)))
+  const otherControllers = ports.splice(count).map((port, index) => ({ id: firstVoter + 1 + index, port }))
   const controllerPort = options.controllerAt?.port ?? freePort
   if (controllerPort === undefined) throw new Error('no port for the controller')
-  const controllerAt = { id: CONTROLLER_ID, host: options.controllerAt?.host ?? '127.0.0.1', port: controllerPort }
+  const controllerAt = { id: firstVoter, host: options.controllerAt?.host ?? '127.0.0.1', port: controllerPort }
+  const voters = [controllerAt, ...otherControllers]
   const formatArguments = [
     '--cluster-id',
     clusterId,
@@ -91,7 +96,11 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const home = join(folder, name)
     const logDirs = dirs.map((dir) => join(home, dir))
     for (const dir of logDirs) await mkdir(dir, { recursive: true })
-    const own = (kind === 'broker' ? options.brokerConfig : options.controllerConfig)?.({ id, port })
+    const voter = combined ? voters.find((one) => one.id === id) : undefined
+    const own = {
+      ...(voter && combinedSettings(port, voter.port, join(home, 'metadata'))),
+      ...(kind === 'broker' ? options.brokerConfig : options.controllerConfig)?.({ id, port }),
+    }
     const layout = { id, port, logDirs, controller: controllerAt, otherControllers, config: { ...config, ...own } }
     const properties = join(home, 'server.properties')
     await writeFile(properties, kind === 'broker' ? brokerProperties(layout) : controllerProperties(layout))
@@ -108,23 +117,22 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     }
   }
 
-  const controller = await layOut('controller', CONTROLLER_ID, controllerPort, ['metadata'], 'controller')
-  const controllers: TestController[] = [{ id: CONTROLLER_ID, port: controllerPort, process: controller.process }]
-  for (const { id, port } of otherControllers) {
-    controllers.push({
-      id,
-      port,
-      process: (await layOut(`controller${id}`, id, port, ['metadata'], 'controller')).process,
-    })
+  const controllers: TestController[] = []
+  for (const { id, port } of combined ? [] : voters) {
+    const name = id === CONTROLLER_ID ? 'controller' : `controller${id}`
+    controllers.push({ id, port, process: (await layOut(name, id, port, ['metadata'], 'controller')).process })
   }
+  let controller = controllers[0]?.process
   const brokers: TestBroker[] = []
   for (const [index, port] of ports.entries()) {
     const id = index + 1
     const dirs = Array.from({ length: logDirsPerBroker }, (_, dir) => `disk${dir + 1}`)
     const { logDirs, process } = await layOut(`broker${id}`, id, port, dirs, 'broker')
     brokers.push(new TestBroker(id, port, logDirs, process, formatArguments))
+    controller ??= process
   }
-  const cluster = new TestCluster(version, clusterId, folder, controller.process, brokers, controllers)
+  if (controller === undefined) throw new Error('a cluster needs a controller')
+  const cluster = new TestCluster(version, clusterId, folder, controller, brokers, controllers)
   try {
     for (const { process } of controllers) await process.launch('format-and-start', formatArguments)
     for (const broker of brokers) await broker.launch({ format: true })
@@ -154,7 +162,7 @@ export class TestCluster {
     /** In ZooKeeper mode the ZooKeeper server. */
     readonly controller: KafkaProcess,
     readonly brokers: readonly TestBroker[],
-    /** The first is `controller`. Empty in ZooKeeper mode. */
+    /** The first is `controller`. Empty in ZooKeeper mode, and where the brokers are the voters. */
     readonly controllers: readonly TestController[] = [],
   ) {}
 

@@ -67,6 +67,15 @@ export function brokerProperties(node: NodeLayout): string {
   })
 }
 
+/** What makes a broker a voter as well. */
+export function combinedSettings(port: number, controllerPort: number, metadataDir: string): Settings {
+  return {
+    'process.roles': 'broker,controller',
+    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+    'metadata.log.dir': metadataDir,
+  }
+}
+
 /** server.properties of a broker in ZooKeeper mode. */
 export function zookeeperBrokerProperties(node: Omit<NodeLayout, 'controller'>, zookeeperPort: number): string {
   const { 'listener.security.protocol.map': _map, 'controller.listener.names': _names, ...common } = COMMON
