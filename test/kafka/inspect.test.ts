@@ -1,9 +1,10 @@
-import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { Produce } from '../../src/protocol/rpc/produce.js'
 import { encodeBatch } from '../../src/records/encode-batch.js'
-import { COMPRESSIONS } from '../../src/records/layout.js'
+import { AT, COMPRESSIONS } from '../../src/records/layout.js'
+import { batchesIn } from '../../src/records/read-batches.js'
 import type { EvidenceJson } from '../../src/recovery/files/evidence-json.js'
 import { type Inspection, logsOf } from '../../src/salvage/inspection/inspection.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
@@ -21,6 +22,7 @@ const WRITTEN: Record<string, Record<string, string>> = {
   indexed: {},
   torn: {},
   cut: {},
+  spoilt: {},
   preallocated: { preallocate: 'true', 'segment.bytes': '2097152' },
   rolled: ROLLING,
   deleted: ROLLING,
@@ -92,7 +94,7 @@ async function inspected(): Promise<Inspection> {
   return documentOf(ran)
 }
 
-/** Restarts the broker, and compares every log without damage with its report. Returns the topics of the others. */
+/** Restarts the broker, and compares every log with its report. Returns the topics of the damaged ones. */
 async function compareAfterRestart(inspection: Inspection): Promise<string[]> {
   await kafka.untilFenced(1)
   await kafka.start(1)
@@ -102,15 +104,16 @@ async function compareAfterRestart(inspection: Inspection): Promise<string[]> {
   expect(reported).toHaveLength(TOPICS.length)
   const logs = logsOf(inspection)
   for (const { topic, topicId, replicas } of reported) {
-    const { offsets, damage, ...found } = logs.find((log) => log.topic === topic)!
+    const { offsets, loaded, ...found } = logs.find((log) => log.topic === topic)!
     expect(found, topic).toMatchObject({ topicId, role: 'current' })
-    if (damage.length > 0) continue
     const { logStartOffset, logEndOffset, epochs, epochCoverage } = replicas[0]!
     const read = offsets!.epochs.map(({ epoch, startOffset }) => [epoch, startOffset])
     // After DeleteRecords and a kill, the broker reports no epoch for its oldest records. Their batches have one.
     const isForgotten = topic === 'deleted' && inspection === killed && epochCoverage !== 'whole'
     const expected = { logStartOffset, logEndOffset, epochs: isForgotten ? [[0, logStartOffset]] : epochs }
-    expect({ ...offsets, epochs: read }, topic).toMatchObject(expected)
+    expect({ ...offsets, logEndOffset: loaded?.endOffset ?? offsets!.logEndOffset, epochs: read }, topic).toMatchObject(
+      expected,
+    )
   }
   return logs.filter(({ damage }) => damage.length > 0).map(({ topic }) => topic)
 }
@@ -120,18 +123,24 @@ it('refuses the directories of a running broker', async () => {
   expect([ran.exit, ran.stdout]).toEqual([2, expect.stringContaining('a running broker uses it')])
 })
 
-it('after a kill, reports the logs that the broker recovers, or marks their end as in doubt', async () => {
+it('after a kill, reports the logs that the broker recovers, also the damaged ones', async () => {
   await write(0)
   await kafka.broker(1).kill()
   appendFileSync(activeSegment('torn'), readFileSync(activeSegment('torn')).subarray(0, 500))
   truncateSync(activeSegment('cut'), statSync(activeSegment('cut')).size - 10)
+  // An intact batch follows a bad one.
+  const spoilt = readFileSync(activeSegment('spoilt'))
+  const behind = Buffer.from([...batchesIn(spoilt)].at(-1)!.bytes)
+  behind.writeBigInt64BE(BigInt(PER_ROUND), AT.baseOffset)
+  writeFileSync(activeSegment('spoilt'), Buffer.concat([spoilt.fill(0xee, spoilt.length - 9), behind]))
   expect(statSync(activeSegment('indexed').replace(/log$/, 'index')).size).toBeGreaterThan(10_000_000)
   killed = await inspected()
   expect(killed).toMatchObject({ clusterId: kafka.clusterId, broker: 1 })
   const directory = { cleanShutdown: null, directoryId: expect.stringMatching(/^[\w-]{22}$/) }
   expect(killed.directories).toMatchObject([directory, directory])
   expect(logsOf(killed).map(({ topic }) => topic)).not.toContain('__cluster_metadata')
-  expect(await compareAfterRestart(killed)).toEqual(['cut'])
+  expect(logsOf(killed).find(({ topic }) => topic === 'spoilt')?.offsets?.logEndOffset).toBe(PER_ROUND + 1)
+  expect((await compareAfterRestart(killed)).sort()).toEqual(['cut', 'spoilt'])
 })
 
 it('after a clean stop, reports the logs that the broker loads, and the epoch in which it ran', async () => {
