@@ -15,7 +15,7 @@ import {
   type ChangedDisk,
   type Draft,
   isPartOfCopy,
-  isProtective,
+  mustHold,
   type Step,
   stepKey,
 } from './step.js'
@@ -192,6 +192,9 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
     isOptional:
       OPTIONAL.has(kind) || isRepair || isFetch(action) || isPartOfCopy(action) || accept.includes('readFailingBroker'),
-    isUrgent: isProtective(action) || (kind === 'disableUnclean' && action.isKnownOn) || kind === 'acknowledgeWiped',
+    isUrgent:
+      (mustHold(action) && !isPartOfCopy(action)) ||
+      (kind === 'disableUnclean' && action.isKnownOn) ||
+      kind === 'acknowledgeWiped',
   }
 }

@@ -1,6 +1,6 @@
 import type { Hold } from '../incident/record.js'
 import { blockersOf } from './check-start.js'
-import { type Action, type Draft, isProtective } from './step.js'
+import { type Action, type Draft, mustHold } from './step.js'
 import type { World } from './world.js'
 
 /** A supervisor's restart, and a JVM's boot up to its first request to the controllers, take less than this. ms */
@@ -28,7 +28,7 @@ export function unheldIn(world: World): Unheld {
 }
 
 export function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
-  if (isProtective(action) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
+  if (mustHold(action) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
   const isSeen = action.kind === 'wait' && action.until === 'held'
   if (isSeen) return new Set()
   return action.kind === 'start' ? new Set([...unheld].filter((id) => id !== action.broker)) : unheld
@@ -50,7 +50,7 @@ export function keepingHolds(world: World, unheld: Unheld, draft: Draft): Draft 
     const seconds = Math.ceil(holdMsOf(world) / 1_000)
     return broker === null ? draft : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }
-  if (!isProtective(action)) return draft
+  if (!mustHold(action)) return draft
   const { returns = 0 } = world.incident.progress.holds?.find(({ broker }) => broker === action.broker) ?? {}
   return returns === 0 ? draft : { ...draft, action: { ...action, returns }, accept: [...accept, 'supervised'] }
 }

@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../../cluster/snapshot.js'
 import type { Voter } from '../incident/record.js'
-import type { Action, Draft } from './step.js'
+import { type Action, type Draft, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** How each voter runs. combined: with its broker. alone: as a controller only, or as a node that is no broker. */
@@ -103,22 +103,27 @@ export function keepingQuorum(world: World, voters: Voters, draft: Draft): Draft
   const { action, accept = [] } = draft
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return draft
   const { broker } = action
-  const ends = endsQuorum(voters, broker)
-  const acknowledged: Draft = ends ? { ...draft, accept: [...accept, 'endQuorum'] } : draft
-  if (action.kind === 'stop') return ends ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : draft
+  const acknowledged: Draft = { ...draft, accept: [...accept, 'endQuorum'] }
+  if (action.kind === 'stop')
+    return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : draft
+
+  const { isLive } = world.view
+  const { aloneSince, isAsked } = world.incident.progress.voters?.find(({ id }) => id === broker) ?? {}
+  const isUnsure = voters.get(broker) === 'stopped' && (aloneSince !== undefined || (!isLive && isAsked === true))
+  const wait = { kind: 'wait', until: 'vote', broker } as const
+  if (isUnsure && isLive && !world.settled.has(stepKey(wait))) return { action: wait, partitions: [] }
 
   // While no broker answers, nothing shows a controller that was asked for.
-  const mayBeAlone =
-    !world.view.isLive && world.incident.progress.voters?.some(({ id, isAsked }) => id === broker && isAsked) === true
+  const isAlone = isUnsure || voters.get(broker) === 'alone'
   const { running, needed } = countVoters(votersAfter(voters, action))
   const others = startable(world, voters).filter((id) => id !== broker)
-  const first = world.view.isLive ? [] : others.slice(0, Math.max(0, needed - running.length))
+  const first = isLive ? [] : others.slice(0, Math.max(0, needed - running.length))
   return {
-    ...acknowledged,
+    ...(endsQuorum(isAlone ? new Map([...voters, [broker, 'alone']]) : voters, broker) ? acknowledged : draft),
     action: {
       ...action,
       ...(first.length === 0 ? {} : { controllerOnly: first }),
-      ...(voters.get(broker) === 'alone' || mayBeAlone ? { restoreRoles: true } : {}),
+      ...(isAlone ? { restoreRoles: true } : {}),
     },
   }
 }

@@ -11,7 +11,7 @@ import {
   votersOf,
 } from './quorum-rules.js'
 import { nextDrafts } from './rules.js'
-import { type Draft, isProtective, type Step } from './step.js'
+import { type Draft, mustHold, type Step } from './step.js'
 import type { World } from './world.js'
 
 /** The processes on the brokers' hosts. The rules choose stops and starts by the logs; these decide how they are done. */
@@ -45,7 +45,7 @@ export function safeDrafts(world: World, { voters, unheld }: Nodes): readonly Dr
 export function nodesAskedBy(steps: readonly Step[]): AdvisedNodes {
   const next = steps[0]?.action
   return {
-    toHold: steps.flatMap(({ action }) => (isProtective(action) ? [action.broker] : [])),
+    toHold: steps.flatMap(({ action }) => (mustHold(action) ? [action.broker] : [])),
     controllerOnly: next !== undefined && 'controllerOnly' in next ? next.controllerOnly : [],
   }
 }

@@ -158,7 +158,7 @@ export type Action =
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
   | {
       readonly kind: 'wait'
-      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView'
+      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote'
       readonly broker: number | null
     }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
@@ -200,11 +200,11 @@ export function stepKey(action: Action): string {
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
 }
 
-/** Whether the step stops a broker whose log would make others truncate theirs. */
-export function isProtective(
+/** Whether the step stops a broker whose early return does harm: it would lead with a short log, or end a copy. */
+export function mustHold(
   action: Action,
-): action is Action & { readonly kind: 'stop'; readonly cause: 'mayLead' | 'leads' } {
-  return action.kind === 'stop' && (action.cause === 'mayLead' || action.cause === 'leads')
+): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair'> } {
+  return action.kind === 'stop' && action.cause !== 'repair'
 }
 
 /** Whether a step on a host ends a process, at a cost that has to be acknowledged first. */

@@ -318,6 +318,11 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
         title: `Wait for broker ${broker} to report its logs.`,
         reason: 'It answers or is fenced within 30 s. If it is only slow, raise --request-timeout-ms.',
       }
+    case 'vote':
+      return {
+        title: `Wait to see whether node ${broker} still runs as a controller.`,
+        reason: 'It votes while its broker is down. If it has only just stopped, that ends within 10 s.',
+      }
     case 'freshView':
       return {
         title: 'Wait for a broker that has caught up with the controller.',

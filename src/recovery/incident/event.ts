@@ -24,7 +24,7 @@ export interface DiskLog {
 }
 
 export interface AdvisedNodes {
-  /** The brokers that the path stops to protect records. */
+  /** The brokers that the path stops, and that must stay down. */
   readonly toHold: readonly number[]
   /** The nodes that the next step starts as controllers only. */
   readonly controllerOnly: readonly number[]

@@ -60,7 +60,9 @@ function lastOffsetOf(
 
 /** Notes what the steps ask for, because the operator may do it before the next reading. */
 export function advisedNodes({ voters, holds = [] }: Progress, { toHold, controllerOnly }: AdvisedNodes): Nodes {
-  const kept = holds.filter(({ broker, quietSince }) => quietSince !== null || toHold.includes(broker))
+  const kept = holds.filter(
+    ({ broker, quietSince, returns }) => quietSince !== null || returns > 0 || toHold.includes(broker),
+  )
   const added = toHold
     .filter((id) => !kept.some(({ broker }) => broker === id))
     .map((broker): Hold => ({ broker, quietSince: null, offset: null, returns: 0 }))

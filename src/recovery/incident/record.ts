@@ -81,7 +81,7 @@ export interface Voter {
   readonly aloneSince?: Date
 }
 
-/** A broker that has to stay down, because its log would make others truncate theirs. */
+/** A broker that has to stay down, because its log would make others truncate theirs, or is being replaced. */
 export interface Hold {
   readonly broker: number
   /** Its last sign of life after the stop. Null: it is not stopped yet. */

@@ -75,6 +75,14 @@ describe('a stop', () => {
     expect(logEnds(night)).toEqual([RECORDS])
   })
 
+  test('for a copy that a supervisor undoes is not repeated unasked', async () => {
+    const night = await readable()
+    await night.walk(async ({ kind }) => kind !== 'copy')
+    await night.simulator.apply({ brokerUp: 1 })
+    await night.walk(async ({ kind }) => kind !== 'stop')
+    expect((await stepsOf(night))[0]?.accept).toContain('supervised')
+  })
+
   test('for a copy may leave the node stopped: the copy is made, and its start brings the quorum back', async () => {
     const night = await readable()
     const withoutQuorum: string[] = []
@@ -118,11 +126,23 @@ describe('a stop', () => {
   })
 })
 
+test('a node that someone else has started as a controller only is found, and restarted with both roles', async () => {
+  const night = await withPartition(
+    { ...HEALTHY, leader: 1, isr: [1, 2] },
+    { 3: { state: 'down', controllerOnly: true } },
+  )
+  vi.useFakeTimers({ toFake: ['Date'] })
+  await night.run('declare', '--broker', '3', '--disks', 'intact')
+  expect((await stepsOf(night))[0]).toMatchObject({ kind: 'wait', broker: 3 })
+  vi.setSystemTime(Date.now() + 10_000)
+  expect((await stepsOf(night))[0]).toMatchObject({ id: 'start-3', restoreRoles: true, accept: [] })
+})
+
 describe('without a quorum', () => {
   async function twoKilled(): Promise<Played> {
     const night = await withPartition(HEALTHY)
     for (const broker of [3, 2])
-      await night.simulator.apply({ brokerDown: { broker, kill: true, fencedAfterMs: 9_000 } })
+      await night.simulator.apply({ brokerDown: { broker, kill: true, fencedAfterMs: 90_000 } })
     return night
   }
 
