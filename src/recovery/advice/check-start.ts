@@ -198,7 +198,8 @@ function dearerThanBest(world: World, broker: number): Blocker[] {
  * empty log has led. That is too little to stop brokers for, so the unread disk has to be looked at.
  */
 function unexplained({ declared }: World, { state, copies, isDoubtful }: Case, broker: number): Risk[] {
-  if (!isDoubtful || state.leader === null || !state.replicas.some((id) => declared.emptied.has(id))) return []
+  const hasLostDisk = (id: number): boolean => declared.emptied.has(id) || declared.withoutRecords.has(id)
+  if (!isDoubtful || state.leader === null || !state.replicas.some(hasLostDisk)) return []
   const isUnread = copies.some((copy) => copy.broker === broker && isUnreadHolder(copy))
   return isUnread ? [{ code: 'unreadDisk', holder: broker }] : []
 }

@@ -25,7 +25,7 @@ const HARMS = [
   'tailUnread',
   /** Uncommitted offsets that leave the log. */
   'tailMoved',
-  /** Partitions: a log is not compared although it should hold nothing more, or a mishap would elect a shorter one. */
+  /** Partitions: a log that should hold nothing more is not compared, superseded records move, or a mishap could wipe. */
   'remote',
   'elections',
 ] as const

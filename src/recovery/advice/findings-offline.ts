@@ -111,11 +111,13 @@ type Known = Copy & { readonly log: ReplicaLog }
 /** Replicas whose logs are known, the best first. A refilled log has the newest epoch, and the fewest records. */
 export function ranked(state: PartitionState, copies: readonly Copy[]): Copy[] {
   const known = copies.filter((copy): copy is Known => copy.log !== null && copy.returns)
+  // Of two histories that share nothing, the later one counts only if it has as many committed records.
   const beganAgain = (log: ReplicaLog): boolean =>
     log.logStartOffset === 0 &&
     known.some(({ log: other }) => {
       const [first, last] = [log.epochs[0]?.epoch, other.epochs.at(-1)?.epoch]
-      return first !== undefined && last !== undefined && last < first && other.logEndOffset > log.logEndOffset
+      const isUnrelated = first !== undefined && last !== undefined && last < first
+      return isUnrelated && other.logEndOffset > (log.highWatermark ?? log.logEndOffset)
     })
   const tier = ({ isRefilled, log }: Known): number => (isEmptyLog(log) ? 2 : isRefilled || beganAgain(log) ? 1 : 0)
   const order = rankOrder(state, 'rank')

@@ -54,6 +54,7 @@ function comparedHarms(
     ),
   )
   const moved = best === undefined ? [] : lackedOf(best)
+  const [bestLeft] = ranked(state, copies)
   const committed = committedRanges(state, copies)
   const [lostCommitted, movedCommitted] = [commonRanges(lost, committed), commonRanges(moved, committed)]
   return {
@@ -61,6 +62,7 @@ function comparedHarms(
     [isInternal ? 'internalMoved' : 'moved']: distinctOffsets(movedCommitted),
     tailLost: distinctOffsets(withoutRanges(lost, committed)),
     tailMoved: distinctOffsets(withoutRanges(moved, committed)),
+    remote: bestLeft !== undefined && lacks(leader, bestLeft) ? 1 : 0,
   }
 }
 
@@ -104,8 +106,8 @@ function presumedHarm(
   if (covered.length === 0 && (isTrusted(other) || !isKnownElsewhere || log === null)) {
     return [canBeSaved ? 'mayMove' : 'passedOver', weight]
   }
-  // The repair of a disk can take hours, and no partition stays offline that long for a small risk.
-  if (other.awaitsRepair) return ['remote', 0]
+  // The repair of a disk can take hours, and no partition stays offline that long for a replica that had fallen behind.
+  if (other.awaitsRepair && !isTrusted(other)) return ['remote', 0]
   if (canBeSaved) return ['remote', weight / 2]
   const isFlushed = covered.some((copy) => (copy === leader ? isClean : copy.stop === 'clean'))
   if (!isFlushed) return ['unflushed', weight]

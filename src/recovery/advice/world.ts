@@ -221,7 +221,7 @@ function copyOf(
       : fate === 'unsure'
         ? null
         : emptyLog(broker)
-  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, facts)
+  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched?.held ?? NONE, facts)
   return {
     broker,
     access: isAway ? 'away' : reported === null && evidence !== null ? 'silent' : 'live',
@@ -258,6 +258,7 @@ function showsRefill(
   state: PartitionState,
   name: string,
   log: ReplicaLog | null,
+  everHeld: readonly LostRange[],
   facts: Facts,
 ): boolean {
   if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
@@ -269,6 +270,8 @@ function showsRefill(
   if (isEmptyLog(log)) return emptied.has(broker)
   const [first] = log.epochs
   const beginsLate =
-    first !== undefined && first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
+    first !== undefined &&
+    ((first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older') ||
+      (first.startOffset === 0 && everHeld.some(({ epoch }) => epoch !== null && epoch < first.epoch)))
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }
