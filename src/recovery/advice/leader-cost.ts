@@ -44,8 +44,6 @@ function comparedHarms(
 ): Partial<Record<Harm, number>> {
   const lackedOf = ({ held }: Copy): readonly LostRange[] => (held === null ? [] : lackedBy(leader, held))
   if (copies.every((copy) => lackedOf(copy).length === 0)) return {}
-  const saved = secured.concat(...copies.filter(canBeSaved).map(lackedOf))
-  const lost = withoutRanges(copies.flatMap(lackedOf), saved)
   // What the best log lacks was superseded by an earlier election, and has no offsets left to lose.
   const [best] = ranked(
     state,
@@ -53,6 +51,11 @@ function comparedHarms(
       copy.fate === 'readable' ? { ...copy, log: copy.held, returns: true, isRefilled: false } : copy,
     ),
   )
+  // The last writes to an emptied leader are no reason to let it wipe the older history.
+  const isReplaced = ({ fate, isRefilled }: Copy): boolean =>
+    fate === 'kept' && isRefilled && best?.isRefilled === false
+  const saved = secured.concat(...copies.filter(canBeSaved).map(lackedOf))
+  const lost = withoutRanges(copies.filter((copy) => !isReplaced(copy)).flatMap(lackedOf), saved)
   const moved = best === undefined ? [] : lackedOf(best)
   const [bestLeft] = ranked(state, copies)
   const committed = committedRanges(state, copies)

@@ -116,7 +116,8 @@ export async function readConsistently(
       before = await remember(memory, before, { alarms: [], doubtful: [] }, snapshot, logsOf(proofs, NO_LED))
     }
     const again =
-      reads < MAX_READS && (overtaken.size > 0 || hasUnlistedLeader(snapshot) || hasLostBroker(snapshot, brokersUp))
+      reads < MAX_READS &&
+      (overtaken.size > 0 || hasUnlistedLeader(snapshot) || haveBrokersChanged(snapshot, brokersUp))
     const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null, snapshot).catch(() => null) : null
     if (next !== null) {
       known = all.filter(
@@ -147,9 +148,13 @@ function hasUnlistedLeader(snapshot: ClusterSnapshot): boolean {
   return snapshot.partitions.some(({ leader }) => typeof leader === 'number' && !isCountedOn(brokers.get(leader)))
 }
 
-/** Whether a broker died during the read: the partitions that it led are offline, whether or not their logs were read. */
-function hasLostBroker({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet<number> | null): boolean {
-  return brokersUp !== null && brokers.some(({ id, state }) => state === 'up' && !brokersUp.has(id))
+/**
+ * Whether a broker died or returned during the read. The partitions that it led are then offline, or its logs can be
+ * elected, whether or not they were read.
+ */
+function haveBrokersChanged({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet<number> | null): boolean {
+  if (brokersUp === null) return false
+  return brokers.some(({ id, state }) => (brokersUp.has(id) ? !isCountedOn(state) : state === 'up'))
 }
 
 function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapshot): boolean {
