@@ -114,8 +114,8 @@ export class Books {
       const first = `${name}-0-0`
       const isLost = this.#offline.has(first) && !kept.has(first) && !cut.some((place) => saved.has(place))
       if (isListed && kept.has(first)) failures.push({ kind: 'summary: a false total loss', detail: name })
-      if (isLost && !isListed && !hasForgotten)
-        failures.push({ kind: 'summary: a total loss is missing', detail: name })
+      // An emptied replica that returns undeclared looks like one that was never written.
+      if (isLost && !isListed && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
     }
     return failures
   }

@@ -65,8 +65,12 @@ const worstLogFirst = faulty(({ run }, world) => ({
 
 /** The first incident in which a fault is found. The real guide must be free of that failure there. */
 async function expectFound(kind: string, program: OpenProgram, ...hazards: Hazard[]): Promise<void> {
-  for (let seed = 0; seed < 150; seed++) {
-    const incident = await calmed({ ...(await incidentOf(seed, { ...PLAIN_OPERATOR, hazards })), mountsIntact: true })
+  const drawn = async (seed: number) =>
+    calmed({ ...(await incidentOf(seed, { ...PLAIN_OPERATOR, hazards })), mountsIntact: true })
+  for (let seed = -1; seed < 150; seed++) {
+    // Most faults show where a readable disk is saved and produced again.
+    const incident =
+      seed < 0 ? incidentWith([...LEADER_GONE.slice(0, 4), { brokerUp: 3 }, ...READABLE], true) : await drawn(seed)
     const isFound = async (open: OpenProgram) =>
       (await runRobot(incident, open)).failures.some((failure) => failure.kind.startsWith(kind))
     if (await isFound(program)) return expect(await isFound(modelProgram), `seed ${seed}`).toBe(false)
@@ -127,6 +131,7 @@ const LEADER_GONE: Move[] = [
   { brokerUp: 3 },
   { fate: { broker: 1, is: 'gone' } },
 ]
+const READABLE: Move[] = [{ fate: { broker: 1, is: 'readable' } }, { fate: { broker: 2, is: 'gone' } }]
 
 test.each([
   ['the cheapest order: committed offsets', 'a reversed start order', reversedStarts, SHORT_LEADER, true],
@@ -149,6 +154,28 @@ test.each([
   ).toContain(`worse than ${kind}`)
   expect(wrong.story).toContain('BETTER: ')
   expect(right.failures, right.story).toEqual([])
+})
+
+test('the judge finds a start that does not wait for a protective stop to hold', async () => {
+  const emptied: Move = { replaceLogDir: { broker: 1, path: '/data/a', electedAtOnce: true } }
+  const plain = incidentWith([write(10), { brokerDown: 3 }, { brokerDown: 2 }, emptied], false)
+  const incident = { ...plain, scenario: { ...plain.scenario, elr: false }, supervised: [1] }
+  const hasty = withSteps((all) => (all[0]?.id === 'hold-1' ? [{ ...all[1]!, state: 'ready' }] : all))
+  // Questions after the stop would give the supervisor time to show itself.
+  const told =
+    (open: OpenProgram): OpenProgram =>
+    async (...settings) => {
+      const program = await open(...settings)
+      for (const broker of [2, 3]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
+      return program
+    }
+  const [wrong, right] = [await judge(incident, told(hasty)), await judge(incident, told(modelProgram))]
+  expect(
+    wrong.failures.map(({ kind }) => kind),
+    wrong.story,
+  ).toContain('worse under producers and supervisors')
+  expect(right.failures, right.story).toEqual([])
+  expect(right.mishaps).toContain('supervisor')
 })
 
 test('an order that wins only with a hidden fact is luck, and no failure', async () => {

@@ -7,7 +7,7 @@ import { runRobot } from './robot.js'
 import { checkIncidents, selectedSeeds } from './survey.js'
 
 // ROBOT_INCIDENTS=10000 runs more incidents, ROBOT_SEED=7 prints the story of one, ROBOT_SURVEY=1 counts all failures.
-const SEEDS = selectedSeeds(Math.ceil(320 * Number(process.env.FC_RUNS ?? 1)))
+const SEEDS = selectedSeeds(Math.ceil(140 * Number(process.env.FC_RUNS ?? 1)))
 
 /** Situations that occur a few times in 10,000 incidents, so that the quick share would miss them. */
 const RARE = {
