@@ -103,6 +103,15 @@ describe('a total loss', () => {
     expect((await night.run('status')).stdout).not.toContain('all is well:')
   })
 
+  test('is seen where only the directory of the only replica was lost', async () => {
+    const night = await played(clusterOf({ scratch: offline({ 1: 60 }) }, { ...DOWN, logDirs: ['/a', '/b'] }))
+    await night.run('declare', '--broker', '1', '--disks', 'emptied', '--log-dir', '/a')
+    await night.simulator.apply({ replaceLogDir: { broker: 1, path: '/a', electedAtOnce: true } })
+    await night.simulator.apply({ brokerUp: 1 })
+    await untilInSync(night, 1)
+    expect(await lostIn(night)).toEqual(['scratch'])
+  })
+
   test('stands first in the console', async () => {
     const scenario = clusterOf({ scratch: offline({ 1: 60 }) }, DOWN)
     await (await played(scenario)).run('declare', '--broker', '1', '--disks', 'gone')

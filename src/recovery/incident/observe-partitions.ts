@@ -12,7 +12,7 @@ import {
 } from '../../cluster/snapshot.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { findPartition } from '../diagnosis/diagnosis.js'
-import { withWiped } from '../missing-brokers/remembered.js'
+import { withWipes } from '../missing-brokers/remembered.js'
 import { seenPartition, type WipedPartition } from '../missing-brokers/seen-partition.js'
 import { type UnreadDisk, withNewer, withoutPartitions } from '../missing-brokers/unread-disks.js'
 import { byEpoch } from '../planning/loss.js'
@@ -62,6 +62,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
   const knowledge = knowledgeOf(incident, view)
   const owed: UnreadDisk[] = []
   const wiped: WipedPartition[] = []
+  const unused = new Set<string>()
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, view)) {
     if (watched.size % STRIDE === 0) yield
@@ -99,6 +100,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     }
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
+    if (after.isUnwritten) unused.add(name)
     if (after.logs.length > 0 || state.leader === null || hasAccount(after)) {
       watched.set(name, isAsBefore(kept, after) ? kept : after)
     }
@@ -117,7 +119,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     return disks.isGivenUp || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
   })
   return {
-    remembered: withWiped({ ...remembered, unreadDisks }, wiped),
+    remembered: withWipes({ ...remembered, unreadDisks }, wiped, unused),
     progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
   }
 }

@@ -18,7 +18,7 @@ export function totalLossOf(
   watched: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, hasLostDisks, seenEmptyIn, lossKnownIn }: Knowledge,
+  { disks, isInLostDir, seenEmptyIn, lossKnownIn }: Knowledge,
   at: Date,
 ): Lost | undefined {
   const { state: before, lost, held, logs } = watched
@@ -40,7 +40,9 @@ export function totalLossOf(
   const seenOf = (broker: number) => logs.find(({ log }) => log.broker === broker)
   const isRead = (broker: number | null): boolean => read.some((log) => log.broker === broker)
   const isDestroyed = (broker: number): boolean =>
-    isRead(broker) ? hasLostDisks(broker) : disks(broker).fateOf(state, seenOf(broker)) === 'lost'
+    isRead(broker)
+      ? read.some((log) => log.broker === broker && isInLostDir(log))
+      : disks(broker).fateOf(state, seenOf(broker)) === 'lost'
   const hasNothing = (broker: number): boolean => {
     if (isRead(broker) || isDestroyed(broker)) return true
     if (state.isr.includes(broker) && isRead(knownLeader(state.leader))) return true

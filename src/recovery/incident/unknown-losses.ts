@@ -25,8 +25,8 @@ export interface Knowledge {
   readonly isOriginal: (log: ReplicaLog, partition: TopicPartition) => boolean
   /** The second of these alone: it takes no one's word. */
   readonly hasHistory: (log: ReplicaLog, partition: TopicPartition) => boolean
-  /** Whether all of the broker's disks were declared emptied. */
-  readonly hasLostDisks: (broker: number) => boolean
+  /** Whether the data of the log's directory, or of its whole broker, was declared lost. */
+  readonly isInLostDir: (log: ReplicaLog) => boolean
   /** The leader epoch from which an emptied log began again. Undefined: it was not seen emptied. */
   readonly seenEmptyIn: (broker: number, partition: TopicPartition) => number | undefined
   /** Whether the partition's wipe was reported, or chosen by an election. */
@@ -53,8 +53,12 @@ export function knowledgeOf(incident: Incident, view: ClusterView): Knowledge {
       (emptied.has(broker) && (log === null || (log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)))),
     isOriginal: (log, partition) => (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
     hasHistory,
-    hasLostDisks: (broker) =>
-      declarations.some((fact) => fact.broker === broker && fact.disks === 'emptied' && fact.logDir === null),
+    isInLostDir: (log) =>
+      declarations.some(
+        ({ broker, disks, logDir }) =>
+          broker === log.broker &&
+          (logDir === null ? disks === 'emptied' : logDir === log.logDir && (disks === 'emptied' || disks === 'gone')),
+      ),
     seenEmptyIn(broker, partition) {
       const seen = emptyLog(broker, partition)
       return isSurelyEmpty(seen) ? seen?.leaderEpoch : undefined
@@ -97,26 +101,30 @@ function leadingLog(
 }
 
 /**
- * Whether nothing was ever written to the partition: its leader or last leader has an empty log at offset 0, in a
- * directory that still has the history of other partitions. That stays known over one change of leader. Two changes
- * leave room for writes and a wipe between two readings.
+ * Whether nothing was ever written to the partition: the original disk of its leader or last leader has an empty log at
+ * offset 0. That stays known over one change of leader. Two changes leave room for writes and a wipe between readings.
  */
 export function isUnwritten(
   { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { wasEmptied, hasHistory }: Knowledge,
+  { disks, wasEmptied, isOriginal, hasHistory, isInLostDir }: Knowledge,
 ): boolean {
   if (held.length + unknownOn.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
   const log = leadingLog(state, evidence, logs)
-  if (was === true && before !== null && state.leader !== null && state.leaderEpoch === before.leaderEpoch + 1)
-    return log !== null
-  if (log === null || log.logEndOffset > 0 || wasEmptied(log.broker, state, log)) return false
-  if (was === true && state.leaderEpoch === before?.leaderEpoch) return true
+  if (log === null || log.logEndOffset > 0) return false
+  const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
+  if (changes === 1 && state.leader !== null) return true
+  if (changes === 0 && !isInLostDir(log)) return true
   // A stale replica that was elected is empty whatever was written.
-  const wasCurrent = before === null || hasRole(log.broker, before)
-  const isWhole = logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
-  return wasCurrent && isWhole && !isPassed(log, state, evidence) && hasHistory(log, state)
+  if (wasEmptied(log.broker, state, log) || (before !== null && !hasRole(log.broker, before))) return false
+  if (readLog(log.broker, evidence) === null) {
+    return isOriginal(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
+  }
+  // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
+  const isSettled = (id: number): boolean =>
+    readLog(id, evidence) !== null || disks(id).fateOf(state, undefined) === 'lost'
+  return state.replicas.every(isSettled) && !isPassed(log, state, evidence) && hasHistory(log, state)
 }
 
 /** With its original disk, a last leader that is up would have been elected at once. */

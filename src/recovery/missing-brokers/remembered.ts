@@ -10,6 +10,7 @@ import { seenEmptyNow } from './seen-empty-now.js'
 import type { WipedPartition } from './seen-partition.js'
 import type { ShownEmpty } from './sightings.js'
 import { sameDisks, stillUnread, type UnreadDisk, withNewer } from './unread-disks.js'
+import { furthestHeld } from './wiped-partition.js'
 
 /** What is kept about one cluster from run to run. A hint, never a proof. */
 export interface Remembered {
@@ -50,15 +51,16 @@ export function withReplacedDisks(
   return added.length === 0 ? remembered : { ...remembered, seenEmpty: [...remembered.seenEmpty, ...added] }
 }
 
-/** With wipes that the incident record has shown. */
-export function withWiped(remembered: Remembered, wiped: readonly WipedPartition[]): Remembered {
-  if (wiped.length === 0) return remembered
-  const epochs = new Map(wiped.map((one) => [partitionName(one), one.leaderEpoch]))
-  return {
-    ...remembered,
-    seenEmpty: withLossKnown(remembered.seenEmpty, epochs),
-    wiped: [...remembered.wiped, ...wiped],
-  }
+/** With the wipes that the incident record has shown, and without those of partitions that it knows to be `unwritten`. */
+export function withWipes(
+  remembered: Remembered,
+  shown: readonly WipedPartition[],
+  unwritten: ReadonlySet<string>,
+): Remembered {
+  const kept = remembered.wiped.filter((one) => furthestHeld(one) > 0 || !unwritten.has(partitionName(one)))
+  if (shown.length === 0 && kept.length === remembered.wiped.length) return remembered
+  const epochs = new Map(shown.map((one) => [partitionName(one), one.leaderEpoch]))
+  return { ...remembered, seenEmpty: withLossKnown(remembered.seenEmpty, epochs), wiped: [...kept, ...shown] }
 }
 
 /** Whether there is anything to keep. */
