@@ -20,6 +20,7 @@ export function memoryPorts(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEM
     memory,
     progress: memoryStore(NO_PROGRESS),
     servers: [],
+    holdMs: 0,
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => true,
     identify: (path) => Promise.reject(new Error(`'${path}' names no log directory`)),

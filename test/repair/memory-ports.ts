@@ -9,6 +9,7 @@ export function memoryPorts(memory: GuidePorts['memory'] = memoryStore(NOTHING_R
     memory,
     progress: memoryStore(NO_PROGRESS),
     servers: [],
+    holdMs: 0,
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => true,
   }
