@@ -41,7 +41,7 @@ export interface Blocker {
 }
 
 /** Whether the operator has dealt with a broker's disk: all that could be saved from it is, or it is given up. */
-export function isHandled({ hosts }: World, partition: Case, broker: number): boolean {
+function isHandled({ hosts }: World, partition: Case, broker: number): boolean {
   if (hosts.get(broker)?.disks.isGivenUp === true) return true
   const copy = partition.copies.find((candidate) => candidate.broker === broker)
   return copy?.source === 'disk' && lastResortRanges(partition, broker).length === 0

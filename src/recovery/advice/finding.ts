@@ -32,7 +32,7 @@ export interface Unsaved {
 }
 
 /** A running broker that has to be stopped, and the replicas that it endangers. */
-export interface Danger {
+interface Danger {
   readonly broker: number
   readonly holders: readonly Copy[]
 }
