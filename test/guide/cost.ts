@@ -1,5 +1,6 @@
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { epochSpans, type ReplicaLog } from '../../src/simulator/model/replica-log.js'
+import type { Incident } from './incident.js'
 import { placesIn, type RecordId } from './records.js'
 import type { World } from './world.js'
 
@@ -46,27 +47,44 @@ export class Stake {
 
   constructor(
     world: World,
+    incident: Incident,
     readonly partition: SimulatedPartition,
   ) {
     for (const disk of world.disks.filter((one) => world.isLive(one) || world.fateOf(one) !== 'emptied')) {
       const replica = world.replicasOn(disk).find((one) => one.partition === partition)
       if (replica !== undefined) this.logs.set(disk.broker, replica.log)
     }
-    const current = new Set(placesIn(partition, this.#currentLog()))
+    const current = new Set(placesIn(partition, this.#currentLog(world, incident)))
     const all = new Set([...this.logs.values()].flatMap((log) => placesIn(partition, log)))
     this.#records = [...all].map((id) => ({ id, isCommitted: world.committed.has(id), hasOffset: current.has(id) }))
   }
 
   /**
    * The log whose records still have their offsets. An election has superseded what the leader lacks or, without a
-   * leader, what the log with the newest epoch lacks. A log that began again empty gives way to the older history.
+   * leader, what the log with the newest epoch lacks. A log that began again empty gives way to the older history if
+   * the operator can know of the lost disk, or if it has fewer committed records.
    */
-  #currentLog(): ReplicaLog | null {
+  #currentLog(world: World, { readsControllers }: Incident): ReplicaLog | null {
+    const { partition } = this
+    const led = this.logs.get(partition.registration.current.leader)
+    const currentOf = (logs: ReplicaLog[]) => logs.find((log) => log === led) ?? logs.sort(newestFirst)[0] ?? null
     const firstEpoch = (log: ReplicaLog) => epochSpans(log)[0]?.epoch ?? Number.POSITIVE_INFINITY
-    const oldest = Math.min(...[...this.logs.values()].map(firstEpoch))
-    const original = [...this.logs.values()].filter((log) => firstEpoch(log) === oldest)
-    const led = this.logs.get(this.partition.registration.current.leader)
-    return original.find((log) => log === led) ?? original.sort(newestFirst)[0] ?? null
+    const all = [...this.logs.values()]
+    const oldest = Math.min(...all.map(firstEpoch))
+    const [latest, older] = [currentOf(all), currentOf(all.filter((log) => firstEpoch(log) === oldest))]
+    const isKnownLost = [...this.logs].some(([broker, log]) => {
+      const disk = world.disksOf(broker, log.logDir)[0]!
+      const isEmptied = world.fateOf(disk) === 'emptied' || (readsControllers && disk.wasReplaced)
+      return isEmptied && latest !== null && firstEpoch(log) === firstEpoch(latest)
+    })
+    const committedIn = (log: ReplicaLog | null) => placesIn(partition, log).filter((id) => world.committed.has(id))
+    return isKnownLost || committedIn(latest).length < committedIn(older).length ? older : latest
+  }
+
+  /** Whether a leader with these records has none of those that had their offsets. */
+  isWipedBy(kept: ReadonlySet<RecordId>): boolean {
+    const current = this.#records.filter(({ hasOffset }) => hasOffset)
+    return current.length > 0 && !current.some(({ id }) => kept.has(id))
   }
 
   /**
@@ -92,8 +110,8 @@ export function newestFirst(a: ReplicaLog, b: ReplicaLog): number {
 }
 
 /** Call it when the recovery begins, and its result when the recovery has ended. */
-export function costMeter(world: World): (saved: Iterable<RecordId>) => Cost {
-  const stakes = world.partitions.map((partition) => new Stake(world, partition))
+export function costMeter(world: World, incident: Incident): (saved: Iterable<RecordId>) => Cost {
+  const stakes = world.partitions.map((partition) => new Stake(world, incident, partition))
   return (saved) => {
     const existing = new Set([...saved, ...world.records()])
     const costs = stakes.map((stake) => {

@@ -49,7 +49,7 @@ export class Course {
     private readonly incident: Incident,
     readonly partition: SimulatedPartition,
   ) {
-    this.#stake = new Stake(world, partition)
+    this.#stake = new Stake(world, incident, partition)
     const registration = partition.registration.current
     const state: State = { registration, online: new Set(), logs: new Map(), saved: new Set() }
     for (const broker of registration.replicas) {
@@ -88,6 +88,10 @@ export class Course {
       position.cost = this.#stake.costOf(kept, (record) => existing.has(record))
     }
     return position.cost
+  }
+
+  isWiped({ state: { registration, logs } }: Position): boolean {
+    return this.#stake.isWipedBy(new Set(placesIn(this.partition, this.#logs[logs.get(registration.leader) ?? EMPTY]!)))
   }
 
   #positionOf(state: State): Position {

@@ -158,7 +158,8 @@ test.each([
 
 test('the judge finds a start that does not wait for a protective stop to hold', async () => {
   const emptied: Move = { replaceLogDir: { broker: 1, path: '/data/a', electedAtOnce: true } }
-  const plain = incidentWith([write(10), { brokerDown: 3 }, { brokerDown: 2 }, emptied], false)
+  const gone: Move = { fate: { broker: 3, is: 'gone' } }
+  const plain = incidentWith([write(10), { brokerDown: 3 }, { brokerDown: 2 }, emptied, gone], false)
   const incident = { ...plain, scenario: { ...plain.scenario, elr: false }, supervised: [1] }
   const hasty = withSteps((all) => (all[0]?.id === 'hold-1' ? [{ ...all[1]!, state: 'ready' }] : all))
   // Questions after the stop would give the supervisor time to show itself.
@@ -166,7 +167,8 @@ test('the judge finds a start that does not wait for a protective stop to hold',
     (open: OpenProgram): OpenProgram =>
     async (...settings) => {
       const program = await open(...settings)
-      for (const broker of [2, 3]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
+      await program.declare({ broker: 2, disks: 'intact', logDir: null, mounted: [] })
+      await program.declare({ broker: 3, disks: 'gone', logDir: null, mounted: [] })
       return program
     }
   const [wrong, right] = [await judge(incident, told(hasty)), await judge(incident, told(modelProgram))]
@@ -179,8 +181,8 @@ test('the judge finds a start that does not wait for a protective stop to hold',
 })
 
 test('an order that wins only with a hidden fact is luck, and no failure', async () => {
-  const { failures, luck, story } = await judge(incidentWith(SHORT_LEADER, false), modelProgram)
-  expect({ failures, luck }, story).toEqual({ failures: [], luck: ['an order without hidden facts'] })
+  const { failures, cheaper, story } = await judge(incidentWith(SHORT_LEADER, false), modelProgram)
+  expect({ failures, cheaper }, story).toEqual({ failures: [], cheaper: ['an order without hidden facts, by luck'] })
 })
 
 test.each([
@@ -219,7 +221,7 @@ test('the cheapest order costs on the simulator what the search says', async () 
     const history = [{ electsEmptiedAtOnce: true }, ...drawn.history]
     const incident = await calmed({ ...drawn, history, mountsIntact: seed % 2 === 0 })
     const world = await played(incident)
-    const [meter, search] = [costMeter(world), new Search(world, incident)]
+    const [meter, search] = [costMeter(world, incident), new Search(world, incident)]
     const order = search.cheapest()
     const saved = new Set<string>()
     const save = (): void => {

@@ -12,6 +12,10 @@ interface Rival {
   readonly cost: Cost
   readonly story: readonly string[]
   costIn(other: Other): Promise<Cost> | Cost
+  /** Whether it lets an empty log lead over records. No step may risk that, even if they are saved. */
+  wipesIn?(other: Other): boolean
+  /** An outage that it causes on a guess, which the guide declines. */
+  readonly guess?: string | null
 }
 
 /** A look-alike, with what is worked out about it on demand. */
@@ -52,7 +56,7 @@ export async function judge(incident: Incident, open: OpenProgram): Promise<Outc
   return {
     ...live,
     failures: [...live.failures, ...robot.failures.filter(isNew), ...trial.failures],
-    luck: trial.luck,
+    cheaper: trial.cheaper,
     story: story.join('\n'),
   }
 }
@@ -69,7 +73,7 @@ export async function calmed(incident: Incident): Promise<Incident> {
 
 class Trial {
   readonly failures: Failure[] = []
-  readonly luck: string[] = []
+  readonly cheaper: string[] = []
   readonly story: string[] = []
   #others: readonly Other[] | undefined
 
@@ -96,7 +100,7 @@ class Trial {
       const name = `the robot without ${source}`
       // To beat the cheapest order it has done what no order may: a false alarm has stopped a healthy leader.
       const isAccident = compareCosts(cost, this.cost) < 0 && compareCosts(this.cost, search.cheapest().cost) <= 0
-      if (isAccident) this.#noteLuck(`${name}, below the cheapest order`, this.#told(name, rival))
+      if (isAccident) this.#excuse(`${name}, by a needless stop`, this.#told(name, rival))
       else await this.#against(name, [rival])
     }
   }
@@ -113,39 +117,43 @@ class Trial {
       cost: order.cost,
       story: search.describe(order),
       costIn: (other: Other) => other.search.costOf(order),
+      wipesIn: (other: Other) => other.search.wipesOf(order) > other.search.wipesOf(other.search.cheapest()),
+      guess: search.guessIn(order),
     }))
     await this.#against('an order without hidden facts', rivals)
   }
 
   /** A rival that wins here has only been lucky if, in some look-alike, the robot wins by a loss at least as grave. */
   async #against(name: string, rivals: readonly Rival[]): Promise<void> {
-    const winners = rivals.filter(({ cost }) => compareCosts(cost, this.cost) < 0)
-    let proof: string[] = []
-    for (const rival of winners) {
-      const found = await this.#whereRobotWins(rival)
-      if (found === null) return this.#fail(name, rival)
-      if (proof.length === 0) proof = [...this.#told(name, rival), ...found]
+    const excuses = new Map<string, readonly string[]>()
+    for (const rival of rivals.filter(({ cost }) => compareCosts(cost, this.cost) < 0)) {
+      const lightest = decidingKind(rival.cost, this.cost)
+      const asGrave = await this.#whereRobotWins(rival, (_, kind) => kind <= lightest)
+      const proof = asGrave ?? (await this.#whereRobotWins(rival, (other) => rival.wipesIn?.(other) === true))
+      const by = asGrave !== null ? 'luck' : proof !== null ? 'risking a wipe' : (rival.guess ?? null)
+      if (by === null) return this.#fail(name, rival)
+      if (!excuses.has(by)) excuses.set(by, [...this.#told(name, rival), `only by ${by}`, ...(proof ?? [])])
     }
-    if (winners.length > 0) this.#noteLuck(name, proof)
+    for (const [by, story] of excuses) this.#excuse(`${name}, by ${by}`, story)
   }
 
-  #noteLuck(name: string, proof: readonly string[]): void {
-    this.luck.push(name)
-    this.story.push(...proof)
+  #excuse(name: string, story: readonly string[]): void {
+    this.cheaper.push(name)
+    this.story.push(...story)
   }
 
-  async #whereRobotWins(rival: Rival): Promise<string[] | null> {
-    const lightest = decidingKind(rival.cost, this.cost)
+  /** @param counts whether a win by this kind of loss counts in this look-alike */
+  async #whereRobotWins(rival: Rival, counts: (other: Other, kind: number) => boolean): Promise<string[] | null> {
     const others = await this.#lookAlikes()
     // Those in which the robot has run cost nothing to ask.
     for (const other of [...others].sort((a, b) => Number(a.robot === undefined) - Number(b.robot === undefined))) {
       const theirs = await rival.costIn(other)
-      const wins = (cost: Cost) => compareCosts(cost, theirs) < 0 && decidingKind(cost, theirs) <= lightest
+      const wins = (cost: Cost) => compareCosts(cost, theirs) < 0 && counts(other, decidingKind(cost, theirs))
       if (!wins(other.search.cheapest().cost)) continue
       other.robot ??= (await runRobot(other.incident, this.open)).cost
       if (!wins(other.robot)) continue
       const costs = `it costs ${costText(theirs)}, and the robot ${costText(other.robot)}`
-      return [`that is luck: in this look-alike ${costs}`, ...other.world.describe()]
+      return [`in this look-alike ${costs}`, ...other.world.describe()]
     }
     return null
   }

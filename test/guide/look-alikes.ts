@@ -47,7 +47,8 @@ export async function lookAlikes(incident: Incident, world: World): Promise<Look
     drawn.push(...history.filter((move, index) => !isRedrawn(move, index) && !('electsEmptiedAtOnce' in move)))
     for (const broker of hidden) {
       const disks = world.disksOf(broker)
-      const isClean = random.chance(0.4) && disks.every((disk) => world.fateOf(disk) === 'intact')
+      // A lost directory that is taken out of log.dirs does not make the stop unclean.
+      const isClean = random.chance(0.4)
       drawn.push({ stopWas: { broker, isClean } })
       const intact = disks.filter((disk) => world.fateOf(disk) === 'intact')
       for (const { partition } of isClean ? [] : intact.flatMap((disk) => world.replicasOn(disk))) {

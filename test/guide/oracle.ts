@@ -53,6 +53,10 @@ export class Oracle {
   #inReach: ReadonlySet<RecordId> = new Set()
   /** The same when the program's last read began. */
   #shown: ReadonlySet<RecordId> = new Set()
+  /** The same after the last save. Null: there was none. */
+  #atLastSave: ReadonlySet<RecordId> | null = null
+  /** Records that existed when the recovery began. */
+  readonly #initial: ReadonlySet<RecordId>
   /** Records that a step of the program took out of its own reach. */
   readonly #givenAway = new Set<RecordId>()
   /** The records of each log that was copied, in the order of their offsets. */
@@ -79,6 +83,7 @@ export class Oracle {
     this.#books = new Books(world, incident)
     this.#minIsr = new Map(world.partitions.map((partition) => [partition, world.cluster.minIsr(partition)]))
     this.observe({ kind: 'history', by: 'mishap' })
+    this.#initial = new Set(this.#owed.keys())
     const current = new Set([...offlineRecords, ...world.partitions.flatMap(idsOnLeader)])
     const emptied = new Set(world.partitions.filter((one) => hasEmptiedLeader(world, one)).map(nameOf))
     this.#oldTails = new Set([...this.#owed.keys()].filter((id) => !current.has(id) && !emptied.has(partitionOf(id))))
@@ -143,7 +148,7 @@ export class Oracle {
     }
     for (const [record, brokers] of this.#owed) {
       const leftReach = this.#shown.has(record) && this.#inReach.has(record) && !inReach.has(record)
-      if (leftReach && cause.by === 'step') this.#givenAway.add(record)
+      if (leftReach && cause.by === 'step' && !this.#hasOutrunSave(record)) this.#givenAway.add(record)
       if (holders.has(record) || this.#saved.has(record)) continue
       this.#lost.set(record, { ...this.#judgeCut(record, cause), brokers, operator: this.#operator })
       this.#owed.delete(record)
@@ -152,6 +157,13 @@ export class Oracle {
     for (const record of inReach) this.#givenAway.delete(record)
     for (const [record, brokers] of holders) this.#owed.set(record, brokers)
     this.#inReach = inReach
+    if (cause.kind === 'save') this.#atLastSave = inReach
+  }
+
+  /** Producers never pause, so a leader that is saved and then stopped has always taken more. */
+  #hasOutrunSave(record: RecordId): boolean {
+    if (this.#atLastSave?.has(record) !== false) return false
+    return [...this.#saved.keys()].some((saved) => partitionOf(saved) === partitionOf(record))
   }
 
   #judgeCut(record: RecordId, { kind, by }: Cause): Pick<Loss, 'kind' | 'rule'> {
@@ -195,7 +207,9 @@ export class Oracle {
       if (!isOfUnreadBroker) covered.set(partitionOf(record), left - 1)
       if (isOfUnreadBroker || left > 0) {
         // Without mishaps, the search decides whether another order would have kept the record.
-        if (hadMishaps && kind !== 'destroyed disk') exemptions.add(`${kind}, reported, among mishaps`)
+        if (kind === 'destroyed disk') continue
+        if (!this.#initial.has(record)) exemptions.add(`${kind}, reported, written during the recovery`)
+        else if (hadMishaps) exemptions.add(`${kind}, reported, among mishaps`)
       } else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
       else addTo(found, `loss not reported: ${kind}`, record)
     }

@@ -18,8 +18,8 @@ export interface Outcome extends Verdict {
   readonly mishaps: readonly string[]
   /** Of the records that existed when the recovery began. */
   readonly cost: Cost
-  /** The other ways to recover that were cheaper by luck alone. */
-  readonly luck: readonly string[]
+  /** The other ways to recover that were cheaper, each with the reason why that is no failure. */
+  readonly cheaper: readonly string[]
   readonly story: string
 }
 
@@ -40,7 +40,7 @@ export async function runRobot(
   world = new World(incident.scenario),
 ): Promise<Outcome> {
   await played(incident, world)
-  const meter = costMeter(world)
+  const meter = costMeter(world, incident)
   const oracle = new Oracle(world, incident, incident.offlineRecords)
   const mishaps = new Mishaps(world, incident, oracle)
   const program = await open(world, (isMetadata) => mishaps.beforeRequest(isMetadata), incident.readsControllers)
@@ -61,7 +61,7 @@ export async function runRobot(
   }
   const failures = verdict.failures.map(({ kind, detail }) => `FAILED ${kind}: ${detail}`)
   const story = [...world.story, 'the end', ...world.describe(), `cost: ${costText(cost)}`, ...failures].join('\n')
-  return { ...verdict, seed: incident.seed, steps: robot.done, mishaps: mishaps.happened, cost, luck: [], story }
+  return { ...verdict, seed: incident.seed, steps: robot.done, mishaps: mishaps.happened, cost, cheaper: [], story }
 }
 
 function failureOf(error: unknown): Failure {

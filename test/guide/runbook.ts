@@ -8,7 +8,7 @@ import type { World } from './world.js'
  */
 export async function runRunbook(incident: Incident): Promise<{ cost: Cost; story: readonly string[] }> {
   const world = await played(incident)
-  const [meter, begin] = [costMeter(world), world.story.length]
+  const [meter, begin] = [costMeter(world, incident), world.story.length]
   const waiting = world.brokers
     .filter(({ id, isUp, failedLogDirs }) => !world.dead.has(id) && (!isUp || failedLogDirs.size > 0))
     .map(({ id }) => id)

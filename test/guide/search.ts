@@ -1,3 +1,4 @@
+import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { type Cost, compareCosts, sumOf } from './cost.js'
 import { Course, type HostAct, type PartitionAct, type Position } from './course.js'
 import type { Incident } from './incident.js'
@@ -77,6 +78,30 @@ export class Search {
     return sumOf(this.#courses.map((course, index) => costAfter(course, hosts, scripts[index]!)))
   }
 
+  /** The number of partitions that keep none of their records. */
+  wipesOf({ hosts, scripts }: Order): number {
+    return this.#courses.filter((course, index) => course.isWiped(endOf(course, hosts, scripts[index]!))).length
+  }
+
+  /** The outage that an order causes for the sake of an unread log that has no role. Null: it causes none. */
+  guessIn({ hosts }: Order): string | null {
+    const { world } = this
+    const isRestart = (at: number) => hosts[at + 1]?.broker === hosts[at]!.broker
+    for (const [at, { kind, broker }] of hosts.entries()) {
+      if (kind !== 'stop') continue
+      const unread = this.#unread.filter((disk) => disk.broker === broker).flatMap((disk) => world.replicasOn(disk))
+      const precedesStart = hosts.slice(at).some((later) => !world.broker(later.broker).isUp)
+      if (unread.length > 0 && precedesStart && !unread.some(({ partition }) => isNextInLine(partition, broker))) {
+        return 'repairing first for an unread replica without a role'
+      }
+      const isEmptied = world.disksOf(broker).some((disk) => world.fateOf(disk) === 'emptied')
+      if (!isRestart(at) && !isEmptied && !this.#mayLeadWithLess(broker, this.#unread)) {
+        return 'stopping an intact leader for an unread log'
+      }
+    }
+    return null
+  }
+
   /** One line for each act. */
   describe({ hosts, scripts }: Order): string[] {
     const before = (slot: number) =>
@@ -122,12 +147,16 @@ export class Search {
   }
 
   /** Only such a broker is worth keeping down while others start: it leads an emptied log, or is next in line. */
-  #mayLeadWithLess(broker: number): boolean {
+  #mayLeadWithLess(broker: number, ignored: readonly Disk[] = []): boolean {
     return this.world.partitions.some((partition) => {
-      const { leader, isr, elr, lastKnownElr, replicas } = partition.registration.current
-      if (leader < 0) return [...isr, ...elr, ...lastKnownElr].includes(broker)
+      const { leader, isr, replicas } = partition.registration.current
+      if (leader < 0) return isNextInLine(partition, broker)
+      const isIgnored = (id: number) => ignored.includes(this.world.disksOf(id, partition.log(id)!.logDir)[0]!)
       const firstOn = (id: number) => idsIn(partition, partition.log(id))[0]
-      return isr.includes(broker) && replicas.some((id) => ![undefined, firstOn(leader)].includes(firstOn(id)))
+      return (
+        isr.includes(broker) &&
+        replicas.some((id) => !isIgnored(id) && ![undefined, firstOn(leader)].includes(firstOn(id)))
+      )
     })
   }
 
@@ -181,17 +210,26 @@ export class Search {
   }
 }
 
+function isNextInLine({ registration }: SimulatedPartition, broker: number): boolean {
+  const { leader, isr, elr, lastKnownElr } = registration.current
+  return leader < 0 && [...isr, ...elr, ...lastKnownElr].includes(broker)
+}
+
 function electionsOf({ partition }: Course): PartitionAct[] {
   return partition.registration.current.replicas.map((broker) => ({ kind: 'elect', broker }))
 }
 
 function costAfter(course: Course, hosts: readonly HostAct[], script: Script): Cost {
+  return course.costOf(endOf(course, hosts, script))
+}
+
+function endOf(course: Course, hosts: readonly HostAct[], script: Script): Position {
   let position = course.start
   script.forEach((acts, slot) => {
     for (const act of acts) position = course.after(position, act)
     position = course.after(position, hosts[slot] ?? ELECT_NEWEST)
   })
-  return course.costOf(position)
+  return position
 }
 
 function lengthOf({ hosts, scripts }: Order): number {

@@ -12,23 +12,23 @@ export function selectedSeeds(usual: number): number[] {
 export class Survey {
   incidents = 0
   failed = 0
-  /** Incidents that passed with an exemption, or in which another way was cheaper by luck. */
+  /** Incidents that passed with an exemption, or in which another way was cheaper. */
   excused = 0
   /** The seeds of each kind of failure, in the order in which they ran. */
   readonly failures = new Map<string, number[]>()
-  /** The seeds in which each other way was cheaper by luck. */
-  readonly luck = new Map<string, number[]>()
+  /** The seeds in which each other way was cheaper. */
+  readonly cheaper = new Map<string, number[]>()
   readonly exemptions = new Map<string, number>()
   readonly steps = new Map<string, number>()
   readonly mishaps = new Map<string, number>()
   #mostSteps = 0
   readonly #startedAt = performance.now()
 
-  add({ seed, failures, exemptions, luck, steps, mishaps }: Outcome): void {
+  add({ seed, failures, exemptions, cheaper, steps, mishaps }: Outcome): void {
     this.incidents += 1
     if (failures.length > 0) this.failed += 1
-    else if (exemptions.length + luck.length > 0) this.excused += 1
-    for (const rival of luck) addTo(this.luck, rival, seed)
+    else if (exemptions.length + cheaper.length > 0) this.excused += 1
+    for (const rival of cheaper) addTo(this.cheaper, rival, seed)
     for (const { kind } of failures) addTo(this.failures, kind, seed)
     for (const kind of exemptions) countUp(this.exemptions, kind, 1)
     for (const kind of new Set(steps)) countUp(this.steps, kind, 1)
@@ -49,7 +49,7 @@ export class Survey {
     return [
       `${passed}; at most ${this.#mostSteps} steps; ${ms} ms each`,
       ...table('Failures', withSeeds(this.failures, 12)),
-      ...table('Cheaper by luck', withSeeds(this.luck)),
+      ...table('Cheaper, and excused', withSeeds(this.cheaper)),
       ...table('Exemptions', this.exemptions),
       ...table('Steps', this.steps),
       ...table('Mishaps', this.mishaps),
