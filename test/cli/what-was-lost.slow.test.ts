@@ -101,6 +101,8 @@ describe('a total loss', () => {
       alarms: [],
     })
     expect((await night.run('status')).stdout).not.toContain('all is well:')
+    await night.simulator.apply({ brokerDown: 1 })
+    expect([await lostIn(night), await lostIn(night)]).toEqual([['scratch'], ['scratch']])
   })
 
   test('is seen where only the directory of the only replica was lost', async () => {

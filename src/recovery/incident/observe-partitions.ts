@@ -89,8 +89,11 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     }
     const passed = elections.map(({ broker }) => broker)
     const emptiedOnes = unwritten ? [] : emptiedLeaders(kept, state, evidence, knowledge)
-    const unknown = kept.unknownOn.concat(passed, emptiedOnes)
-    const noted = unknown.length === 0 ? kept : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
+    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, emptiedOnes)
+    const noted =
+      unknown.length + kept.unknownOn.length === 0
+        ? kept
+        : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
     const { lost: _, isUnwritten: __, ...read } = withLogs(noted, state, evidence, knowledge)
     const lost = totalLossOf(kept, state, evidence, knowledge, view.snapshot.readAt)
     const after: WatchedPartition = {
@@ -183,7 +186,7 @@ function withLogs(
   evidence: PartitionEvidence | undefined,
   knowledge: Knowledge,
 ): WatchedPartition {
-  const { wasEmptied } = knowledge
+  const { wasEmptied, isInLostDir } = knowledge
   const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
@@ -213,8 +216,9 @@ function withLogs(
     (state.leader === null || state.leader === broker) &&
     watched.state?.leader === null &&
     earlier(broker) === undefined &&
-    read.some((log) => log.broker === broker && log.logEndOffset > 0) &&
-    !wasEmptied(broker, state, null) &&
+    read.some(
+      (log) => log.broker === broker && log.logEndOffset > 0 && !isInLostDir(log) && !wasEmptied(broker, state, log),
+    ) &&
     !emptiedLeaders(watched, state, evidence, knowledge).includes(broker)
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
   return {

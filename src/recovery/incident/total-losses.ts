@@ -18,13 +18,13 @@ export function totalLossOf(
   watched: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, isInLostDir, seenEmptyIn, lossKnownIn }: Knowledge,
+  { disks, isInLostDir, wasReplaced, seenEmptyIn, lossKnownIn }: Knowledge,
   at: Date,
 ): Lost | undefined {
   const { state: before, lost, held, logs } = watched
   const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
   // Until some replica leads, another declaration can take the loss back.
-  if (lost !== undefined && (state.leader !== null || state.leaderEpoch !== before?.leaderEpoch)) {
+  if (lost !== undefined && (state.leader !== null || state.leaderEpoch > lost.leaderEpoch)) {
     return read.some((log) => hasOlderThan(lost.leaderEpoch, log)) ? undefined : lost
   }
   const outage = state.leader === null || before === null ? state : before
@@ -41,7 +41,7 @@ export function totalLossOf(
   const isRead = (broker: number | null): boolean => read.some((log) => log.broker === broker)
   const isDestroyed = (broker: number): boolean =>
     isRead(broker)
-      ? read.some((log) => log.broker === broker && isInLostDir(log))
+      ? read.some((log) => log.broker === broker && (isInLostDir(log) || wasReplaced(broker, state)))
       : disks(broker).fateOf(state, seenOf(broker)) === 'lost'
   const hasNothing = (broker: number): boolean => {
     if (isRead(broker) || isDestroyed(broker)) return true

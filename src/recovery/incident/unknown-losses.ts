@@ -13,7 +13,7 @@ import { hasOlderThan, readLog } from '../missing-brokers/held-logs.js'
 import { LEAST_EPOCH } from '../missing-brokers/led-to-read.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../missing-brokers/seen-empty.js'
 import { type BrokerDisks, disksIn } from './disks.js'
-import type { Incident, WatchedPartition } from './record.js'
+import { type Incident, isUntruncated, type WatchedPartition } from './record.js'
 import type { ClusterView } from './view.js'
 
 /** What the record and a view say about the disks behind the logs. */
@@ -27,6 +27,10 @@ export interface Knowledge {
   readonly hasHistory: (log: ReplicaLog, partition: TopicPartition) => boolean
   /** Whether the data of the log's directory, or of its whole broker, was declared lost. */
   readonly isInLostDir: (log: ReplicaLog) => boolean
+  /** Whether the controllers saw the broker start without this replica's directory. */
+  readonly wasReplaced: (broker: number, partition: TopicPartition) => boolean
+  /** Whether the broker has followed other leaders without having been read. */
+  readonly hasTruncated: (broker: number) => boolean
   /** The leader epoch from which an emptied log began again. Undefined: it was not seen emptied. */
   readonly seenEmptyIn: (broker: number, partition: TopicPartition) => number | undefined
   /** Whether the partition's wipe was reported, or chosen by an election. */
@@ -59,6 +63,11 @@ export function knowledgeOf(incident: Incident, view: ClusterView): Knowledge {
           broker === log.broker &&
           (logDir === null ? disks === 'emptied' : logDir === log.logDir && (disks === 'emptied' || disks === 'gone')),
       ),
+    wasReplaced(broker, partition) {
+      const replicas = view.snapshot.controllers?.history?.partitions.get(partitionName(partition))?.replicas
+      return replicas?.some((replica) => replica.broker === broker && replica.emptied !== null) === true
+    },
+    hasTruncated: (broker) => !isUntruncated(incident.progress, broker),
     seenEmptyIn(broker, partition) {
       const seen = emptyLog(broker, partition)
       return isSurelyEmpty(seen) ? seen?.leaderEpoch : undefined
@@ -108,17 +117,20 @@ export function isUnwritten(
   { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, wasEmptied, isOriginal, hasHistory, isInLostDir }: Knowledge,
+  { disks, wasEmptied, isOriginal, hasHistory, isInLostDir, hasTruncated }: Knowledge,
 ): boolean {
-  if (held.length + unknownOn.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
+  if (held.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
   const log = leadingLog(state, evidence, logs)
   if (log === null || log.logEndOffset > 0) return false
+  const isOnDisk = readLog(log.broker, evidence) === null
+  // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
+  if (unknownOn.some((id) => id !== log.broker || !isOnDisk || hasTruncated(id))) return false
   const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
   if (changes === 1 && state.leader !== null) return true
   if (changes === 0 && !isInLostDir(log)) return true
   // A stale replica that was elected is empty whatever was written.
   if (wasEmptied(log.broker, state, log) || (before !== null && !hasRole(log.broker, before))) return false
-  if (readLog(log.broker, evidence) === null) {
+  if (isOnDisk) {
     return isOriginal(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
   }
   // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
