@@ -39,15 +39,18 @@ export function totalLossOf(
   if (!read.every((log) => beginsAgain(log, leaderEpoch))) return undefined
   const seenOf = (broker: number) => logs.find(({ log }) => log.broker === broker)
   const isRead = (broker: number | null): boolean => read.some((log) => log.broker === broker)
-  const isDestroyed = (broker: number): boolean =>
-    isRead(broker)
-      ? read.some((log) => log.broker === broker && (isInLostDir(log) || wasReplaced(broker, state)))
-      : disks(broker).fateOf(state, seenOf(broker)) === 'lost'
+  const logOf = (broker: number): ReplicaLog | undefined =>
+    read.find((log) => log.broker === broker) ?? (disks(broker).isAsLastRead ? seenOf(broker)?.log : undefined)
+  const isDestroyed = (broker: number): boolean => {
+    if (!isRead(broker) && disks(broker).fateOf(state, seenOf(broker)) === 'lost') return true
+    const log = logOf(broker)
+    return log !== undefined && (isInLostDir(log) || wasReplaced(broker, state))
+  }
   const hasNothing = (broker: number): boolean => {
-    if (isRead(broker) || isDestroyed(broker)) return true
+    if (isRead(broker) || disks(broker).fateOf(state, seenOf(broker)) === 'lost') return true
     if (state.isr.includes(broker) && isRead(knownLeader(state.leader))) return true
-    const seen = seenOf(broker)
-    return seen !== undefined && disks(broker).isAsLastRead && beginsAgain(seen.log, leaderEpoch)
+    const log = logOf(broker)
+    return log !== undefined && beginsAgain(log, leaderEpoch)
   }
   // A wipe that was reported or chosen also cuts the replicas that are still away.
   const isKnown = state.leader !== null && lossKnownIn(state)
