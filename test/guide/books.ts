@@ -34,12 +34,15 @@ export class Books {
   readonly #pages: ReadonlyMap<SimulatedPartition, Page>
   /** What the last leaders of the offline partitions held. */
   readonly #offline: ReadonlySet<RecordId>
+  readonly #declaredIntact: ReadonlySet<number>
 
   constructor(
     private readonly world: World,
     private readonly incident: Incident,
   ) {
     this.#offline = new Set(incident.offlineRecords)
+    const isIntact = (id: number) => world.disksOf(id).every((disk) => world.fateOf(disk) === 'intact')
+    this.#declaredIntact = new Set(world.brokers.flatMap(({ id, isUp }) => (!isUp && isIntact(id) ? id : [])))
     const page = (): Page => ({
       visible: new Map(),
       shown: new Set(),
@@ -64,7 +67,9 @@ export class Books {
         if (!this.#canRead(disk)) page.away.add(broker)
         else for (const [at, place] of places.entries()) page.visible.set(place, idsIn(partition, log)[at]!)
         const isLastLeader = leader < 0 && (lastKnownElr[0] ?? isr[0]) === broker
-        const isOriginal = !this.world.isLive(disk) && !disk.wasReplaced && this.#canRead(disk)
+        // An empty log looks the same on a replaced disk, so only the operator's "intact" tells them apart.
+        const isOriginal =
+          this.#declaredIntact.has(broker) && !this.world.isLive(disk) && !disk.wasReplaced && this.#canRead(disk)
         if (isLastLeader && isOriginal && partition.topic.name === UNWRITTEN) page.isKnownUnwritten = true
       }
     }

@@ -53,7 +53,7 @@ export class Oracle {
   #inReach: ReadonlySet<RecordId> = new Set()
   /** The same when the program's last read began. */
   #shown: ReadonlySet<RecordId> = new Set()
-  /** The same after the last save. Null: there was none. */
+  /** The same for the read that advised the last save. Null: there was none. */
   #atLastSave: ReadonlySet<RecordId> | null = null
   /** Records that existed when the recovery began. */
   readonly #initial: ReadonlySet<RecordId>
@@ -157,7 +157,7 @@ export class Oracle {
     for (const record of inReach) this.#givenAway.delete(record)
     for (const [record, brokers] of holders) this.#owed.set(record, brokers)
     this.#inReach = inReach
-    if (cause.kind === 'save') this.#atLastSave = inReach
+    if (cause.kind === 'save') this.#atLastSave = this.#shown
   }
 
   /** Producers never pause, so a leader that is saved and then stopped has always taken more. */
