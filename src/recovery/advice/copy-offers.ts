@@ -1,4 +1,4 @@
-import { partitionName } from '../../cluster/snapshot.js'
+import { hasRole, partitionName } from '../../cluster/snapshot.js'
 import type { CopyTarget } from '../incident/record.js'
 import { mayHold } from './finding.js'
 import { bestOnReadableDisk } from './findings-offline.js'
@@ -49,8 +49,9 @@ function offersIn(world: World): CopyOffer[] {
     if (earlier === undefined ? !view.isLive : earlier.phase !== 'named') return []
     // A pending move can drop the target, and the remote segments of a tiered log were not measured with a copy.
     if (view.moveTargets.has(name) || view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true) return []
-    // A replica that will return and was not read may make the copy needless.
-    if (partition.copies.some((copy) => copy.log === null && mayHold(copy))) return []
+    // An unread replica that will return may make the copy needless. One that may lead with an empty log is not awaited.
+    const isAwaited = (copy: Copy): boolean => !copy.isSuspect || !hasRole(copy.broker, state)
+    if (partition.copies.some((copy) => copy.log === null && mayHold(copy) && isAwaited(copy))) return []
     // An interrupted run may have left the whole log on the target, and not yet its checkpoints.
     const rivals = partition.copies.filter(({ broker }) => earlier?.folder === undefined || broker !== earlier.broker)
     const source = bestOnReadableDisk({ ...partition, copies: rivals })
