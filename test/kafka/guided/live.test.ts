@@ -21,15 +21,19 @@ async function loaded(stage: Stage, name: string, minIsr: number): Promise<LiveL
   return startLoad(stage.kafka, [topic])
 }
 
-/**
- * Broker 3 stops and falls behind, brokers 1 and 2 are killed together, and broker 3 returns. Each of the two dies with
- * uncommitted records that the other lacks. A simultaneous kill leaves such tails only by chance, so they are written here.
- */
-async function twoKilledTogether(stage: Stage, topic: string): Promise<LiveLoad> {
-  const { kafka, site } = stage
+/** Broker 3 stops and falls behind, brokers 1 and 2 are killed together, and broker 3 returns. */
+async function twoKilledTogether(stage: Stage, topic: string, lastMoment = async () => {}): Promise<LiveLoad> {
   const load = await loaded(stage, topic, 2)
-  await kafka.broker(3).stop()
+  await stage.kafka.broker(3).stop()
   await load.untilFlowing(200)
+  await lastMoment()
+  await stage.site.kill(1, 2)
+  await stage.site.start(3)
+  return load
+}
+
+/** Gives brokers 1 and 2 each uncommitted records that the other lacks. A simultaneous kill leaves them only by chance. */
+async function crossTails({ kafka }: Stage, topic: string): Promise<void> {
   const writeTail = async (partition: number): Promise<void> => {
     // A fetch that is under way takes the first batch along.
     for (const n of [1, 2, 3]) await kafka.produce(topic, partition, [`tail ${n}`])
@@ -39,9 +43,6 @@ async function twoKilledTogether(stage: Stage, topic: string): Promise<LiveLoad>
   await kafka.broker(1).kill()
   kafka.broker(2).thaw()
   await writeTail(1)
-  await site.kill(1, 2)
-  await site.start(3)
-  return load
 }
 
 /** An operator whose profile stops and starts the brokers. `commands` lists each call. */
@@ -62,6 +63,15 @@ async function operator(stage: Stage): Promise<{ readonly robot: Robot; readonly
   return { robot, commands }
 }
 
+/**
+ * Every acknowledged record is there, and the replay has sent exactly those that lost their offsets, so it has made no
+ * duplicate. `duplicated` would also count those of the producer, which starts new sequences after a truncation.
+ */
+async function expectNothingLost(robot: Robot, load: LiveLoad): Promise<void> {
+  const { totals } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
+  expect(await load.finish()).toMatchObject({ missing: 0, unprocessed: 0, moved: totals.produced })
+}
+
 function pathsOf(stage: Stage, id: number): string[] {
   return stage.kafka.broker(id).logDirs.flatMap((path) => ['--log-dir', path])
 }
@@ -71,7 +81,7 @@ describe('under a producer and a consumer group', () => {
 
   test('two brokers are killed together and their disks can be read: every record keeps its offset', async () => {
     const stage = current()
-    const load = await twoKilledTogether(stage, 'killed-together')
+    const load = await twoKilledTogether(stage, 'killed-together', () => crossTails(stage, 'killed-together'))
     const { robot, commands } = await operator(stage)
     for (const id of [1, 2])
       await robot.succeed('declare', '--broker', `${id}`, '--disks', 'intact', ...pathsOf(stage, id))
@@ -91,7 +101,7 @@ describe('under a producer and a consumer group', () => {
     const { robot, commands } = await operator(stage)
     for (const id of [1, 2]) await robot.succeed('declare', '--broker', `${id}`, '--disks', 'intact')
     await robot.succeed('recover', '--yes', '--accept', RISKS)
-    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0 })
+    await expectNothingLost(robot, load)
     expect(commands.toSorted()).toEqual(['start 1', 'start 2'])
   })
 
@@ -125,10 +135,8 @@ describe('under a producer and a consumer group', () => {
     expect(said).toMatch(new RegExp(`their own topics: ${records} records .* Done: Produced ${records} records`))
     expect(said).not.toMatch(/Wait for|Not done|has changed/)
 
-    const { moved, ...verdict } = await load.finish()
-    expect(verdict).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0 })
-    expect(moved).toBe(records)
-    expect(moved).toBeGreaterThanOrEqual(200)
+    expect(records).toBeGreaterThanOrEqual(200)
+    await expectNothingLost(robot, load)
     expect(commands).toEqual(['start 3'])
   })
 })
