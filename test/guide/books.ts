@@ -35,6 +35,7 @@ export class Books {
   /** What the last leaders of the offline partitions held. */
   readonly #offline: ReadonlySet<RecordId>
   readonly #declaredIntact: ReadonlySet<number>
+  readonly #liveAtFirst: ReadonlySet<Disk>
 
   constructor(
     private readonly world: World,
@@ -43,6 +44,7 @@ export class Books {
     this.#offline = new Set(incident.offlineRecords)
     const isIntact = (id: number) => world.disksOf(id).every((disk) => world.fateOf(disk) === 'intact')
     this.#declaredIntact = new Set(world.brokers.flatMap(({ id, isUp }) => (!isUp && isIntact(id) ? id : [])))
+    this.#liveAtFirst = new Set(world.disks.filter((disk) => world.isLive(disk)))
     const page = (): Page => ({
       visible: new Map(),
       shown: new Set(),
@@ -64,8 +66,11 @@ export class Books {
         // A log without the partition's first record looks like an emptied one.
         if (disk.ruin === 'gone' || disk.wasReplaced || places[0] !== `${nameOf(partition)}-0-0`) page.blind.add(broker)
         if (page.away.has(broker) && this.world.isLive(disk) && leader >= 0 && leader !== broker) page.blind.add(broker)
-        if (!this.#canRead(disk)) page.away.add(broker)
-        else for (const [at, place] of places.entries()) page.visible.set(place, idsIn(partition, log)[at]!)
+        // The operator is not asked about a broker that a step has stopped, and so gives no path.
+        const isUnasked = this.#liveAtFirst.has(disk) && !this.world.isLive(disk) && !this.world.shownDisks.has(disk)
+        if (isUnasked || !this.#canRead(disk)) page.away.add(broker)
+        if (this.#canRead(disk))
+          for (const [at, place] of places.entries()) page.visible.set(place, idsIn(partition, log)[at]!)
         const isLastLeader = leader < 0 && (lastKnownElr[0] ?? isr[0]) === broker
         // An empty log looks the same on a replaced disk, so only the operator's "intact" tells them apart.
         const isOriginal =
