@@ -55,6 +55,11 @@ export async function lookAlikes(incident: Incident, world: World): Promise<Look
         const place = { broker, topic: partition.topic.name, partition: partition.index }
         if (random.chance(lossShare)) drawn.push({ loseTail: { ...place, records: random.between(1, 12) } })
       }
+      const path = disks.find((disk) => world.fateOf(disk) === 'emptied')?.path
+      for (const { topic, index } of world.cluster.partitionsOn(broker)) {
+        if (path !== undefined && random.chance(lossShare))
+          drawn.push({ wasIn: { broker, topic: topic.name, partition: index, path } })
+      }
     }
     const halfEmptied = [...hidden].filter((id) => world.disksOf(id).some((disk) => world.fateOf(disk) === 'emptied'))
     const scenario = random.chance(0.5) ? shuffled(incident.scenario, halfEmptied, random) : incident.scenario

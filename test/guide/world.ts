@@ -6,7 +6,13 @@ import { type BrokerPorts, Events } from '../../src/simulator/events.js'
 import type { SimulatedBroker } from '../../src/simulator/model/broker.js'
 import type { SimulatedCluster } from '../../src/simulator/model/cluster.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
-import { epochSpans, type ReplicaLog, truncatedTo, withAppended } from '../../src/simulator/model/replica-log.js'
+import {
+  emptyLog,
+  epochSpans,
+  type ReplicaLog,
+  truncatedTo,
+  withAppended,
+} from '../../src/simulator/model/replica-log.js'
 import type { Scenario, ScenarioEvent } from '../../src/simulator/scenario.js'
 import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
 
@@ -27,6 +33,8 @@ export type Move =
   | { readonly loseTail: Records }
   /** Rewrites how a down broker has stopped. */
   | { readonly stopWas: { readonly broker: number; readonly isClean: boolean } }
+  /** Rewrites where a down broker kept a replica: in this directory, which it has lost. */
+  | { readonly wasIn: Omit<Records, 'records'> & { readonly path: string } }
   /** Who wins the race between a broker's start and its report of a new directory, unless a move says so. */
   | { readonly electsEmptiedAtOnce: boolean }
   /** While true, a combined node that stops goes on as a controller only. False stops those controllers. */
@@ -184,7 +192,10 @@ export class World {
     else if ('killTogether' in move) await this.#killTogether(move.killTogether)
     else if ('loseTail' in move) this.#loseTail(move.loseTail)
     else if ('stopWas' in move) this.broker(move.stopWas.broker).stoppedCleanly = move.stopWas.isClean
-    else if ('electsEmptiedAtOnce' in move) this.electsEmptiedAtOnce = move.electsEmptiedAtOnce
+    else if ('wasIn' in move) {
+      const { broker, topic, partition, path } = move.wasIn
+      this.cluster.partition(topic, partition)!.setLog(broker, emptyLog(path))
+    } else if ('electsEmptiedAtOnce' in move) this.electsEmptiedAtOnce = move.electsEmptiedAtOnce
     else if ('keepsVoters' in move) await this.#keepVoters(move.keepsVoters)
     else await this.#apply(move)
     await this.settled()
