@@ -215,6 +215,7 @@ class Robot {
   async #startControllers(step: RobotStep): Promise<void> {
     for (const node of step.controllerOnly ?? []) {
       if (this.world.dead.has(node)) throw new Stuck('starts a controller that cannot start', `node ${node}`)
+      if (this.world.cluster.quorum.running.has(node) && !this.world.broker(node).isUp) continue
       this.#guardQuorum(node, step)
       await this.world.play({ controllerOnly: node })
     }

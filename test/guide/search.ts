@@ -86,7 +86,6 @@ export class Search {
   /** The outage that an order causes for the sake of an unread log that has no role. Null: it causes none. */
   guessIn({ hosts }: Order): string | null {
     const { world } = this
-    const isRestart = (at: number) => hosts[at + 1]?.broker === hosts[at]!.broker
     for (const [at, { kind, broker }] of hosts.entries()) {
       if (kind !== 'stop') continue
       const unread = this.#unread.filter((disk) => disk.broker === broker).flatMap((disk) => world.replicasOn(disk))
@@ -95,7 +94,12 @@ export class Search {
         return 'repairing first for an unread replica without a role'
       }
       const isEmptied = world.disksOf(broker).some((disk) => world.fateOf(disk) === 'emptied')
-      if (!isRestart(at) && !isEmptied && !this.#mayLeadWithLess(broker, this.#unread)) {
+      const back = hosts.findIndex((later, index) => index > at && later.broker === broker)
+      const started = hosts.slice(at + 1, back).map((later) => later.broker)
+      const shielded = this.#unread
+        .filter((disk) => started.includes(disk.broker))
+        .flatMap((disk) => world.replicasOn(disk))
+      if (!isEmptied && shielded.some(({ partition }) => partition.registration.current.leader === broker)) {
         return 'stopping an intact leader for an unread log'
       }
     }
@@ -147,16 +151,12 @@ export class Search {
   }
 
   /** Only such a broker is worth keeping down while others start: it leads an emptied log, or is next in line. */
-  #mayLeadWithLess(broker: number, ignored: readonly Disk[] = []): boolean {
+  #mayLeadWithLess(broker: number): boolean {
     return this.world.partitions.some((partition) => {
       const { leader, isr, replicas } = partition.registration.current
       if (leader < 0) return isNextInLine(partition, broker)
-      const isIgnored = (id: number) => ignored.includes(this.world.disksOf(id, partition.log(id)!.logDir)[0]!)
       const firstOn = (id: number) => idsIn(partition, partition.log(id))[0]
-      return (
-        isr.includes(broker) &&
-        replicas.some((id) => !isIgnored(id) && ![undefined, firstOn(leader)].includes(firstOn(id)))
-      )
+      return isr.includes(broker) && replicas.some((id) => ![undefined, firstOn(leader)].includes(firstOn(id)))
     })
   }
 
