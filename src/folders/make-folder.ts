@@ -13,10 +13,15 @@ const FOLDER_MODE = 0o700
  */
 export function makeFolder(folder: string): void {
   refuseInLogDir(folder)
+  makeAnyFolder(folder)
+}
+
+/** `makeFolder` for a folder that is to become a log directory itself. */
+export function makeAnyFolder(folder: string): void {
   if (made(folder)) return
   const parent = dirname(folder)
   if (parent !== folder && !isThere(parent)) {
-    makeFolder(parent)
+    makeAnyFolder(parent)
     if (made(folder)) return
   }
   mkdirSync(folder, { mode: FOLDER_MODE })

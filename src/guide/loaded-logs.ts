@@ -30,7 +30,7 @@ export interface LoadedLog {
   /** What can be saved, where that is more. */
   readonly salvageable?: ReplicaLog
   readonly isDamaged?: true
-  /** Kafka finds nothing to load, and creates the log anew. */
+  /** Kafka finds nothing to load, and creates an empty log. */
   readonly isRecreated?: true
   /** One clause each. With any, the replica may have held more than `log`. */
   readonly problems: readonly string[]

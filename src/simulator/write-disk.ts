@@ -1,6 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { makeFolder } from '../folders/make-folder.js'
+import { makeAnyFolder } from '../folders/make-folder.js'
 import type { SimulatedCluster } from './model/cluster.js'
 import type { SimulatedPartition } from './model/partition.js'
 import type { ReplicaLog } from './model/replica-log.js'
@@ -25,7 +25,7 @@ export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: s
     const log = partition.log(id)
     return log?.logDir === logDir ? [{ partition, log }] : []
   })
-  makeFolder(into)
+  makeAnyFolder(into)
   if ((await readdir(into)).length > 0) throw new RangeError(`${into} is not empty`)
 
   const identity = cluster.usesZookeeper

@@ -19,7 +19,7 @@ export interface DiskLog {
   readonly isDamaged?: true
   /** What can be saved from the disk, where the broker would load less. */
   readonly salvageable?: ReplicaLog
-  /** The broker would find nothing to load, and create the log anew. */
+  /** The broker would find nothing to load, and create an empty log. */
   readonly isRecreated?: true
 }
 

@@ -183,7 +183,7 @@ function withKnownAddresses({ brokers }: ClusterSnapshot, progress: Progress): P
 }
 
 function silentBrokers({ silent }: Progress, { snapshot, logs }: ClusterView, at: Date): Progress['silent'] {
-  // No broker is fenced without a quorum, and the session of a dead one begins anew when the quorum returns.
+  // No broker is fenced without a quorum, and the session of a dead one begins again when the quorum returns.
   if (hasNoQuorum(snapshot)) return []
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
   const now = new Set(snapshot.brokers.filter(({ state }) => state === 'unreachable').map(({ id }) => id))

@@ -106,10 +106,10 @@ describe('a stop', () => {
     const refused = await night.run('recover', '--profile', 'night', '--yes')
     expect(unwrapped(refused.stdout)).toMatch(/process\.roles=controller.*is not confirmed.*endQuorum/)
     expect(await readFile(ran, 'utf8')).toBe('')
-    await night.run('recover', '--profile', 'night', '--yes', '--accept', 'endQuorum', '--time-limit-ms', '1')
-    expect(await readFile(ran, 'utf8')).toBe('2\n')
-
+    const accepted = night.run('recover', '--profile', 'night', '--yes', '--accept', 'endQuorum')
+    await expect.poll(() => readFile(ran, 'utf8')).toBe('2\n')
     await night.simulator.apply({ brokerDown: 2 })
+    await accepted
     expect(await stepsOf(night)).toMatchObject([{ kind: 'restoreQuorum', broker: 2, controllerOnly: [2] }])
   })
 

@@ -36,6 +36,8 @@ async function open(scenario: Scenario): Promise<Cluster> {
 
 async function ask(cluster: Cluster, topic: string, broker: number): Promise<LastRecordTime> {
   const snapshot = await cluster.snapshot({ logDirs: true, elr: false, configs: false, quorum: false })
+  // A snapshot asks each leader whether it serves.
+  asked.splice(0)
   const state = snapshot.partitions.find((one) => one.topic === topic && one.partition === 0)!
   const times = await lastRecordTimes(cluster, [{ state, brokers: [broker] }])
   return times.get(recordTimeKey(state, broker))!
@@ -68,6 +70,7 @@ describe('the time of the last record', () => {
   it('is refused where the directories are not known, and of a broker that is away', async () => {
     const cluster = await open(loadNamedScenario('wait-for-the-return'))
     const snapshot = await cluster.snapshot({ logDirs: true, elr: false, configs: false, quorum: false })
+    asked.splice(0)
     const state = snapshot.partitions.find(({ topic }) => topic === 'payments')!
     expect(whyNotToRead(snapshot, state, 1)).toContain('broker 1 is down')
     expect(whyNotToRead({ ...snapshot, logDirs: null }, state, 2)).toContain('is not known')
