@@ -17,6 +17,8 @@ interface Page {
   readonly blind: Set<number>
   /** Its last leader's original disk could be read, and shows that nothing was ever written. */
   isKnownUnwritten: boolean
+  /** When the recovery began, an empty log of it was live or could be mounted. */
+  readonly hasEmptyLog: boolean
 }
 
 /** What has kept the program from a whole account. */
@@ -45,14 +47,19 @@ export class Books {
     const isIntact = (id: number) => world.disksOf(id).every((disk) => world.fateOf(disk) === 'intact')
     this.#declaredIntact = new Set(world.brokers.flatMap(({ id, isUp }) => (!isUp && isIntact(id) ? id : [])))
     this.#liveAtFirst = new Set(world.disks.filter((disk) => world.isLive(disk)))
-    const page = (): Page => ({
+    const isEmptyInReach = (partition: SimulatedPartition, broker: number): boolean => {
+      const log = partition.log(broker)!
+      return log.logEndOffset === 0 && this.#canRead(world.disksOf(broker, log.logDir)[0]!)
+    }
+    const page = (partition: SimulatedPartition): Page => ({
+      hasEmptyLog: partition.registration.current.replicas.some((id) => isEmptyInReach(partition, id)),
       visible: new Map(),
       shown: new Set(),
       away: new Set(),
       blind: new Set(),
       isKnownUnwritten: false,
     })
-    this.#pages = new Map(world.partitions.map((partition) => [partition, page()]))
+    this.#pages = new Map(world.partitions.map((partition) => [partition, page(partition)]))
   }
 
   /** Call it after each change. */
@@ -93,7 +100,7 @@ export class Books {
 
   audit(account: Account, { hadMishaps, hasForgotten, saved, recorded }: Gaps): Failure[] {
     const failures: Failure[] = []
-    for (const [partition, { visible, shown, away, blind, isKnownUnwritten }] of this.#pages) {
+    for (const [partition, { visible, shown, away, blind, isKnownUnwritten, hasEmptyLog }] of this.#pages) {
       const name = nameOf(partition)
       const told = account.partitions.find((one) => partitionName(one) === name)
       const check = (key: 'cut' | 'saved' | 'produced', least: number, most: number): void => {
@@ -125,7 +132,10 @@ export class Books {
       const isLost = this.#offline.has(first) && !kept.has(first) && !cut.some((place) => saved.has(place))
       if (isListed && kept.has(first)) failures.push({ kind: 'summary: a false total loss', detail: name })
       // An emptied replica that returns undeclared looks like one that was never written.
-      if (isLost && !isListed && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
+      // So does an empty log beside a destroyed one, if no record was ever in reach: that loss has to read as unknown.
+      const mayBeUnwritten = hasEmptyLog && [...visible.keys()].every((place) => kept.has(place))
+      const isTold = isListed || (mayBeUnwritten && (told?.unknownOn.length ?? 0) > 0)
+      if (isLost && !isTold && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
     }
     return failures
   }

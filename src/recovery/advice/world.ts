@@ -5,7 +5,7 @@ import { isInternal } from '../../cluster/system-topics.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { type BrokerDisks, disksIn, type Fate } from '../incident/disks.js'
-import type { CopyTarget, Incident, Progress, WatchedPartition } from '../incident/record.js'
+import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../incident/record.js'
 import type { ClusterView } from '../incident/view.js'
 import { type Declared, declaredBrokers } from '../missing-brokers/declarations.js'
 import { hasOlderThan } from '../missing-brokers/held-logs.js'
@@ -221,7 +221,7 @@ function copyOf(
       : fate === 'unsure'
         ? null
         : emptyLog(broker)
-  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched?.held ?? NONE, facts)
+  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched, facts)
   return {
     broker,
     access: isAway ? 'away' : reported === null && evidence !== null ? 'silent' : 'live',
@@ -258,20 +258,26 @@ function showsRefill(
   state: PartitionState,
   name: string,
   log: ReplicaLog | null,
-  everHeld: readonly LostRange[],
+  watched: WatchedPartition | undefined,
   facts: Facts,
 ): boolean {
   if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
   const seen = facts.seenEmpty(broker, state)
   if (seen !== undefined && isSurelyEmpty(seen)) return log === null || !hasOlderThan(seen.leaderEpoch, log)
   const { emptied } = facts.declared
-  if (state.leader !== null) return emptied.has(broker) && leadsAloneWithoutHistory(broker, state, log)
   if (log === null || log.logStartOffset > 0) return false
-  if (isEmptyLog(log)) return emptied.has(broker)
   const [first] = log.epochs
-  const beginsLate =
-    first !== undefined &&
-    ((first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older') ||
-      (first.startOffset === 0 && everHeld.some(({ epoch }) => epoch !== null && epoch < first.epoch)))
+  const lacksHistory =
+    (first === undefined ? log.logEndOffset : first.startOffset) === 0 &&
+    watched?.held.some(({ epoch }) => epoch !== null && epoch < (first?.epoch ?? state.leaderEpoch)) === true
+  if (state.leader !== null) {
+    return emptied.has(broker) && (leadsAloneWithoutHistory(broker, state, log) || (state.leader === broker && lacksHistory))
+  }
+  if (first === undefined) return isEmptyLog(log) && emptied.has(broker)
+  // A follower with its original disk has copied the log of an emptied leader.
+  const isOfEmptied = ({ log: other }: SeenLog): boolean =>
+    emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
+  if (lacksHistory && watched.logs.some(isOfEmptied)) return true
+  const beginsLate = first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }

@@ -104,7 +104,7 @@ export function* observingPartitions(incident: Incident, view: ClusterView): Gen
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
-    if (after.logs.length > 0 || state.leader === null || hasAccount(after)) {
+    if (after.logs.length > 0 || state.leader === null || after.isUnwritten || hasAccount(after)) {
       watched.set(name, isAsBefore(kept, after) ? kept : after)
     }
   }

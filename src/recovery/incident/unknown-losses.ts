@@ -111,7 +111,8 @@ function leadingLog(
 
 /**
  * Whether nothing was ever written to the partition: the original disk of its leader or last leader has an empty log at
- * offset 0. That stays known over one change of leader. Two changes leave room for writes and a wipe between readings.
+ * offset 0. That stays known over one change of leader, and a handover to the preferred replica. More changes leave
+ * room for writes and a wipe between readings.
  */
 export function isUnwritten(
   { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
@@ -126,8 +127,10 @@ export function isUnwritten(
   // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
   if (unknownOn.some((id) => id !== log.broker || !isOnDisk || hasTruncated(id))) return false
   const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
-  if (changes === 1 && state.leader !== null) return true
-  if (changes === 0 && !isInLostDir(log)) return true
+  const last = before?.leader === null ? lastLeader(before) : null
+  const isHandedOver = changes === 2 && state.leader === state.replicas[0] && last !== null && state.isr.includes(last)
+  if ((changes === 1 && state.leader !== null) || isHandedOver) return true
+  if (changes === 0 && (state.isr.length > 1 || !isInLostDir(log))) return true
   // A stale replica that was elected is empty whatever was written.
   if (wasEmptied(log.broker, state, log) || (before !== null && !hasRole(log.broker, before))) return false
   if (isOnDisk) {
@@ -166,7 +169,7 @@ export function passedOver(
     const seen = logs.find(({ log }) => log.broker === id)
     // A log that was read while it took writes may have taken more before its broker stopped.
     const isLedThen =
-      seen !== undefined && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before) && seen.log.logEndOffset > 0
+      seen?.source === 'broker' && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before) && seen.log.logEndOffset > 0
     return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
   })
 }
