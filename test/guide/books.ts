@@ -3,7 +3,7 @@ import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { canMount, type Incident, UNWRITTEN } from './incident.js'
 import type { Account, Failure } from './program.js'
 import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
-import type { Disk, World } from './world.js'
+import type { Disk, Move, World } from './world.js'
 
 /** The truth about one partition. */
 interface Page {
@@ -82,7 +82,8 @@ export class Books {
         // An empty log looks the same on a replaced disk, so only the operator's "intact" tells them apart.
         const isOriginal =
           this.#declaredIntact.has(broker) && !this.world.isLive(disk) && !disk.wasReplaced && this.#canRead(disk)
-        if (isLastLeader && isOriginal && partition.topic.name === UNWRITTEN) page.isKnownUnwritten = true
+        if (isLastLeader && isOriginal && partition.topic.name === UNWRITTEN && !this.#showsUncleanElection(partition))
+          page.isKnownUnwritten = true
       }
     }
   }
@@ -138,6 +139,13 @@ export class Books {
       if (isLost && !isTold && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
     }
     return failures
+  }
+
+  /** A stale replica that was elected is empty whatever was written, and the controllers show such an election. */
+  #showsUncleanElection({ topic, index }: SimulatedPartition): boolean {
+    const { readsControllers, history } = this.incident
+    const isOwn = (move: Move) => 'elect' in move && move.elect.topic === topic.name && move.elect.partition === index
+    return readsControllers && history.some(isOwn)
   }
 
   #canRead(disk: Disk): boolean {

@@ -271,7 +271,9 @@ function showsRefill(
     (first === undefined ? log.logEndOffset : first.startOffset) === 0 &&
     watched?.held.some(({ epoch }) => epoch !== null && epoch < (first?.epoch ?? state.leaderEpoch)) === true
   if (state.leader !== null) {
-    return emptied.has(broker) && (leadsAloneWithoutHistory(broker, state, log) || (state.leader === broker && lacksHistory))
+    return (
+      emptied.has(broker) && (leadsAloneWithoutHistory(broker, state, log) || (state.leader === broker && lacksHistory))
+    )
   }
   if (first === undefined) return isEmptyLog(log) && emptied.has(broker)
   // A follower with its original disk has copied the log of an emptied leader.

@@ -169,7 +169,10 @@ export function passedOver(
     const seen = logs.find(({ log }) => log.broker === id)
     // A log that was read while it took writes may have taken more before its broker stopped.
     const isLedThen =
-      seen?.source === 'broker' && seen.leaderEpoch < before.leaderEpoch && hasRole(id, before) && seen.log.logEndOffset > 0
+      seen?.source === 'broker' &&
+      seen.leaderEpoch < before.leaderEpoch &&
+      hasRole(id, before) &&
+      seen.log.logEndOffset > 0
     return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
   })
 }
