@@ -163,7 +163,7 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     })
 
     await robot.follow()
-    expect(robot.did.filter((step) => step.startsWith('start'))).toEqual(['start 1', 'start 3', 'start 2'])
+    expect(robot.did.filter((step) => step.startsWith('start'))).toEqual(['start 3', 'start 2', 'start 1'])
     await site.startAll()
     await writer.untilIsr([1, 2, 3])
     for (const { topic, partition, logs } of writer.partitions) {

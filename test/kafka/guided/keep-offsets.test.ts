@@ -146,7 +146,6 @@ test('the disk of a last leader that never returns gives the exact loss, and its
   expect(resumed.sort()).toEqual(original.filter((record) => record.includes(' round-4/')).sort())
   expect(resumed.length).toBe(135 * 20 + 15 * 10)
   const { totals } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
-  // Broker 2 still had the heads that DeleteRecords removed while it was down. They are saved, and not produced.
-  const cut = 120 + (24 + 15) * 29
-  expect(totals).toMatchObject({ cut, saved: cut, produced: 120, unknown: 0 })
+  // Broker 2 still had the heads that DeleteRecords removed while it was down. They are no loss.
+  expect(totals).toMatchObject({ cut: 120, saved: 120, produced: 120, unknown: 0 })
 })
