@@ -50,6 +50,8 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
   const from = Math.min(oldest, split, firstOffsetOf(copies.batches, log))
   if (isOwnTopic) survey.transactions.cover(spansFrom(log, from))
 
+  if (isOwnTopic && survey.oldest !== null) await findFirstAttempts(target, log, survey, survey.oldest.offset, from)
+
   const scan = new CopyScan(copies, log, from)
   const leader = new LeaderTransactions(survey)
   const unexplained = new PlaceSet()
@@ -84,6 +86,24 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
     ? leader.partialCommits(log, [from - 1, ...scan.emptied])
     : commitsWithoutBegin(survey)
   return { log, survey, scan, leader, unexplained, unexplainedKeys, partialCommits }
+}
+
+/**
+ * A saved batch can itself be a retry. Its first attempt is then in the leader's own, older tail: the leader had written
+ * it just before it stopped, and the producer sent it again to the replica that took over.
+ */
+async function findFirstAttempts(
+  target: Target,
+  log: LeaderLog,
+  { retries }: Survey,
+  start: number,
+  end: number,
+): Promise<void> {
+  for await (const batches of target.batches(log, Math.min(end, Math.max(start, log.logStartOffset)), end)) {
+    for (const batch of batches) {
+      if (!batch.isControl && !batch.isTransactional) retries.repeatedBy(batch)?.onLeader.push(placeOf(batch))
+    }
+  }
 }
 
 /** Another topic gets only the saved part of a transaction. */

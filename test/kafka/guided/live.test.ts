@@ -65,11 +65,11 @@ async function operator(stage: Stage): Promise<{ readonly robot: Robot; readonly
 
 /**
  * Every acknowledged record is there, and the replay has sent exactly those that lost their offsets, so it has made no
- * duplicate. `duplicated` would also count those of the producer, which starts new sequences after a truncation.
+ * duplicate.
  */
 async function expectNothingLost(robot: Robot, load: LiveLoad): Promise<void> {
   const { totals } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
-  expect(await load.finish()).toMatchObject({ missing: 0, unprocessed: 0, moved: totals.produced })
+  expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0, moved: totals.produced })
 }
 
 function pathsOf(stage: Stage, id: number): string[] {

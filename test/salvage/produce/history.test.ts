@@ -284,6 +284,23 @@ describe("a producer's retry", () => {
     })
   })
 
+  it.each([1, 5])('is left out if the stale leader holds the first attempt of %i batches', async (inFlight) => {
+    const incident = new Incident({ isCompacted: false }).write('a=0')
+    const written = Array.from({ length: inFlight }, (_, index) => `b=${index}`)
+    for (const values of written) incident.write(values)
+    // The first leader stops, and the producer sends its last batches again to the second, which then takes one more.
+    const firstEpoch = incident.topics.epoch
+    const firstAttempts = incident.elect(1)
+    for (const sent of firstAttempts) incident.topics.append('ledger-0', sent)
+    const onSecond = incident.write('c=1').elect(1)
+    for (const sent of firstAttempts) incident.topics.append('ledger-0', sent, firstEpoch)
+    expect(await incident.produce(await incident.save(onSecond))).toMatchObject({
+      records: 1,
+      leftOut: { sentAgain: inFlight },
+    })
+    expect(incident.consumed).toEqual(['a=0', ...written, 'c=1'])
+  })
+
   it('is produced once when the later folder comes first', async () => {
     const incident = new Incident().write('a=1')
     const first = incident.elect(0)
