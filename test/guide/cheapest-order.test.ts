@@ -1,4 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { alternativeText } from '../../src/recovery/advice/text.js'
 import { scenarioOf } from '../simulator/client.js'
 import { modelProgram } from './model-program.js'
 import type { Program, RobotStep } from './program.js'
@@ -214,5 +215,27 @@ test('the start of a broker that lost an only replica says so, and promises no r
   const program = await opened(worldOf({ stops: ['kill', 'clean'], partitions }, 'abc'))
   await program.declare({ broker: 1, disks: 'emptied', logDir: null, mounted: [] })
   const start = (await program.steps()).find(({ kind }) => kind === 'start')
-  expect(start?.reason).toBe('ALL records of t0-0 are lost: no other copy exists.')
+  expect(start?.reason).toBe('ALL records of t0-0 are lost, unless its old disk is declared first.')
+})
+
+test('a start names the offsets that it costs, and an election its best alternative', async () => {
+  const outage = OUTAGES['committed records outweigh a longer uncommitted tail']!
+  const world = worldOf(outage, 'abc')
+  await recover(world, await opened(world), true)
+  const story = world.story.join('\n')
+  const [, alternative] = /alternative:\{brokers:\[1\],extra:\[(.*?)\]/.exec(story) ?? []
+  expect(
+    alternativeText({
+      kind: 'elect',
+      leaders: [],
+      alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },
+    }),
+  ).toBe('Best alternative: start broker 1 first. That truncates 9 more committed offsets.')
+  const fresh = worldOf(outage, 'abc')
+  const program = await opened(fresh)
+  for (const broker of [1, 2])
+    await program.declare({ broker, disks: 'intact', logDir: null, mounted: fresh.disksOf(broker) })
+  const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
+  while ((await next()).kind !== 'start') await program.run(await next(), false)
+  expect((await next()).reason).toMatch(/will truncate 100 offsets/)
 })

@@ -80,7 +80,9 @@ function detailLines({ action, partitions, state }: Step, guide: Guide, options:
       const alternative = alternativeText(action)
       return [
         ...lines,
-        ...(planned.some(({ loss }) => loss.known === null) ? ['  ? is what unavailable replicas may hold.'] : []),
+        ...(planned.some(({ loss }) => loss.known === null && loss.all !== true)
+          ? ['  ? is what unavailable replicas may hold.']
+          : []),
         ...(alternative === null ? [] : labelled('', alternative, 2, options.width)),
       ]
     }

@@ -11,7 +11,7 @@ import {
   lastResortRanges,
   onlyOnDisk,
 } from './check-start.js'
-import { FREE, isCheaper } from './cost.js'
+import { FREE, isCheaper, movedIn } from './cost.js'
 import { mayHold } from './finding.js'
 import { findingsOf } from './findings.js'
 import { truncatedUnder } from './findings-offline.js'
@@ -130,7 +130,14 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       electable: electable.length,
       emptied: emptied.map((partition) => partition.state),
       followsUnread: !isWiped && disks.mounts.length === 0 && world.incident.progress.unreadBrokers.includes(broker),
-      mayCutSaved: led.some(({ secured }) => secured.length > 0),
+      truncates: led.reduce((sum, partition) => sum + movedIn(path.costOf(partition)), 0),
+      mayCutSaved: led.some((partition) => {
+        const leaders = leadersAfter(partition, broker)
+        return (
+          partition.secured.length > 0 &&
+          partition.copies.some((one) => one.log === null && leaders.includes(one.broker))
+        )
+      }),
     },
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     accept: failedDirs.length > 0 ? ['repairDisk'] : [],

@@ -48,6 +48,13 @@ export function worstOf(cost: Cost): { readonly harm: Harm; readonly amount: num
   return harm === undefined || amount === undefined ? null : { harm, amount }
 }
 
+const MOVED = (['internalMoved', 'moved', 'tailMoved'] as const).map((harm) => HARMS.indexOf(harm))
+
+/** The offsets that are known to leave the log. */
+export function movedIn(cost: Cost): number {
+  return Math.ceil(MOVED.reduce((sum, index) => sum + (cost[index] ?? 0), 0))
+}
+
 export function plus(cost: Cost, other: Cost, times = 1): Cost {
   return cost.map((amount, index) => amount + times * (other[index] ?? 0))
 }

@@ -114,7 +114,9 @@ export type Action =
       readonly emptied: readonly TopicPartition[]
       /** Whether it follows other leaders with logs that no one has read. */
       readonly followsUnread: boolean
-      /** Whether it may lead a partition of which records were saved. */
+      /** Offsets of the best logs that the leaders after its start are known to lack. */
+      readonly truncates: number
+      /** Whether a log that was not read may lead a partition of which records were saved. */
       readonly mayCutSaved: boolean
       /** Other nodes that have to run first, as controllers only, for it to find a quorum. */
       readonly controllerOnly?: readonly number[]

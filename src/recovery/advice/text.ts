@@ -132,8 +132,7 @@ export function alternativeText({ alternative }: ActionOf<'elect'>): string | nu
     remote: same,
     elections: same,
   }
-  const order = brokers.length === 1 ? `broker ${brokers.join()}` : `brokers ${brokers.join(', ')}, in this order,`
-  return `Best alternative: start ${order} without this election. That ${costs[harm]}.`
+  return `Best alternative: start broker ${brokers[0]} first. That ${costs[harm]}.`
 }
 
 function sentence(text: string): string {
@@ -250,7 +249,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
 }
 
 function startWords(action: ActionOf<'start'>): Words {
-  const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, mayCutSaved } = action
+  const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, truncates, mayCutSaved } = action
   const change = ({ path, disks }: ChangedDisk): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -273,8 +272,13 @@ function startWords(action: ActionOf<'start'>): Words {
         ? `Reconnect broker ${broker} to the controller, or restart it.`
         : `Start broker ${broker} ${how}.`,
     reason: [
-      ...(emptied.length === 0 ? [] : [`ALL records of ${partitionsText(emptied)} are lost: no other copy exists.`]),
+      ...(emptied.length === 0
+        ? []
+        : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
       ...(gains.length === 0 ? [] : [sentence(gains.join(', and '))]),
+      ...(truncates === 0
+        ? []
+        : [`Other replicas will truncate ${counted(truncates, 'offset')}; no order keeps more.`]),
       ...(mayCutSaved ? ['Replicas may be cut; the saved copies stay.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [`It returns as a follower and copies what it lacks${unread}.`]),
     ].join(' '),
