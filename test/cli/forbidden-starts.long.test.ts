@@ -36,8 +36,8 @@ test('no command advises the start of a broker that was seen empty, until that i
   await simulator.apply({ brokerDown: 6 })
 
   expect(await starts()).toMatchObject([
-    { broker: 1, order: 1 },
-    { broker: 2, order: 2 },
+    { broker: 2, order: 1 },
+    { broker: 1, order: 2 },
   ])
   const [plan, runbook] = [folder.path('plan.json'), folder.path('runbook')]
   for (const args of [
