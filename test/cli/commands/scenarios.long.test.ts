@@ -8,7 +8,8 @@ ownFolder()
 
 /** What each demo has to show, in this order, to teach its lesson. */
 const LESSONS: Readonly<Record<string, RegExp>> = {
-  'night-shift': /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*60 offsets of internal topics/,
+  'night-shift':
+    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Elect broker 2 for __consumer_offsets-3(?!.*Not produced again)/,
   'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
   'save-first': /Save .*Elect .*Produced 601 records again/,
   'keep-offsets': /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Cut: 40 offsets, 40 of them saved/,
