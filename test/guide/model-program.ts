@@ -17,6 +17,7 @@ import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
 import { totalsOf } from '../../src/recovery/incident/totals.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../src/recovery/journal/found.js'
 import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import { RefusedError } from '../../src/recovery/refused.js'
 import { memoryStore } from '../memory-store.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { modelCluster } from './model-cluster.js'
@@ -97,8 +98,10 @@ export const modelProgram: OpenProgram = async (world, beforeRequest, readsContr
       const guide = await read()
       world.clock.advance(1_000)
       const joining = { ...ports, cluster, clock, requestTimeoutMs: TIMEOUT_MS }
-      // Without a broker or a controller, only the partitions of the record can be matched.
-      if (guide.view.isLive) await joinInspection(guide, inspectionOf(world, broker, disks), joining)
+      // Without a broker or a controller, a disk that holds no partition of the record is refused.
+      await joinInspection(guide, inspectionOf(world, broker, disks), joining).catch((error: unknown) => {
+        if (guide.view.isLive || !(error instanceof RefusedError)) throw error
+      })
       world.story.push(`  inspected [${disks.map(({ path }) => path)}]`)
     },
     async run({ id }, isKilled) {
