@@ -237,5 +237,5 @@ test('a start names the offsets that it costs, and an election its best alternat
     await program.declare({ broker, disks: 'intact', logDir: null, mounted: fresh.disksOf(broker) })
   const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
   while ((await next()).kind !== 'start') await program.run(await next(), false)
-  expect((await next()).reason).toMatch(/will truncate 100 offsets/)
+  expect((await next()).reason).toMatch(/truncates about 100 offsets/)
 })

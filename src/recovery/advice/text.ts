@@ -276,9 +276,7 @@ function startWords(action: ActionOf<'start'>): Words {
         ? []
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
       ...(gains.length === 0 ? [] : [sentence(gains.join(', and '))]),
-      ...(truncates === 0
-        ? []
-        : [`Other replicas will truncate ${counted(truncates, 'offset')}; no order keeps more.`]),
+      ...(truncates === 0 ? [] : [`This order truncates about ${counted(truncates, 'offset')}.`]),
       ...(mayCutSaved ? ['Replicas may be cut; the saved copies stay.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [`It returns as a follower and copies what it lacks${unread}.`]),
     ].join(' '),
