@@ -64,12 +64,14 @@ async function operator(stage: Stage): Promise<{ readonly robot: Robot; readonly
 }
 
 /**
- * Every acknowledged record is there, and the replay has sent exactly those that lost their offsets, so it has made no
- * duplicate.
+ * Every acknowledged record is there once, and only replayed ones have moved. A replay that comes before the producer
+ * has resumed puts records back at their old offsets.
  */
 async function expectNothingLost(robot: Robot, load: LiveLoad): Promise<void> {
   const { totals } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
-  expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0, moved: totals.produced })
+  const verdict = await load.finish()
+  expect(verdict).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0 })
+  expect(verdict.moved).toBeLessThanOrEqual(totals.produced)
 }
 
 function pathsOf(stage: Stage, id: number): string[] {
