@@ -37,6 +37,8 @@ interface Preview {
   readonly pendingFolders: readonly string[]
   /** Whether an election has cut records that were produced. */
   readonly isCut: boolean
+  /** Whether the original producers may still send some of the records again. */
+  readonly mayBeRetried: boolean
   /** Why the run cannot reach the end, one line; null: it can. */
   readonly obstacle: string | null
   /** Whether the same command may pass the obstacle later, with nothing changed. */
@@ -61,7 +63,7 @@ export async function planRoute(
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)
     const nothing = { records: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
-    return { ...wanted, ...nothing, isCut: false, obstacle: failure, canGoOn, history: null }
+    return { ...wanted, ...nothing, isCut: false, mayBeRetried: false, obstacle: failure, canGoOn, history: null }
   }
 }
 
@@ -141,6 +143,7 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
     pendingFolders: [...choice.pendingFolders],
     isCut:
       records > 0 && wasDone && history.copies.batches.some((batch) => batch.isStored && !state.scan.isPresent(batch)),
+    mayBeRetried: records > 0 && history.isOwnTopic && state.survey.retries.mayFollow,
     obstacle: blocker ?? stop?.message ?? minIsr?.text ?? null,
     canGoOn: false,
     history: blocker === null ? history : null,

@@ -23,6 +23,8 @@ import { minIsrObstacle, OR_OTHER_TOPIC } from './topic-checks.js'
 
 export interface PartitionOptions {
   readonly clock: Clock
+  /** When the run began, on the monotonic clock. */
+  readonly startedMs: number
   /** Of each request, ms. */
   readonly timeoutMs: number
   /** The producer with which every partition of this run begins. */
@@ -55,6 +57,9 @@ export interface ProducedPartition {
 const SEQUENCES = 2 ** 31
 /** Some half a minute without a leader, or with too few replicas in sync. */
 const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
+
+/** The time that producers get to retry once a partition takes writes. A Java client backs off for a second at most. */
+const PRODUCER_RETRY_MS = 5000
 
 type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
 
@@ -94,7 +99,8 @@ export class PartitionProducer {
   private async produce(history: RoutedHistory): Promise<void> {
     const { target } = this
     this.refuseStopped()
-    if (this.planned.obstacle !== null) await this.awaitMinIsr()
+    const writableMs = this.planned.obstacle === null ? this.options.startedMs : await this.awaitMinIsr()
+    if (this.planned.mayBeRetried) await this.awaitRetries(writableMs)
     const state = await readTarget(target, history)
     if (state.scan.lastCopy !== null) await target.replicated(state.scan.lastCopy)
     for (const batch of history.copies.batches) if (!state.scan.isPresent(batch)) this.missing.add(sentKey(batch))
@@ -132,13 +138,21 @@ export class PartitionProducer {
     if (this.options.stop.aborted) throw new ProduceError('stopped')
   }
 
-  /** Right after an election, followers need a moment to join the ISR. */
-  private async awaitMinIsr(): Promise<void> {
+  /** A retry of an unacknowledged batch can be left out only if it reaches the leader before the replay does. */
+  private async awaitRetries(writableMs: number): Promise<void> {
+    const { clock } = this.options
+    await clock.sleep(Math.max(0, writableMs + PRODUCER_RETRY_MS - clock.monotonicMs()))
+    this.refuseStopped()
+  }
+
+  /** Right after an election, followers need a moment to join the ISR. @returns since when the partition takes writes */
+  private async awaitMinIsr(): Promise<number> {
+    const { clock, startedMs } = this.options
     for (let attempt = 1; ; attempt += 1) {
       const obstacle = minIsrObstacle(this.planned.limits, (await this.target.refresh()).state)
-      if (obstacle === null) return
+      if (obstacle === null) return attempt === 1 ? startedMs : clock.monotonicMs()
       if (attempt > RETRY.retries) throw new NeedsChangeError(obstacle.text)
-      await this.options.clock.sleep(delayBeforeRetry(RETRY, attempt))
+      await clock.sleep(delayBeforeRetry(RETRY, attempt))
       this.refuseStopped()
     }
   }

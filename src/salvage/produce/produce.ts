@@ -73,7 +73,7 @@ export async function produceSaved(
     const journal = async (entry: Entry): Promise<void> => {
       for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
     }
-    const options = { clock, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
+    const options = { clock, startedMs, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
     const partitions = await pLimit(AT_ONCE).map(routes, (route) =>
       new PartitionProducer(cluster, route, options).run(),
     )

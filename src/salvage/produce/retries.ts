@@ -25,6 +25,11 @@ export class Retries {
   private readonly sendings = new Map<string, Sending[]>()
   private readonly raised = new RaisedEpochs<Sending>()
 
+  /** Whether a saved batch is from an idempotent producer, which may not have sent its retry yet. */
+  get mayFollow(): boolean {
+    return this.sendings.size > 0
+  }
+
   /** Notes a saved batch, in the order of writing. */
   addSaved(batch: RecordBatch): void {
     if (batch.producer === null || batch.producer.baseSequence < 0) return

@@ -301,6 +301,21 @@ describe("a producer's retry", () => {
     expect(incident.consumed).toEqual(['a=0', ...written, 'c=1'])
   })
 
+  it.each([1, 5])('is left out if its %i batches are still on their way when the replay begins', async (inFlight) => {
+    const incident = new Incident().write('a=0').write('a=1')
+    const written = Array.from({ length: inFlight }, (_, index) => `b=${index}`)
+    for (const values of written) incident.write(values)
+    const truncated = incident.elect(1)
+    const retries = truncated.slice(1)
+    const retry = () => {
+      for (const sent of retries.splice(0)) incident.topics.append('ledger-0', sent)
+    }
+    incident.topics.afterWaiting = (waitedMs) => waitedMs >= 3000 && retry()
+    await incident.produce(await incident.save(truncated))
+    retry()
+    expect(incident.consumed).toEqual(['a=0', ...written, 'a=1'])
+  })
+
   it('is produced once when the later folder comes first', async () => {
     const incident = new Incident().write('a=1')
     const first = incident.elect(0)

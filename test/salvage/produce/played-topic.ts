@@ -23,13 +23,14 @@ export const LIMITS: TopicLimits = {
 }
 
 /** A clock that nothing waits for. */
-export const hurriedClock = (start = 0): Clock => {
+export const hurriedClock = (start = 0, afterWaiting = (_waitedMs: number) => {}): Clock => {
   let now = start
   return {
     monotonicMs: () => now,
     now: () => new Date(now),
     sleep: async (ms) => {
       now += ms
+      afterWaiting(now - start)
     },
   }
 }
@@ -51,6 +52,8 @@ export class PlayedTopics implements ClusterToProduce {
   now = 0
   /** Called before and after each request; what it throws is the request's end. */
   step: (request: string, isDone: boolean) => void = () => {}
+  /** Called after each wait of a run, with the time since its start. */
+  afterWaiting: (waitedMs: number) => void = () => {}
   private producers = 0n
 
   constructor(partitions: readonly string[]) {

@@ -21,7 +21,7 @@ export async function produce(
   choice: Partial<ProduceChoice> = {},
   known: Partial<KnownSalvages> = {},
 ) {
-  const clock = hurriedClock(topics.now)
+  const clock = hurriedClock(topics.now, (waitedMs) => topics.afterWaiting(waitedMs))
   const knownSalvages = async () => ({ folders: [], journals: [], ...known })
   const plan = await planProduce(
     topics,
