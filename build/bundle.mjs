@@ -21,7 +21,7 @@ const SETTLED = new Map([
   ['/ink/build/utils.js', 'export const isDev = () => false'],
   ['/ink/build/devtools.js', 'export {}'],
   // From sources it is read from package.json, which a single file does not have beside it.
-  ['/folders/package-version.js', `export const packageVersion = () => '${version}'`],
+  ['/lib/files/package-version.js', `export const packageVersion = () => '${version}'`],
 ])
 // What would cost each start some time and is hardly ever needed: which file, what in it, and what stands there instead.
 const SHORTENED = [
@@ -41,7 +41,7 @@ const SHORTENED = [
 const unused = new Set([...SETTLED.keys(), ...SHORTENED.map(({ file }) => file)])
 
 const { output } = await build({
-  input: [join(dist, 'cli/main.js'), join(dist, 'cluster/logins/kerberos-helper.js')],
+  input: [join(dist, 'cli/main.js'), join(dist, 'kafka/cluster/logins/kerberos-helper.js')],
   platform: 'node',
   // jsonc-parser's `main` requires its parts in a way that no bundler can follow.
   resolve: { mainFields: ['module', 'main'] },
@@ -75,12 +75,12 @@ const { output } = await build({
     codeSplitting: {
       groups: [
         // Alone, since it is loaded before the command is known.
-        { name: 'error-text', priority: 2, test: /\/dist\/text\/error-text/ },
+        { name: 'error-text', priority: 2, test: /\/dist\/lib\/text\/error-text/ },
         {
           name: 'planning',
           priority: 1,
           minShareCount: 12,
-          test: /\/dist\/(text\/|recovery\/planning\/|cluster\/topic-name)/,
+          test: /\/dist\/(lib\/text\/|assessment\/plan\/plan\.|kafka\/cluster\/topic-name)/,
         },
         { name: 'core', minShareCount: 12, test: /\/dist\/(?!cli\/)|\/kafkajs\/|\/zod\// },
       ],

@@ -1,4 +1,4 @@
-// The one native module, koffi, through which a Kerberos login calls the system's library (src/cluster/logins/load-koffi.ts).
+// The one native module, koffi, through which a Kerberos login calls the system's library (src/kafka/cluster/logins/load-koffi.ts).
 import { copyFile, mkdir, rename } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-import type { ClusterStore } from '../src/recovery/files/cluster-store.js'
+import type { ClusterStore } from '../src/lib/files/cluster-store.js'
 
 export interface MemoryStore<T> extends ClusterStore<T> {
   /** The stored value. A test may read and replace it. */

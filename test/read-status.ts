@@ -1,6 +1,6 @@
-import { type GuideCluster, readGuide } from '../src/guide/read-guide.js'
-import { NO_PROGRESS } from '../src/recovery/incident/record.js'
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../src/incident/record.js'
+import { type GuideCluster, readAssessment } from '../src/recovery/guide/read-guide.js'
 import { statusOf } from '../src/recovery/use-cases/read-status.js'
 import { memoryStore } from './memory-store.js'
 
@@ -17,6 +17,6 @@ export async function readStatus(
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => false,
   }
-  const { view, situation, steps } = await readGuide(cluster, ports, { durationMs })
+  const { view, situation, steps } = await readAssessment(cluster, ports, { durationMs })
   return { ...statusOf(view.snapshot, situation), steps }
 }

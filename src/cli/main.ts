@@ -19,7 +19,7 @@ export async function main(
 ): Promise<void> {
   if (argv[0] === '--version' || argv[0] === '-V') {
     // Answered before the argument parser and the rest are loaded.
-    const { packageVersion } = await import('../folders/package-version.js')
+    const { packageVersion } = await import('../lib/files/package-version.js')
     // Anyone who does not read it (`| true`, a full disk) gets no stack trace.
     process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
       if (code !== 'EPIPE') process.exitCode = EXIT.failed

@@ -1,5 +1,5 @@
-import type { Watcher } from '../cluster/watcher.js'
-import { emptyDraft } from '../recovery/drafts/draft.js'
+import { emptyDraft } from '../assessment/drafts/draft.js'
+import type { Watcher } from '../kafka/cluster/watcher.js'
 import type { LiveDiagnosis } from '../recovery/use-cases/live-diagnosis.js'
 import type { ConsoleData, Place } from './model/console-data.js'
 import { withOffline } from './model/offline-history.js'

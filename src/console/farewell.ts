@@ -1,5 +1,5 @@
-import { partitionName } from '../cluster/snapshot.js'
-import { countsInWords } from '../recovery/apply/report.js'
+import { countsInWords } from '../election/apply/report.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { ageText, clockText, wholeNumber } from './engine/layout/amounts.js'
 import type { ConsoleData } from './model/console-data.js'

@@ -1,6 +1,6 @@
-import { count } from '../text/wording.js'
 import { InputFileError } from './input-file-error.js'
 import { LIMITS, tooManyPartitionsText } from './limits.js'
+import { count } from './text/wording.js'
 
 const QUOTE = 0x22
 const BACKSLASH = 0x5c

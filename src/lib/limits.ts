@@ -1,5 +1,5 @@
-import { bytesText } from '../text/bytes.js'
-import { count } from '../text/wording.js'
+import { bytesText } from './text/bytes.js'
+import { count } from './text/wording.js'
 
 const MIB = 1024 * 1024
 

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../cluster/snapshot.js'
+import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 
 /** What taking a salvage reports while it runs; front ends only render it. */
 export type SalvageEvent =

@@ -1,4 +1,4 @@
-import type { LostRange } from '../recovery/planning/plan.js'
+import type { LostRange } from '../kafka/replication/ranges.js'
 
 /** manifest.json of a salvage folder: what was saved of which replica. */
 export interface SalvageManifest {

@@ -1,5 +1,5 @@
-import { bytesText } from '../text/bytes.js'
-import { counted } from '../text/wording.js'
+import { bytesText } from '../lib/text/bytes.js'
+import { counted } from '../lib/text/wording.js'
 import type { SalvageEvent } from './events.js'
 
 /** How far a take is, for a bar and its line. */

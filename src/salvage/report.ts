@@ -1,6 +1,6 @@
-import { allInMark } from '../recovery/planning/loss-summary.js'
-import { bytesText } from '../text/bytes.js'
-import { count, counted, lostOffsetsText, recordTimeText } from '../text/wording.js'
+import { allInMark } from '../assessment/plan/loss-summary.js'
+import { bytesText } from '../lib/text/bytes.js'
+import { count, counted, lostOffsetsText, recordTimeText } from '../lib/text/wording.js'
 import type { SalvagedPartition, SalvageReport } from './events.js'
 
 /** Over all partitions of a salvage. */

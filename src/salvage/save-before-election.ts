@@ -1,13 +1,13 @@
-import type { ClusterSnapshot } from '../cluster/snapshot.js'
-import { admittedPlan, salvageTerms, type WantedAcknowledgement } from '../recovery/confirm/election-policy.js'
-import { hasLeader } from '../recovery/diagnosis/diagnosis.js'
-import type { RecoveryPlan } from '../recovery/planning/plan.js'
+import { admittedPlan, salvageTerms, type WantedAcknowledgement } from '../assessment/plan/election-policy.js'
+import type { Plan } from '../assessment/plan/plan.js'
+import { hasLeader } from '../kafka/cluster/partition-map.js'
+import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
 import type { SalvageReport } from './events.js'
 import { withSalvage } from './with-salvage.js'
 
 /** What a front end adds: how a salvage is taken and shown, and who accepts what is incomplete. */
 export interface SavingFrontEnd {
-  take(plan: RecoveryPlan): Promise<SalvageReport>
+  take(plan: Plan): Promise<SalvageReport>
   /** Whether these may be elected although some of what they lose was not saved. */
   acceptsIncomplete(wanted: WantedAcknowledgement): Promise<boolean>
 }
@@ -17,10 +17,10 @@ export interface SavingFrontEnd {
  * nothing is to be elected any more. Elects nothing. Rejects as `take` does.
  */
 export async function saveBeforeElection(
-  plan: RecoveryPlan,
+  plan: Plan,
   snapshot: Pick<ClusterSnapshot, 'partitions'>,
   { take, acceptsIncomplete }: SavingFrontEnd,
-): Promise<{ readonly plan: RecoveryPlan; readonly report: SalvageReport | null }> {
+): Promise<{ readonly plan: Plan; readonly report: SalvageReport | null }> {
   // What has a leader by now is not elected: its replicas follow that one already.
   const partitions = plan.partitions.filter((one) => !hasLeader(one, snapshot))
   if (partitions.length === 0) return { plan, report: null }

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { batchesIn } from '../records/read-batches.js'
+import { batchesIn } from '../kafka/records/read-batches.js'
 import type { SimulatedCluster } from './model/cluster.js'
 import type { EpochEntry } from './model/replica-log.js'
 

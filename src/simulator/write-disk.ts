@@ -1,6 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { makeAnyFolder } from '../folders/make-folder.js'
+import { makeAnyFolder } from '../lib/files/make-folder.js'
 import type { SimulatedCluster } from './model/cluster.js'
 import type { SimulatedPartition } from './model/partition.js'
 import type { ReplicaLog } from './model/replica-log.js'

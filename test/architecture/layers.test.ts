@@ -1,75 +1,101 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseBelow } from './imports.js'
 
-const LEAVES = ['lib', 'text', 'folders']
+/** The top folders of src/. Each imports only those before it. */
+const LAYERS = [
+  'lib',
+  'kafka',
+  'simulator',
+  'incident',
+  'assessment',
+  'election',
+  'salvage',
+  'recovery',
+  'views',
+  'console',
+  'cli',
+]
 
-/** What each top folder of src/ may import, beside itself and the leaves. docs/architecture.md draws it. */
-const MAY_IMPORT: Record<string, readonly string[]> = {
-  lib: [],
-  text: [],
-  folders: [],
-  config: [],
-  records: [],
-  protocol: [],
-  simulator: ['protocol', 'records'],
-  cluster: ['protocol', 'records', 'config'],
-  recovery: ['cluster'],
-  salvage: ['config', 'cluster', 'records', 'recovery'],
-  history: ['cluster', 'recovery', 'salvage'],
-  rehearsal: ['cluster', 'recovery', 'simulator'],
-  guide: ['cluster', 'recovery', 'salvage', 'history'],
-  repair: ['config', 'cluster', 'recovery', 'guide'],
-  console: ['config', 'records', 'cluster', 'recovery', 'salvage', 'history', 'rehearsal', 'guide', 'repair'],
-  cli: [
-    'config',
-    'records',
-    'simulator',
-    'cluster',
-    'recovery',
-    'salvage',
-    'history',
-    'rehearsal',
-    'guide',
-    'repair',
-    'console',
-  ],
-}
+/** Narrower rules: the importing path, and all that it may import. */
+const ONLY: readonly (readonly [RegExp, RegExp])[] = [
+  // The simulator implements Kafka's rules independently, so that tests can compare the two.
+  [/^src\/simulator\//, /^src\/(simulator|lib|kafka\/(protocol|records))\//],
+  [/^src\/(incident|assessment|salvage|recovery|views|console)\/|^src\/election\/(?!rehearsal)/, /^src\/(?!simulator)/],
+]
 
 /** The one folder that may import each of these packages. */
 const HOMES: readonly (readonly [RegExp, string])[] = [
-  [/^kafkajs(\/|$)/, 'src/protocol/transport/'],
+  [/^kafkajs(\/|$)/, 'src/kafka/protocol/transport/'],
   [/^(ink|react|@inkjs)(\/|$)/, 'src/console/'],
 ]
 
-/** The advice is a function of its input: nothing in it reads a file or a socket. */
-const PURE = 'src/recovery/advice/'
+/** The steps are a function of their input: nothing in them reads a file or a socket. */
+const PURE = 'src/assessment/steps/'
+
+/** Imports that are still to be turned around, one in each line. */
+const WRONG_WAY = new Set(readFileSync('test/architecture/wrong-way.txt', 'utf8').split('\n'))
 
 const layerOf = (path: string) => path.split('/')[1] ?? ''
 
 function forbiddenImports(path: string, files: readonly string[], packages: readonly string[]): string[] {
-  const allowed = [layerOf(path), ...LEAVES, ...(MAY_IMPORT[layerOf(path)] ?? [])]
+  const isAllowed = (file: string) =>
+    LAYERS.indexOf(layerOf(file)) <= LAYERS.indexOf(layerOf(path)) &&
+    ONLY.every(([from, to]) => !from.test(path) || to.test(file))
   return [
-    ...files.filter((file) => !allowed.includes(layerOf(file))),
+    ...files.filter((file) => !isAllowed(file)),
     ...packages.filter((name) => HOMES.some(([pattern, home]) => pattern.test(name) && !path.startsWith(home))),
     ...(path.startsWith(PURE) ? packages : []),
   ].map((imported) => `${path} imports ${imported}`)
 }
 
+/** The folders on a way from `from` back to itself; null: there is none. */
+function cycleFrom(from: string, imported: ReadonlyMap<string, ReadonlySet<string>>): string[] | null {
+  const ways: string[][] = [[from]]
+  const seen = new Set<string>()
+  for (const way of ways) {
+    for (const next of imported.get(way.at(-1) ?? '') ?? []) {
+      if (next === from) return [...way, next]
+      if (seen.has(next)) continue
+      seen.add(next)
+      ways.push([...way, next])
+    }
+  }
+  return null
+}
+
 describe('the layers of the sources', () => {
   const parsed = parseBelow('src')
 
-  it('are all in the table', () => {
-    expect([...new Set([...parsed.keys()].map(layerOf))].sort()).toEqual(Object.keys(MAY_IMPORT).sort())
+  it('are all in the list', () => {
+    expect([...new Set([...parsed.keys()].map(layerOf))].sort()).toEqual(LAYERS.toSorted())
   })
 
-  it('import only what the table allows', () => {
-    expect([...parsed].flatMap(([path, { files, packages }]) => forbiddenImports(path, files, packages))).toEqual([])
+  it('import only those before them', () => {
+    const forbidden = [...parsed].flatMap(([path, { files, packages }]) => forbiddenImports(path, files, packages))
+    expect(forbidden.filter((line) => !WRONG_WAY.has(line))).toEqual([])
   })
 
-  it('are checked for layers, packages and purity', () => {
-    expect(
-      forbiddenImports('src/recovery/advice/a.ts', ['src/history/b.ts', 'src/lib/c.ts'], ['node:fs']),
-    ).toHaveLength(2)
-    expect(forbiddenImports('src/cluster/a.ts', [], ['kafkajs/src/x.js', 'react', 'zod'])).toHaveLength(2)
+  it('have no cycle between their folders', () => {
+    const imported = new Map<string, Set<string>>()
+    for (const [path, { files }] of parsed) {
+      const others = files.filter((file) => !WRONG_WAY.has(`${path} imports ${file}`)).map(dirname)
+      const folder = dirname(path)
+      imported.set(folder, new Set([...(imported.get(folder) ?? []), ...others.filter((other) => other !== folder)]))
+    }
+    expect(imported.size).toBeGreaterThan(20)
+    expect([...imported.keys()].flatMap((folder) => cycleFrom(folder, imported)?.join(' -> ') ?? [])).toEqual([])
+  })
+
+  it.each(LAYERS)('%s says in its README.md what it is for', (layer) => {
+    const path = `src/${layer}/README.md`
+    expect(existsSync(path) && readFileSync(path, 'utf8')).toMatch(/^\S.{20,}/)
+  })
+
+  it('are checked for order, packages, purity and the independence of the simulator', () => {
+    expect(forbiddenImports(`${PURE}a.ts`, ['src/election/b.ts', 'src/lib/c.ts'], ['node:fs'])).toHaveLength(2)
+    expect(forbiddenImports('src/kafka/cluster/a.ts', [], ['kafkajs/src/x.js', 'react', 'zod'])).toHaveLength(2)
+    expect(forbiddenImports('src/simulator/a.ts', ['src/kafka/replication/rank.ts'], [])).toHaveLength(1)
   })
 })

@@ -9,7 +9,7 @@ const exchanges = []
 // The bundle has a BrokerConnection of its own that nobody can reach: rounds are counted in unbundled-program.mjs. Where none are asked for,
 // nothing is loaded, so that what is measured is the program alone.
 if (delayMs > 0) {
-  const { BrokerConnection } = await import('../../dist/protocol/transport/connection.js')
+  const { BrokerConnection } = await import('../../dist/kafka/protocol/transport/connection.js')
   const { request } = BrokerConnection.prototype
   BrokerConnection.prototype.request = async function (...args) {
     const sent = performance.now()

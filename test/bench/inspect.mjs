@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { encodeBatch } from '../../dist/records/encode-batch.js'
+import { encodeBatch } from '../../dist/kafka/records/encode-batch.js'
 
 const PARTITIONS = Number(process.env.BENCH_PARTITIONS ?? 4_000)
 const RUNS = 3

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { parseReportFile } from '../../src/recovery/files/report-file.js'
+import { parseReportFile } from '../../src/election/files/report-file.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { ACCEPT_LOSS, documentOf, ownFolder, type Ran, recovery, reportPathOf, simulators, unclean } from './harness.js'
 

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
-import { nodeSeenPlacementsStorage } from '../../src/repair/node-seen-placements-storage.js'
+import { nodeSeenPlacementsStorage } from '../../src/incident/node-seen-placements-storage.js'
 import { ACCEPT_LOSS, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 import { emptiedLeader } from './night.js'
 

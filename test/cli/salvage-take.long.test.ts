@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { parseReportFile } from '../../src/recovery/files/report-file.js'
+import { parseReportFile } from '../../src/election/files/report-file.js'
 import { readManifest } from '../../src/salvage/manifest-file.js'
 import { canMount, onSmallDisk } from '../crash/small-disk.js'
 import { batch } from '../salvage/made-salvage.js'

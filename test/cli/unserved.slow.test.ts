@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ErrorCode } from '../../src/protocol/error-codes.js'
+import { ErrorCode } from '../../src/kafka/protocol/error-codes.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { played, unwrapped } from './played.js'

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
-import { controllerRole } from '../../src/cluster/snapshot.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import { controllerRole } from '../../src/kafka/cluster/snapshot.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type EpochAnswer, EpochSearch, type KnownBefore } from '../../src/cluster/epoch-search.js'
+import { type EpochAnswer, EpochSearch, type KnownBefore } from '../../src/kafka/cluster/epoch-search.js'
 
 /** What ListOffsets answers for the earliest timestamp: the first entry's epoch, if it starts at or below the log start. */
 function firstEpoch({ start, cache: [first] }: BrokerLog): number | null {

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerConnections, NoBrokerReachableError } from '../../src/cluster/connections.js'
-import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
-import { Metadata } from '../../src/protocol/rpc/metadata.js'
-import { encodeResponse } from '../../src/protocol/schema/rpc.js'
-import type { TransportSettings } from '../../src/protocol/transport/settings.js'
+import { BrokerConnections, NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
+import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
+import { encodeResponse } from '../../src/kafka/protocol/schema/rpc.js'
+import type { TransportSettings } from '../../src/kafka/protocol/transport/settings.js'
 import { type Behaviour, fakeBroker } from '../protocol/transport/fake-broker.js'
 
 const SASL_APIS = [17, 36]

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
-import { batchesIn } from '../../src/records/read-batches.js'
+import { type ConnectedCluster, connectCluster } from '../../src/kafka/cluster/connect.js'
+import { batchesIn } from '../../src/kafka/records/read-batches.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type EpochStretch, RecordEpochSearch } from '../../src/cluster/record-epoch-search.js'
+import { type EpochStretch, RecordEpochSearch } from '../../src/kafka/cluster/record-epoch-search.js'
 import { runs } from '../runs.js'
 
 interface BatchLog {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
+import { type ConnectedCluster, connectCluster } from '../../src/kafka/cluster/connect.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 

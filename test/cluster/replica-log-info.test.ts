@@ -1,5 +1,5 @@
 import { describe, expect, it, type TestContext } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
+import { type ConnectedCluster, connectCluster } from '../../src/kafka/cluster/connect.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
 

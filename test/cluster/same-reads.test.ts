@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { PartitionMap } from '../../src/cluster/partition-map.js'
-import { keepSame, sameState } from '../../src/cluster/same-reads.js'
-import { byTopicPartition, type PartitionState, partitionName } from '../../src/cluster/snapshot.js'
+import { PartitionMap } from '../../src/kafka/cluster/partition-map.js'
+import { keepSame, sameState } from '../../src/kafka/cluster/same-reads.js'
+import { byTopicPartition, type PartitionState, partitionName } from '../../src/kafka/cluster/snapshot.js'
 
 const state = fc
   .record({

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { BrokerLink } from '../../src/cluster/broker-link.js'
+import { BrokerLink } from '../../src/kafka/cluster/broker-link.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
 

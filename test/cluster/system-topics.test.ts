@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isInternal, systemTopic } from '../../src/cluster/system-topics.js'
+import { isInternal, systemTopic } from '../../src/kafka/cluster/system-topics.js'
 
 it.each([
   ['__share_group_state', 'kafka', true],

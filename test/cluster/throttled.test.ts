@@ -1,6 +1,6 @@
 import { describe, expect, it, type TestContext } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
-import type { PartitionEvidence } from '../../src/cluster/replica-log.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 

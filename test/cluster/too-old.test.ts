@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
-import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
-import { Metadata } from '../../src/protocol/rpc/metadata.js'
-import { encodeResponse } from '../../src/protocol/schema/rpc.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
+import { encodeResponse } from '../../src/kafka/protocol/schema/rpc.js'
 import { fakeBroker } from '../protocol/transport/fake-broker.js'
 
 /** Of what Kafka 2.3 offers, what is asked when a session begins. It answers newer versions of ApiVersions in the oldest form, with error 35. */

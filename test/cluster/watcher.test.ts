@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Cluster } from '../../src/cluster/cluster.js'
-import type { ClusterSnapshot } from '../../src/cluster/snapshot.js'
-import { watchCluster } from '../../src/cluster/watcher.js'
+import type { Cluster } from '../../src/kafka/cluster/cluster.js'
+import type { ClusterSnapshot } from '../../src/kafka/cluster/snapshot.js'
+import { watchCluster } from '../../src/kafka/cluster/watcher.js'
 import type { Timers } from '../../src/lib/clock.js'
 
 /** Time that only goes on when a test says so. */

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { onTestFinished } from 'vitest'
-import { ConfigError } from '../../src/config/config-error.js'
-import { type ResolvedConnection, resolveConnection } from '../../src/config/resolve-connection.js'
+import { ConfigError } from '../../src/kafka/config/config-error.js'
+import { type ResolvedConnection, resolveConnection } from '../../src/kafka/config/resolve-connection.js'
 
 export const CASES = fileURLToPath(new URL('../cases/properties', import.meta.url))
 export const STORES = fileURLToPath(new URL('./fixtures/stores', import.meta.url))

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { describe, expect, test } from 'vitest'
-import { clientConfig, clientConfigNames } from '../../src/config/client-configs.js'
+import { clientConfig, clientConfigNames } from '../../src/kafka/config/client-configs.js'
 import { connectionOf, problemsOf } from './command-configs.js'
 
 const SCRAM = [

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { parseJaasConfig } from '../../src/config/jaas.js'
+import { parseJaasConfig } from '../../src/kafka/config/jaas.js'
 
 interface Measured {
   readonly text: string

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { ConfigError } from '../../src/config/config-error.js'
-import { javaTrim, readJavaProperties } from '../../src/config/java-properties.js'
+import { ConfigError } from '../../src/kafka/config/config-error.js'
+import { javaTrim, readJavaProperties } from '../../src/kafka/config/java-properties.js'
 
 interface Measured {
   readonly text: string

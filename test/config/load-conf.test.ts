@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Profiles } from '../../src/config/profiles.js'
+import { Profiles } from '../../src/kafka/config/profiles.js'
 import { temporaryFolder } from './command-configs.js'
 
 // What a signal does is for anyone who started the program to say. conf brings a module that listens to every signal there is.

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { type Profile, Profiles } from '../../src/config/profiles.js'
+import { type Profile, Profiles } from '../../src/kafka/config/profiles.js'
 import { problemsOf, temporaryFolder } from './command-configs.js'
 
 const PROD: Profile = {

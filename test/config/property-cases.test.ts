@@ -1,8 +1,8 @@
 import { copyFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { type ResolvedConnection, resolveConnection } from '../../src/config/resolve-connection.js'
-import type { SaslSettings } from '../../src/config/sasl-settings.js'
+import { type ResolvedConnection, resolveConnection } from '../../src/kafka/config/resolve-connection.js'
+import type { SaslSettings } from '../../src/kafka/config/sasl-settings.js'
 import { CASES, problemsOf, temporaryFolder } from './command-configs.js'
 
 const connect = (name: string, workingDirectory = CASES, bootstrapServer: string | null = 'h:1') =>

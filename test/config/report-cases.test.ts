@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { resolveConnection } from '../../src/config/resolve-connection.js'
+import { resolveConnection } from '../../src/kafka/config/resolve-connection.js'
 import { connectionOf, problemsOf, STORES, temporaryFolder } from './command-configs.js'
 
 /** Client files as people wrote them, from public reports. */

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { Profiles } from '../../src/config/profiles.js'
-import { type ConnectionOptions, resolveConnection } from '../../src/config/resolve-connection.js'
+import { Profiles } from '../../src/kafka/config/profiles.js'
+import { type ConnectionOptions, resolveConnection } from '../../src/kafka/config/resolve-connection.js'
 import { problemsOf, temporaryFolder } from './command-configs.js'
 
 /** A folder with a properties file, and a profile `p` that names it. */

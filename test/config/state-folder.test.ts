@@ -2,7 +2,7 @@ import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { ensureFolder, stateFolders } from '../../src/config/state-folder.js'
+import { ensureFolder, stateFolders } from '../../src/kafka/config/state-folder.js'
 import { temporaryFolder } from './command-configs.js'
 
 afterEach(() => vi.unstubAllEnvs())

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, createServer, type TLSSocket } from 'node:tls'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { type TlsSettings, tlsConnectionOptions } from '../../src/config/tls-settings.js'
+import { type TlsSettings, tlsConnectionOptions } from '../../src/kafka/config/tls-settings.js'
 import { connectionOf, problemsOf, STORES } from './command-configs.js'
 
 const stored = (name: string) => readFileSync(join(STORES, name), 'utf8')
@@ -121,9 +121,9 @@ describe('trust stores', () => {
   })
 
   test('a store that is cut anywhere is refused, never a crash', async () => {
-    const { readJks } = await import('../../src/config/stores/jks.js')
-    const { readPkcs12 } = await import('../../src/config/stores/pkcs12.js')
-    const { StoreError } = await import('../../src/config/stores/store-error.js')
+    const { readJks } = await import('../../src/kafka/config/stores/jks.js')
+    const { readPkcs12 } = await import('../../src/kafka/config/stores/pkcs12.js')
+    const { StoreError } = await import('../../src/kafka/config/stores/store-error.js')
     const jks = readFileSync(join(STORES, 'client.jks'))
     const p12 = readFileSync(join(STORES, 'trust-nopass.p12'))
     for (let length = 0; length < jks.length; length += 37) {

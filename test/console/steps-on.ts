@@ -1,10 +1,10 @@
-import type { TopicConfig } from '../../src/cluster/snapshot.js'
 import type { LiveSteps } from '../../src/console/model/services.js'
 import { followSteps, type StepSources } from '../../src/console/steps/live-steps.js'
-import type { GuidePorts } from '../../src/guide/read-guide.js'
-import type { DeclarePorts } from '../../src/guide/statement.js'
-import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../src/incident/record.js'
+import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
+import type { GuidePorts } from '../../src/recovery/guide/read-guide.js'
+import type { DeclarePorts } from '../../src/recovery/guide/statement.js'
 import { memoryStore } from '../memory-store.js'
 
 export const UNCLEAN_OFF: TopicConfig = {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { parseExport } from '../../src/history/export-file.js'
-import { progressOf, progressText } from '../../src/recovery/incident/record-file.js'
-import { rememberedOf, rememberedText } from '../../src/recovery/missing-brokers/seen-empty-file.js'
-import { seenPlacementsOf, seenPlacementsText } from '../../src/repair/seen-placements-file.js'
+import { rememberedOf, rememberedText } from '../../src/incident/detectors/seen-empty-file.js'
+import { parseExport } from '../../src/incident/export-file.js'
+import { progressOf, progressText } from '../../src/incident/record-file.js'
+import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import { readEntries, readHeader } from '../../src/salvage/copy/journal.js'
 import { parseInspection } from '../../src/salvage/inspection/inspection-file.js'
 

@@ -5,9 +5,9 @@ import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, inject, onTestFinished, test } from 'vitest'
-import { systemProcesses } from '../../src/recovery/journal/process-table.js'
-import { nodeSeenEmptyStorage } from '../../src/recovery/missing-brokers/node-seen-empty-storage.js'
-import type { Remembered } from '../../src/recovery/missing-brokers/remembered.js'
+import { nodeSeenEmptyStorage } from '../../src/incident/detectors/node-seen-empty-storage.js'
+import type { Remembered } from '../../src/incident/detectors/remembered.js'
+import { systemProcesses } from '../../src/lib/files/process-table.js'
 
 let folder = ''
 beforeEach(async () => {

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { partitionName } from '../../src/cluster/snapshot.js'
-import { runPlan } from '../../src/recovery/apply/apply-plan.js'
-import type { RecoveryReport } from '../../src/recovery/apply/outcome.js'
-import type { ClusterToRecover } from '../../src/recovery/apply/ports.js'
-import { findUnfinished } from '../../src/recovery/journal/found.js'
-import type { JournalStorage } from '../../src/recovery/journal/storage.js'
-import type { RecoveryPlan } from '../../src/recovery/planning/plan.js'
-import { RefusedError } from '../../src/recovery/refused.js'
-import { restoreOrders } from '../../src/recovery/restore/restore.js'
+import type { Plan } from '../../src/assessment/plan/plan.js'
+import { runPlan } from '../../src/election/apply/apply-plan.js'
+import type { RecoveryReport } from '../../src/election/apply/outcome.js'
+import type { ClusterToRecover } from '../../src/election/apply/ports.js'
+import { findUnfinished } from '../../src/election/journal/found.js'
+import type { JournalStorage } from '../../src/election/journal/storage.js'
+import { restoreOrders } from '../../src/election/restore/restore.js'
+import { partitionName } from '../../src/kafka/cluster/snapshot.js'
+import { RefusedError } from '../../src/lib/refused.js'
 import { FakeCluster } from '../recovery/apply/fake-cluster.js'
 import { OPTIONS, offlinePartition, planOf, portsFor, RESTORE_OPTIONS } from '../recovery/apply/recovery-bench.js'
 import { VirtualClock } from '../recovery/apply/virtual-clock.js'
@@ -54,7 +54,7 @@ function machine(pid: number, disk = new Map<string, Uint8Array>()): Machine {
 }
 
 /** The cluster as one process has it: each request waits for its turn. */
-function clusterFor(fake: FakeCluster, scheduler: fc.Scheduler, of: Machine, plan: RecoveryPlan): ClusterToRecover {
+function clusterFor(fake: FakeCluster, scheduler: fc.Scheduler, of: Machine, plan: Plan): ClusterToRecover {
   const turn = async <T>(act: () => Promise<T>): Promise<T> => {
     await scheduler.schedule(Promise.resolve())
     return act()

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
-import { ErrorCode } from '../../src/protocol/error-codes.js'
-import { ACCEPTABLE_CODES } from '../../src/recovery/planning/plan.js'
+import { ErrorCode } from '../../src/kafka/protocol/error-codes.js'
+import { ACCEPTABLE_CODES } from '../../src/kafka/replication/planning-context.js'
 import type {
   Scenario,
   ScenarioEvent,

@@ -1,5 +1,5 @@
 import { expect, vi } from 'vitest'
-import { LATE_WRITE_MS } from '../../src/recovery/apply/retry.js'
+import { LATE_WRITE_MS } from '../../src/lib/retry.js'
 import type { BadNight } from './bad-night.js'
 import { freshNetwork } from './memory-network.js'
 import { expectPromisesKept } from './promises.js'

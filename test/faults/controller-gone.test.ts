@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type PendingMove, RequestFailedError } from '../../src/cluster/cluster.js'
-import type { TopicPartition } from '../../src/cluster/snapshot.js'
+import { type PendingMove, RequestFailedError } from '../../src/kafka/cluster/cluster.js'
+import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { FakeCluster } from '../recovery/apply/fake-cluster.js'
 import { offlinePartition, outcomeFor, planOf, run } from '../recovery/apply/recovery-bench.js'
 import { VirtualClock } from '../recovery/apply/virtual-clock.js'

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import { partitionName } from '../../src/cluster/snapshot.js'
-import type { PartitionOutcome } from '../../src/recovery/apply/outcome.js'
-import { exitCodeOf } from '../../src/recovery/apply/report.js'
+import type { PartitionOutcome } from '../../src/election/apply/outcome.js'
+import { exitCodeOf } from '../../src/election/apply/report.js'
+import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import type { NightRun, World } from './run-night.js'
 import type { PartitionTimeline } from './timeline.js'
 

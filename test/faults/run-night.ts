@@ -1,15 +1,15 @@
 import { connect } from 'node:net'
-import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
-import { partitionName, type TopicPartition } from '../../src/cluster/snapshot.js'
+import { electionRefusal } from '../../src/assessment/plan/election-refusal.js'
+import type { Plan } from '../../src/assessment/plan/plan.js'
+import { runPlan } from '../../src/election/apply/apply-plan.js'
+import type { RecoveryEvent, RecoveryReport } from '../../src/election/apply/outcome.js'
+import { findUnfinished } from '../../src/election/journal/found.js'
+import { type RestoreReport, restoreOrders } from '../../src/election/restore/restore.js'
+import { type ConnectedCluster, connectCluster } from '../../src/kafka/cluster/connect.js'
+import { partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
+import { AlterPartitionReassignments } from '../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
+import type { Exchange } from '../../src/kafka/protocol/transport/settings.js'
 import { systemClock } from '../../src/lib/clock.js'
-import { AlterPartitionReassignments } from '../../src/protocol/rpc/alter-partition-reassignments.js'
-import type { Exchange } from '../../src/protocol/transport/settings.js'
-import { runPlan } from '../../src/recovery/apply/apply-plan.js'
-import type { RecoveryEvent, RecoveryReport } from '../../src/recovery/apply/outcome.js'
-import { electionRefusal } from '../../src/recovery/confirm/election-refusal.js'
-import { findUnfinished } from '../../src/recovery/journal/found.js'
-import type { RecoveryPlan } from '../../src/recovery/planning/plan.js'
-import { type RestoreReport, restoreOrders } from '../../src/recovery/restore/restore.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import type { LoggedRequest } from '../../src/simulator/server/request-log.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
@@ -44,7 +44,7 @@ export interface NightRun {
   readonly asked: readonly TopicPartition[]
   readonly timeline: Timeline
   /** Null: planning failed. */
-  readonly plan: RecoveryPlan | null
+  readonly plan: Plan | null
   readonly report: RecoveryReport | null
   readonly events: readonly RecoveryEvent[]
   /** Why it ended before anything was sent; null: it did not. */
@@ -117,7 +117,7 @@ export async function runNight(night: BadNight, world: World): Promise<NightRun>
   const processes = new FakeProcesses()
   const journals = { storage, processes }
   const events: RecoveryEvent[] = []
-  let plan: RecoveryPlan | null = null
+  let plan: Plan | null = null
   let report: RecoveryReport | null = null
   let refused: Error | null = null
   let restored: RestoreReport | null = null

@@ -1,6 +1,6 @@
-import { type AssignmentOrder, type Election, RequestFailedError } from '../../src/cluster/cluster.js'
-import { knownLeader, partitionName, type TopicPartition } from '../../src/cluster/snapshot.js'
-import type { ClusterToRecover } from '../../src/recovery/apply/ports.js'
+import type { ClusterToRecover } from '../../src/election/apply/ports.js'
+import { type AssignmentOrder, type Election, RequestFailedError } from '../../src/kafka/cluster/cluster.js'
+import { knownLeader, partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import type { Inspection } from '../../src/simulator/inspect.js'
 
 /** What was true of one partition from a moment on. */

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { noteLogDirs, refuseInLogDir } from '../../src/folders/log-directories.js'
-import { makeFolder } from '../../src/folders/make-folder.js'
-import { checkNewFile, writeNewFile } from '../../src/recovery/files/new-file.js'
+import { noteLogDirs, refuseInLogDir } from '../../src/lib/files/log-directories.js'
+import { makeFolder } from '../../src/lib/files/make-folder.js'
+import { checkNewFile, writeNewFile } from '../../src/lib/files/new-file.js'
 
 /** A log directory with one partition folder, and links to both. */
 function host() {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { makeFolder } from '../../src/folders/make-folder.js'
+import { makeFolder } from '../../src/lib/files/make-folder.js'
 
 const root = mkdtempSync(join(tmpdir(), 'make-folder-'))
 afterAll(() => rmSync(root, { recursive: true, force: true }))

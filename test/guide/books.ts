@@ -1,4 +1,4 @@
-import { partitionName } from '../../src/cluster/snapshot.js'
+import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { canMount, type Incident, UNWRITTEN } from './incident.js'
 import type { Account, Failure } from './program.js'

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { alternativeText } from '../../src/recovery/advice/text.js'
+import { alternativeText } from '../../src/assessment/steps/text.js'
 import { scenarioOf } from '../simulator/client.js'
 import { modelProgram } from './model-program.js'
 import type { Program, RobotStep } from './program.js'

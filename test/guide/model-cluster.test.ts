@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
-import type { Cluster } from '../../src/cluster/cluster.js'
-import { connectCluster } from '../../src/cluster/connect.js'
+import type { Cluster } from '../../src/kafka/cluster/cluster.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { epochTimers } from '../../src/lib/clock.js'
 import { incidentOf, PLAIN_OPERATOR, played } from './incident.js'
 import { modelCluster } from './model-cluster.js'

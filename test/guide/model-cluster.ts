@@ -1,8 +1,8 @@
-import type { LogDirsRead } from '../../src/cluster/answers.js'
-import { type Cluster, type PartitionAnswer, RequestFailedError } from '../../src/cluster/cluster.js'
-import { NoBrokerReachableError } from '../../src/cluster/connections.js'
-import { PartitionMap } from '../../src/cluster/partition-map.js'
-import type { LogStart, ReplicaLog, ReplicaRead } from '../../src/cluster/replica-log.js'
+import type { LogDirsRead } from '../../src/kafka/cluster/answers.js'
+import { type Cluster, type PartitionAnswer, RequestFailedError } from '../../src/kafka/cluster/cluster.js'
+import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
+import { PartitionMap } from '../../src/kafka/cluster/partition-map.js'
+import type { LogStart, ReplicaLog, ReplicaRead } from '../../src/kafka/cluster/replica-log.js'
 import {
   byTopicPartition,
   type ClusterSnapshot,
@@ -13,8 +13,8 @@ import {
   type Quorum,
   type TopicConfig,
   type TopicPartition,
-} from '../../src/cluster/snapshot.js'
-import { errorName } from '../../src/protocol/error-codes.js'
+} from '../../src/kafka/cluster/snapshot.js'
+import { errorName } from '../../src/kafka/protocol/error-codes.js'
 import { ChangeBatch } from '../../src/simulator/controller/change-batch.js'
 import { Elections, UNCLEAN } from '../../src/simulator/controller/elections.js'
 import { reassign } from '../../src/simulator/controller/reassignments.js'

@@ -1,23 +1,24 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Assessment } from '../../src/assessment/assessment.js'
+import type { Step } from '../../src/assessment/steps/step.js'
 import { stepsToJson } from '../../src/cli/json/steps-json.js'
-import type { Cluster } from '../../src/cluster/cluster.js'
-import { NoBrokerReachableError } from '../../src/cluster/connections.js'
-import { declare } from '../../src/guide/declare.js'
-import { record } from '../../src/guide/incident-stores.js'
-import { joinInspection } from '../../src/guide/join-inspection.js'
-import { performStep } from '../../src/guide/perform.js'
-import type { Performer } from '../../src/guide/performing.js'
-import { type Guide, type GuidePorts, type LiveGuide, readGuide } from '../../src/guide/read-guide.js'
-import { rememberedGuide } from '../../src/guide/remembered-guide.js'
+import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/journal/found.js'
+import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import { record } from '../../src/incident/incident-stores.js'
+import { NO_PROGRESS } from '../../src/incident/record.js'
+import { totalsOf } from '../../src/incident/totals.js'
+import type { Cluster } from '../../src/kafka/cluster/cluster.js'
+import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
 import type { Clock } from '../../src/lib/clock.js'
-import type { Step } from '../../src/recovery/advice/step.js'
-import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
-import { totalsOf } from '../../src/recovery/incident/totals.js'
-import { findRestorable, isUnfinished, unfinishedOn } from '../../src/recovery/journal/found.js'
-import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
-import { RefusedError } from '../../src/recovery/refused.js'
+import { RefusedError } from '../../src/lib/refused.js'
+import { declare } from '../../src/recovery/guide/declare.js'
+import { joinInspection } from '../../src/recovery/guide/join-inspection.js'
+import { performStep } from '../../src/recovery/guide/perform.js'
+import type { Performer } from '../../src/recovery/guide/performing.js'
+import { type GuidePorts, type LiveGuide, readAssessment } from '../../src/recovery/guide/read-guide.js'
+import { rememberedGuide } from '../../src/recovery/guide/remembered-guide.js'
 import { memoryStore } from '../memory-store.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { modelCluster } from './model-cluster.js'
@@ -50,9 +51,9 @@ export const modelProgram: OpenProgram = async (world, beforeRequest, readsContr
 
   const readLive = (): Promise<LiveGuide> => {
     world.clock.advance(1_000)
-    return readGuide(cluster, ports, { durationMs: TIMEOUT_MS })
+    return readAssessment(cluster, ports, { durationMs: TIMEOUT_MS })
   }
-  const read = (): Promise<Guide> =>
+  const read = (): Promise<Assessment> =>
     readLive().catch(async (error: unknown) => {
       if (!(error instanceof NoBrokerReachableError)) throw error
       const remembered = await rememberedGuide(ports, clusterId, clock.now())

@@ -1,13 +1,13 @@
-import { partitionName } from '../../src/cluster/snapshot.js'
-import type { Guide } from '../../src/guide/read-guide.js'
-import { rangesByPartition } from '../../src/guide/record-salvage.js'
-import { encodeBatch } from '../../src/records/encode-batch.js'
-import { batchesIn } from '../../src/records/read-batches.js'
-import { toProduce } from '../../src/recovery/advice/rules.js'
-import type { Action, Step } from '../../src/recovery/advice/step.js'
-import type { DiskLog, IncidentEvent } from '../../src/recovery/incident/event.js'
-import { missingFrom, rangesOf } from '../../src/recovery/incident/observe-partitions.js'
-import { commonRanges, offsetsIn, withoutRanges } from '../../src/recovery/planning/ranges.js'
+import type { Assessment } from '../../src/assessment/assessment.js'
+import { toProduce } from '../../src/assessment/steps/rules.js'
+import type { Action, Step } from '../../src/assessment/steps/step.js'
+import type { DiskLog, IncidentEvent } from '../../src/incident/event.js'
+import { missingFrom, rangesOf } from '../../src/incident/observe-partitions.js'
+import { partitionName } from '../../src/kafka/cluster/snapshot.js'
+import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
+import { batchesIn } from '../../src/kafka/records/read-batches.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../../src/kafka/replication/ranges.js'
+import { rangesByPartition } from '../../src/recovery/guide/record-salvage.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { epochSpans, withAppended } from '../../src/simulator/model/replica-log.js'
 import { logOf } from './model-cluster.js'
@@ -41,7 +41,7 @@ export class ModelSalvages {
   }
 
   /** Null: the step moves no records. */
-  perform(guide: Guide, step: Step, at: Date, isKilled = false): Performed | null {
+  perform(guide: Assessment, step: Step, at: Date, isKilled = false): Performed | null {
     const { action } = step
     if (action.kind === 'copy') return this.#copy(guide, action, at, isKilled)
 
@@ -59,7 +59,7 @@ export class ModelSalvages {
     )
   }
 
-  #inspect({ view }: Guide, { broker, mounts }: Extract<Action, { kind: 'inspect' }>, at: Date): Performed {
+  #inspect({ view }: Assessment, { broker, mounts }: Extract<Action, { kind: 'inspect' }>, at: Date): Performed {
     const isUp = view.planning.brokers.get(broker) === 'up'
     const logs = this.#mounted(mounts).flatMap(({ partition, log: stored }): DiskLog[] => {
       const state = view.snapshot.partitions.find((one) => partitionName(one) === nameOf(partition))
@@ -79,7 +79,7 @@ export class ModelSalvages {
   }
 
   /** A killed copy has replaced the first half of its logs. */
-  #copy(guide: Guide, action: Extract<Action, { kind: 'copy' }>, at: Date, isKilled: boolean): Performed {
+  #copy(guide: Assessment, action: Extract<Action, { kind: 'copy' }>, at: Date, isKilled: boolean): Performed {
     const { broker, dirs, from, logs } = action
     const [sources, targets] = [this.#mounted(from.mounts), this.#mounted(dirs)]
     for (const copied of isKilled ? logs.slice(0, Math.ceil(logs.length / 2)) : logs) {
@@ -133,7 +133,7 @@ export class ModelSalvages {
 
   /** As salvage produce does, it sends what the named folders hold and the leader lacks, as an original or a copy. */
   #produce(
-    { view, incident }: Guide,
+    { view, incident }: Assessment,
     step: Step,
     { folders }: Extract<Action, { kind: 'produce' }>,
     at: Date,

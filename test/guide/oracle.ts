@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '../../src/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { Books } from './books.js'

@@ -1,6 +1,6 @@
 import type { StepJson } from '../../src/cli/json/steps-json.js'
-import type { TopicPartition } from '../../src/cluster/snapshot.js'
-import type { IncidentTotals } from '../../src/recovery/incident/totals.js'
+import type { IncidentTotals } from '../../src/incident/totals.js'
+import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import type { RecordId } from './records.js'
 import type { Disk, Fate, World } from './world.js'
 

@@ -1,5 +1,5 @@
-import type { KafkaRecord, RecordBatch } from '../../src/records/batch.js'
-import { recordsOf } from '../../src/records/read-records.js'
+import type { KafkaRecord, RecordBatch } from '../../src/kafka/records/batch.js'
+import { recordsOf } from '../../src/kafka/records/read-records.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { epochSpans, type ReplicaLog } from '../../src/simulator/model/replica-log.js'
 

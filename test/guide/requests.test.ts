@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
-import type { PartitionEvidence } from '../../src/cluster/replica-log.js'
-import { type GuidePorts, readGuide } from '../../src/guide/read-guide.js'
-import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
-import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../src/incident/record.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
+import { type GuidePorts, readAssessment } from '../../src/recovery/guide/read-guide.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { broker, log, offline } from '../../src/simulator/scenarios/parts.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
@@ -50,7 +50,7 @@ async function usualIncident() {
   }
   return async () => {
     requests = []
-    const { view, steps } = await readGuide(cluster, ports, { durationMs: 60_000 })
+    const { view, steps } = await readAssessment(cluster, ports, { durationMs: 60_000 })
     const logs: PartitionEvidence['replicas'][] = [...view.logs.values()].map(({ replicas }) => replicas)
     const ofFirst = requests.filter((request) => request.broker === 1).map(({ api }) => api)
     return { logs, steps, ofFirst, count: (api: string) => requests.filter((request) => request.api === api).length }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { stepWords } from '../../src/recovery/advice/text.js'
+import { stepWords } from '../../src/assessment/steps/text.js'
 
 const partitions = [{ topic: 'a-topic-with-a-name-that-fills-most-of-a-narrow-screen', partition: 0 }]
 

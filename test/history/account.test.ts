@@ -1,10 +1,10 @@
 import { marked } from 'marked'
 import { expect, test } from 'vitest'
-import { accountOf } from '../../src/history/account.js'
-import { accountParts, accountSummary } from '../../src/history/account-parts.js'
-import type { KeptReport } from '../../src/history/list-runs.js'
-import { runMarkdown } from '../../src/history/run-markdown.js'
-import { NO_PROGRESS, type Progress, type StepResult } from '../../src/recovery/incident/record.js'
+import type { KeptReport } from '../../src/election/history/list-runs.js'
+import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/record.js'
+import { accountOf } from '../../src/views/account.js'
+import { accountParts, accountSummary } from '../../src/views/account-parts.js'
+import { runMarkdown } from '../../src/views/run-markdown.js'
 import {
   BEGAN,
   minutesIn,

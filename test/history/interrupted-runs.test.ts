@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { interruptedRuns } from '../../src/history/interrupted-runs.js'
-import type { EarlierRun } from '../../src/history/list-runs.js'
-import { interruptedSince } from '../../src/history/read-history.js'
+import { interruptedRuns } from '../../src/election/history/interrupted-runs.js'
+import type { EarlierRun } from '../../src/election/history/list-runs.js'
+import { interruptedSince } from '../../src/election/history/read-history.js'
 import { type End, journalsAfter } from './journals.js'
 
 async function listed(end: End, reportedAt?: string) {

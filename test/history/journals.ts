@@ -1,6 +1,6 @@
-import { openJournals } from '../../src/recovery/journal/found.js'
-import { startJournal, takeOverJournal } from '../../src/recovery/journal/journal.js'
-import type { HolderState } from '../../src/recovery/journal/process-table.js'
+import { openJournals } from '../../src/election/journal/found.js'
+import { startJournal, takeOverJournal } from '../../src/election/journal/journal.js'
+import type { HolderState } from '../../src/lib/files/process-table.js'
 import { MemoryStorage } from '../recovery/journal/memory-storage.js'
 
 export type End = 'killed' | 'running' | 'restored' | 'finished'

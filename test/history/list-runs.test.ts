@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { describe, expect, it } from 'vitest'
-import { keepRun } from '../../src/history/keep-run.js'
-import { earlierRuns, findRun, readRun } from '../../src/history/list-runs.js'
-import { runParts, runTitle } from '../../src/history/run-parts.js'
-import { disksLeftUnread } from '../../src/recovery/missing-brokers/unread-disks.js'
+import { keepRun } from '../../src/election/history/keep-run.js'
+import { earlierRuns, findRun, readRun } from '../../src/election/history/list-runs.js'
+import { disksLeftUnread } from '../../src/incident/detectors/unread-disks.js'
+import { runParts, runTitle } from '../../src/views/run-parts.js'
 import { elected, reportsFolder, SAVED } from './elected.js'
 
 const folder = reportsFolder()

@@ -1,18 +1,18 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { mergeProgress } from '../../src/history/merge-progress.js'
-import { mergeRemembered } from '../../src/history/merge-remembered.js'
-import { NO_PROGRESS, type Progress, type SeenLog } from '../../src/recovery/incident/record.js'
 import {
   DECLARATION_PHASES,
   type Declaration,
   DISK_STATES,
   isPending,
-} from '../../src/recovery/missing-brokers/declarations.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../src/recovery/missing-brokers/remembered.js'
-import { mergeRanges } from '../../src/recovery/planning/ranges.js'
-import { mergePlacements } from '../../src/repair/merge-placements.js'
-import type { SeenCluster } from '../../src/repair/seen-placements.js'
+} from '../../src/incident/detectors/declarations.js'
+import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
+import { mergePlacements } from '../../src/incident/merge-placements.js'
+import { mergeProgress } from '../../src/incident/merge-progress.js'
+import { mergeRemembered } from '../../src/incident/merge-remembered.js'
+import { NO_PROGRESS, type Progress, type SeenLog } from '../../src/incident/record.js'
+import type { SeenCluster } from '../../src/incident/seen-placements.js'
+import { mergeRanges } from '../../src/kafka/replication/ranges.js'
 import { minutesIn, SAMPLE_PROGRESS, watchedPartition } from '../recovery/incident/sample-progress.js'
 
 const small = fc.integer({ min: 1, max: 3 })

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { marked, type Token } from 'marked'
 import { expect, it } from 'vitest'
-import { markdownText, runMarkdown } from '../../src/history/run-markdown.js'
-import { terminalText } from '../../src/text/terminal-text.js'
+import { terminalText } from '../../src/lib/text/terminal-text.js'
+import { markdownText, runMarkdown } from '../../src/views/run-markdown.js'
 
 /** What a reader sees of a cell, if all of it is plain text; else the kinds of tokens in it. */
 function shown(tokens: readonly Token[]): string {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { ownFolder } from '../cli/harness.js'
 import { BEHAVIOURS, claims, expectEndsSoon, NOISE, session, started } from './hostile-behaviours.js'
 import { pour } from './hostile-broker.js'

@@ -1,5 +1,5 @@
 import { expect, onTestFinished } from 'vitest'
-import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
+import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
 import { command } from '../cli/harness.js'
 import {
   type Behaviour,

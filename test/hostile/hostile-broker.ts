@@ -1,9 +1,9 @@
 import { type AddressInfo, createServer, type Socket } from 'node:net'
-import { AlterPartitionReassignments } from '../../src/protocol/rpc/alter-partition-reassignments.js'
-import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
-import { DescribeTopicPartitions } from '../../src/protocol/rpc/describe-topic-partitions.js'
-import { Metadata } from '../../src/protocol/rpc/metadata.js'
-import { encodeResponse } from '../../src/protocol/schema/rpc.js'
+import { AlterPartitionReassignments } from '../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
+import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
+import { DescribeTopicPartitions } from '../../src/kafka/protocol/rpc/describe-topic-partitions.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
+import { encodeResponse } from '../../src/kafka/protocol/schema/rpc.js'
 import { framed } from '../protocol/transport/fake-broker.js'
 
 export interface Asked {

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { ALL_RPCS } from '../../src/protocol/rpc/all.js'
-import { Fetch } from '../../src/protocol/rpc/fetch.js'
-import { MalformedMessageError } from '../../src/protocol/schema/bytes.js'
+import { ALL_RPCS } from '../../src/kafka/protocol/rpc/all.js'
+import { Fetch } from '../../src/kafka/protocol/rpc/fetch.js'
+import { MalformedMessageError } from '../../src/kafka/protocol/schema/bytes.js'
 import {
   decodeRequest,
   decodeResponse,
   decodeResponseInSlices,
   encodeRequest,
   encodeResponse,
-} from '../../src/protocol/schema/rpc.js'
-import { FrameSplitter, MAX_FRAME_BYTES } from '../../src/protocol/transport/frames.js'
+} from '../../src/kafka/protocol/schema/rpc.js'
+import { FrameSplitter, MAX_FRAME_BYTES } from '../../src/kafka/protocol/transport/frames.js'
 import { FrameReader, OversizedFrameError } from '../../src/simulator/server/frames.js'
 import { readRequestHeader } from '../../src/simulator/server/request-header.js'
 import { allocatedBy, damaged } from './damage.js'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Cluster } from '../../src/cluster/cluster.js'
-import { connectCluster } from '../../src/cluster/connect.js'
-import type { Exchange } from '../../src/protocol/transport/settings.js'
+import type { Cluster } from '../../src/kafka/cluster/cluster.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import type { Exchange } from '../../src/kafka/protocol/transport/settings.js'
 import type { TestCluster } from './harness/cluster.js'
 import { reusedCluster } from './harness/reused-cluster.js'
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
+import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { reachEmptiedLeader } from './harness/emptied-leader.js'
 import { divergingEpoch, listOffset } from './harness/raw-reads.js'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { ErrorCode, errorName, isRetriable } from '../../src/protocol/error-codes.js'
+import { ErrorCode, errorName, isRetriable } from '../../src/kafka/protocol/error-codes.js'
 import { errorTable } from './harness/error-table.js'
 import { kafkaJars } from './harness/jars.js'
 

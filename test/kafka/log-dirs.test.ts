@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest'
-import { LATEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
+import { LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import type { TestCluster } from './harness/cluster.js'
 import { PartitionWriter } from './harness/partition-writer.js'

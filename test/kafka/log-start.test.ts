@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { EARLIEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
+import { EARLIEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import { documentOf, ownFolder, recovery, unclean } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { divergingEpoch, listOffset } from './harness/raw-reads.js'

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { connectCluster } from '../../src/cluster/connect.js'
+import { runPlan } from '../../src/election/apply/apply-plan.js'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import { ALL_RPCS } from '../../src/kafka/protocol/rpc/all.js'
 import { systemClock } from '../../src/lib/clock.js'
-import { ALL_RPCS } from '../../src/protocol/rpc/all.js'
-import { runPlan } from '../../src/recovery/apply/apply-plan.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
@@ -17,11 +17,11 @@ const recorded = vi.hoisted(() => new Map<string, { api: string; version: number
 // Files share a process: neither this one nor the next one keeps modules of the other.
 vi.hoisted(() => vi.resetModules())
 afterAll(() => {
-  vi.doUnmock('../../src/protocol/schema/rpc.js')
+  vi.doUnmock('../../src/kafka/protocol/schema/rpc.js')
   vi.resetModules()
 })
-vi.mock('../../src/protocol/schema/rpc.js', async (original) => {
-  const real = await original<typeof import('../../src/protocol/schema/rpc.js')>()
+vi.mock('../../src/kafka/protocol/schema/rpc.js', async (original) => {
+  const real = await original<typeof import('../../src/kafka/protocol/schema/rpc.js')>()
   const record = (side: string, { name }: { name: string }, version: number, bytes: Buffer) => {
     const base64 = bytes.toString('base64')
     const known = recorded.get(`${name} ${side}`)

@@ -1,5 +1,5 @@
 import { beforeAll, beforeEach, expect, test } from 'vitest'
-import { LATEST_TIMESTAMP } from '../../src/protocol/rpc/list-offsets.js'
+import { LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import type { TestCluster } from './harness/cluster.js'
 import { type EmptiedLeader, reachEmptiedLeader } from './harness/emptied-leader.js'
 import { listOffset } from './harness/raw-reads.js'

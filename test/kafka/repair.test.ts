@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Produce } from '../../src/protocol/rpc/produce.js'
+import { Produce } from '../../src/kafka/protocol/rpc/produce.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { recordBatch } from './harness/records.js'

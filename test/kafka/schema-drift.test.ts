@@ -1,11 +1,15 @@
 import { describe, expect, test } from 'vitest'
-import { RECORD_SCHEMAS, type RecordSchema, SKIPPED_RECORDS } from '../../src/protocol/metadata-log/record-schemas.js'
-import { ALL_RPCS, CONTROLLER_RPCS } from '../../src/protocol/rpc/all.js'
-import { ApiVersions } from '../../src/protocol/rpc/api-versions.js'
-import { DescribeLogDirs } from '../../src/protocol/rpc/describe-log-dirs.js'
-import { Metadata } from '../../src/protocol/rpc/metadata.js'
-import type { AnyRpc } from '../../src/protocol/schema/rpc.js'
-import { array, bool, int32, int64, nullable, since, string, tagged } from '../../src/protocol/schema/types.js'
+import {
+  RECORD_SCHEMAS,
+  type RecordSchema,
+  SKIPPED_RECORDS,
+} from '../../src/kafka/protocol/metadata-log/record-schemas.js'
+import { ALL_RPCS, CONTROLLER_RPCS } from '../../src/kafka/protocol/rpc/all.js'
+import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
+import { DescribeLogDirs } from '../../src/kafka/protocol/rpc/describe-log-dirs.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
+import type { AnyRpc } from '../../src/kafka/protocol/schema/rpc.js'
+import { array, bool, int32, int64, nullable, since, string, tagged } from '../../src/kafka/protocol/schema/types.js'
 import { kafkaJars } from './harness/jars.js'
 import { recordDefinitions, rpcDefinition, versionWithin } from './harness/message-definitions.js'
 import { HARNESS_RPCS } from './harness/rpcs.js'

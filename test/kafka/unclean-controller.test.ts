@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
-import { TOPIC_RESOURCE } from '../../src/protocol/rpc/describe-configs.js'
-import { IncrementalAlterConfigs } from '../../src/protocol/rpc/incremental-alter-configs.js'
+import { TOPIC_RESOURCE } from '../../src/kafka/protocol/rpc/describe-configs.js'
+import { IncrementalAlterConfigs } from '../../src/kafka/protocol/rpc/incremental-alter-configs.js'
 import { ownFolder } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { openSteps } from './harness/open-steps.js'

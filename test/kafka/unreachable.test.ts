@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../src/cluster/connect.js'
-import { reachabilityOf } from '../../src/recovery/diagnosis/reachability.js'
+import { type ConnectedCluster, connectCluster } from '../../src/kafka/cluster/connect.js'
+import { reachabilityOf } from '../../src/kafka/replication/reachability.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { type ControllerCut, controllerCut } from './harness/controller-cut.js'
 import { freePorts } from './harness/free-ports.js'

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import fc from 'fast-check'
 import { crc32 } from 'hash-wasm'
 import { expect, test } from 'vitest'
-import { crc32c, crc32cOfPieces } from '../../src/records/crc32c.js'
+import { crc32c, crc32cOfPieces } from '../../src/kafka/records/crc32c.js'
 
 test('the check value of CRC-32C', () => {
   expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283)

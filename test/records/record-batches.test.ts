@@ -1,12 +1,12 @@
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Compression, KafkaRecord, RecordBatch } from '../../src/records/batch.js'
-import { encodeBatch } from '../../src/records/encode-batch.js'
-import { AT, COMPRESSIONS } from '../../src/records/layout.js'
-import { MalformedBatchError } from '../../src/records/malformed-batch-error.js'
-import { batchesIn, isIntact } from '../../src/records/read-batches.js'
-import { recordsOf } from '../../src/records/read-records.js'
+import type { Compression, KafkaRecord, RecordBatch } from '../../src/kafka/records/batch.js'
+import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
+import { AT, COMPRESSIONS } from '../../src/kafka/records/layout.js'
+import { MalformedBatchError } from '../../src/kafka/records/malformed-batch-error.js'
+import { batchesIn, isIntact } from '../../src/kafka/records/read-batches.js'
+import { recordsOf } from '../../src/kafka/records/read-records.js'
 import batchesOfKafka from './fixtures/batches-4.4.0.json' with { type: 'json' }
 
 const bytes = fc.uint8Array({ maxLength: 200 }).map((array) => Buffer.from(array))

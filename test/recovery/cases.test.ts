@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { makePlan } from '../../src/recovery/planning/make-plan.js'
-import { ACCEPTABLE_CODES } from '../../src/recovery/planning/plan.js'
-import { isPlanned, planPartition } from '../../src/recovery/planning/plan-partition.js'
-import { rankReplicas } from '../../src/recovery/planning/rank.js'
+import { makePlan } from '../../src/assessment/plan/make-plan.js'
+import { isPlanned } from '../../src/assessment/plan/plan.js'
+import { planPartition } from '../../src/assessment/plan/plan-partition.js'
+import { ACCEPTABLE_CODES } from '../../src/kafka/replication/planning-context.js'
+import { rankReplicas } from '../../src/kafka/replication/rank.js'
 import { scenarioCase, scenarioNames } from './scenario-evidence.js'
 
 // Proves that each case of test/cases/scenarios gets the outcome written beside it.

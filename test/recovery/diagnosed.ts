@@ -1,12 +1,12 @@
-import type { PartitionEvidence } from '../../src/cluster/replica-log.js'
-import { byTopicPartition, partitionName } from '../../src/cluster/snapshot.js'
+import { makePlan } from '../../src/assessment/plan/make-plan.js'
+import { planPartition } from '../../src/assessment/plan/plan-partition.js'
+import { startFindings } from '../../src/incident/detectors/start-advice.js'
+import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
+import { byTopicPartition, partitionName } from '../../src/kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../src/kafka/replication/planning-context.js'
 import { groupOf, type LostLogs } from '../../src/recovery/diagnosis/decision-groups.js'
 import type { DiagnosedPartition } from '../../src/recovery/diagnosis/diagnosed-partition.js'
 import type { Diagnosis } from '../../src/recovery/diagnosis/diagnosis.js'
-import { startFindings } from '../../src/recovery/missing-brokers/start-advice.js'
-import { makePlan } from '../../src/recovery/planning/make-plan.js'
-import { planPartition } from '../../src/recovery/planning/plan-partition.js'
-import type { PlanningContext } from '../../src/recovery/planning/planning-context.js'
 
 /** Partitions as the live diagnosis would have them, from evidence alone. By topic, then partition. */
 export function diagnosedPartitions(

@@ -1,4 +1,4 @@
-import type { ReplicaLog } from '../../src/cluster/replica-log.js'
+import type { ReplicaLog } from '../../src/kafka/cluster/replica-log.js'
 import { replicaLog } from './scenario-evidence.js'
 
 /**

@@ -8,9 +8,9 @@ import type {
   ReplicaLog,
   ReplicaNotRead,
   ReplicaRead,
-} from '../../src/cluster/replica-log.js'
-import type { BrokerState, PartitionState, TopicConfig } from '../../src/cluster/snapshot.js'
-import type { PlanningContext } from '../../src/recovery/planning/planning-context.js'
+} from '../../src/kafka/cluster/replica-log.js'
+import type { BrokerState, PartitionState, TopicConfig } from '../../src/kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../src/kafka/replication/planning-context.js'
 
 /** Scenario files turned into what a right reader of that cluster would hand to recovery/. */
 

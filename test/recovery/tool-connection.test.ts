@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Broker, BrokerState, PartitionState } from '../../src/cluster/snapshot.js'
-import { connectionTo, serversToAdd } from '../../src/recovery/tool-connection.js'
+import type { Broker, BrokerState, PartitionState } from '../../src/kafka/cluster/snapshot.js'
+import { connectionTo, serversToAdd } from '../../src/kafka/cluster/tool-connection.js'
 
 const brokersIn = (...states: BrokerState[]): Broker[] =>
   states.map((state, index) => ({ id: index + 1, host: `k${index + 1}`, port: 9092, rack: null, state, error: null }))

@@ -1,6 +1,6 @@
 import { statusToJson } from '../../src/cli/json/status-json.js'
-import type { Cluster } from '../../src/cluster/cluster.js'
-import { planToJson } from '../../src/recovery/files/plan-json.js'
+import { planToJson } from '../../src/election/files/plan-json.js'
+import type { Cluster } from '../../src/kafka/cluster/cluster.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import { readStatus } from '../read-status.js'
 

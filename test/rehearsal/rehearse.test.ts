@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { RecoveryPlan } from '../../src/recovery/planning/plan.js'
+import type { Plan } from '../../src/assessment/plan/plan.js'
+import { openCopy } from '../../src/election/rehearsal/open-copy.js'
+import { rehearse } from '../../src/election/rehearsal/rehearse.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
-import { openCopy } from '../../src/rehearsal/open-copy.js'
-import { rehearse } from '../../src/rehearsal/rehearse.js'
 import type { Scenario } from '../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { ZOOKEEPER } from './zookeeper.js'
@@ -14,7 +14,7 @@ afterEach(async () => {
   for (const close of open.splice(0).reverse()) await close()
 })
 
-async function rehearsed(name: string | Scenario, change: (plan: RecoveryPlan) => RecoveryPlan = (plan) => plan) {
+async function rehearsed(name: string | Scenario, change: (plan: Plan) => Plan = (plan) => plan) {
   const real = await openCopy({ ...(typeof name === 'string' ? loadNamedScenario(name) : name), events: [] })
   open.push(() => real.close())
   const durationMs = 10_000

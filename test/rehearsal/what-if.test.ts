@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { changeLines } from '../../src/cli/text/what-if-text.js'
-import type { TopicPartition } from '../../src/cluster/snapshot.js'
+import { openCopy } from '../../src/election/rehearsal/open-copy.js'
+import { rehearse } from '../../src/election/rehearsal/rehearse.js'
+import type { ChangeResult } from '../../src/election/rehearsal/what-if/apply-change.js'
+import { parseChange } from '../../src/election/rehearsal/what-if/change.js'
+import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
-import { openCopy } from '../../src/rehearsal/open-copy.js'
-import { rehearse } from '../../src/rehearsal/rehearse.js'
-import type { ChangeResult } from '../../src/rehearsal/what-if/apply-change.js'
-import { parseChange } from '../../src/rehearsal/what-if/change.js'
 import { checkScenario, type Scenario } from '../../src/simulator/scenario.js'
 import { failedDirectory } from '../../src/simulator/scenarios/lessons.js'
+import { changeLines } from '../../src/views/text/what-if-text.js'
 
 const open: (() => Promise<void>)[] = []
 afterEach(async () => {

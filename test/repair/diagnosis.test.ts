@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { diagnoseDirectories, standingText } from '../../src/repair/diagnosis.js'
-import { heldPartitions } from '../../src/repair/held-partitions.js'
-import { noteSeen } from '../../src/repair/note-seen.js'
-import { NOTHING_SEEN } from '../../src/repair/seen-placements.js'
+import { diagnoseDirectories, standingText } from '../../src/assessment/repair/diagnosis.js'
+import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
+import { noteSeen } from '../../src/incident/note-seen.js'
+import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
 
 const good = logDir({ path: '/data/a', holds: [[9, 10]] })

@@ -1,6 +1,6 @@
-import type { GuidePorts } from '../../src/guide/read-guide.js'
-import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
-import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../src/incident/record.js'
+import type { GuidePorts } from '../../src/recovery/guide/read-guide.js'
 import { memoryStore } from '../memory-store.js'
 
 /** An incident record in memory, on a machine without journals. */

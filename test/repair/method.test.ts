@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { PartitionState } from '../../src/cluster/snapshot.js'
-import { affectedPartitions } from '../../src/repair/affected-partitions.js'
-import { type MethodFacts, methodReasonText, type TakenMethod, takeMethod } from '../../src/repair/method.js'
-import { noteSeen } from '../../src/repair/note-seen.js'
-import { findSeen, NOTHING_SEEN } from '../../src/repair/seen-placements.js'
-import { seenPlacementsOf, seenPlacementsText } from '../../src/repair/seen-placements-file.js'
+import { affectedPartitions } from '../../src/assessment/repair/affected-partitions.js'
+import { type MethodFacts, methodReasonText, type TakenMethod, takeMethod } from '../../src/assessment/repair/method.js'
+import { noteSeen } from '../../src/incident/note-seen.js'
+import { findSeen, NOTHING_SEEN } from '../../src/incident/seen-placements.js'
+import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
+import type { PartitionState } from '../../src/kafka/cluster/snapshot.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
 
 // Proves that the method of a repair stays what it is unless the operator, or a fact that is named, changes it; and that what it depends on most, that the

@@ -1,10 +1,10 @@
-import type { PartitionEvidence } from '../../src/cluster/replica-log.js'
-import { type ClusterSnapshot, partitionName } from '../../src/cluster/snapshot.js'
-import type { Guide } from '../../src/guide/read-guide.js'
-import { NO_PROGRESS } from '../../src/recovery/incident/record.js'
-import { update } from '../../src/recovery/incident/update.js'
-import type { ClusterView } from '../../src/recovery/incident/view.js'
-import { NOTHING_REMEMBERED } from '../../src/recovery/missing-brokers/remembered.js'
+import type { Assessment } from '../../src/assessment/assessment.js'
+import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import type { Reading } from '../../src/incident/reading.js'
+import { NO_PROGRESS } from '../../src/incident/record.js'
+import { update } from '../../src/incident/update.js'
+import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
+import { type ClusterSnapshot, partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { planningContext } from '../recovery/scenario-evidence.js'
 
 /** The view of a snapshot with these logs, and the record after it was observed for the first time. */
@@ -12,8 +12,8 @@ export function guideOfNight(
   snapshot: ClusterSnapshot,
   logs: readonly PartitionEvidence[],
   remembered = NOTHING_REMEMBERED,
-): Pick<Guide, 'view' | 'incident'> {
-  const view: ClusterView = {
+): Pick<Assessment, 'view' | 'incident'> {
+  const view: Reading = {
     snapshot,
     isLive: true,
     logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),

@@ -1,5 +1,5 @@
-import type { PartitionEvidence } from '../../src/cluster/replica-log.js'
-import type { BrokerState, ClusterSnapshot, LogDir, PartitionState } from '../../src/cluster/snapshot.js'
+import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
+import type { BrokerState, ClusterSnapshot, LogDir, PartitionState } from '../../src/kafka/cluster/snapshot.js'
 import { notRead, replicaLog } from '../recovery/scenario-evidence.js'
 
 /** Snapshots of small clusters, with only what a test is about. */

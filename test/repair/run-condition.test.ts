@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { runCondition } from '../../src/repair/run-refusal.js'
+import { runCondition } from '../../src/assessment/repair/run-refusal.js'
 
 // What is asked for before a broker is started says what its host must be like: the wrong disk wipes the others.
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import type { SeenEmpty } from '../../src/recovery/missing-brokers/seen-empty.js'
-import { heldPartitions } from '../../src/repair/held-partitions.js'
-import { noteSeen } from '../../src/repair/note-seen.js'
-import { showsEmptied } from '../../src/repair/phase.js'
-import { seenEmptyUnplaced, withSeenEmpty } from '../../src/repair/seen-empty-held.js'
-import { NOTHING_SEEN, type SeenCluster } from '../../src/repair/seen-placements.js'
+import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
+import { showsEmptied } from '../../src/assessment/repair/phase.js'
+import { seenEmptyUnplaced, withSeenEmpty } from '../../src/assessment/repair/seen-empty-held.js'
+import type { SeenEmpty } from '../../src/incident/detectors/seen-empty.js'
+import { noteSeen } from '../../src/incident/note-seen.js'
+import { NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import { logDir, partition, snapshotOf } from './night.js'
 
 // Proves which directory of a broker that is away is taken for the one that was seen emptied: where its placements are known that one alone; else whatever

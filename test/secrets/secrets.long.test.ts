@@ -248,7 +248,7 @@ describe('what fails: the login, the properties', () => {
     const profiles = (...args: readonly string[]) => cluster.run('kafka-recovery', ['profiles', ...args])
     for (const stop of [`x --password=${profile}`, `x --token ${profile}`, `x https://u:${profile}@h`]) {
       // Anyone who types it has it in that command's own line: the words are looked at as the program keeps them.
-      const typed = await import('../../src/config/repair-command.js')
+      const typed = await import('../../src/kafka/config/repair-command.js')
       expect(typed.holdsSecret(stop.split(' '))).toBe(true)
       expect(typed.maskedCommand(stop.split(' ')).join(' ')).not.toContain(profile)
     }

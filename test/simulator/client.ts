@@ -7,7 +7,7 @@ import {
   isFlexible,
   type RequestInput,
   type ResponseOf,
-} from '../../src/protocol/schema/rpc.js'
+} from '../../src/kafka/protocol/schema/rpc.js'
 import { parseScenario, type Scenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, type SimulatorOptions, startSimulator } from '../../src/simulator/simulator.js'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Metadata } from '../../src/protocol/rpc/metadata.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
 import { ask, log, scenarioOf, start, TestClient } from './client.js'
 import { HandClock } from './hand-clock.js'
 

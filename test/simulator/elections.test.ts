@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { ElectLeaders } from '../../src/protocol/rpc/elect-leaders.js'
-import { GetReplicaLogInfo } from '../../src/protocol/rpc/get-replica-log-info.js'
+import { ElectLeaders } from '../../src/kafka/protocol/rpc/elect-leaders.js'
+import { GetReplicaLogInfo } from '../../src/kafka/protocol/rpc/get-replica-log-info.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { elect, PREFERRED, reassign, UNCLEAN } from './requests.js'
 

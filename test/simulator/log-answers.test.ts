@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Fetch } from '../../src/protocol/rpc/fetch.js'
+import { Fetch } from '../../src/kafka/protocol/rpc/fetch.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { endOfEpoch, listOffset } from './requests.js'
 
@@ -143,7 +143,7 @@ test('stale and future leader epochs are refused', async () => {
 
 test('a partition that is asked for twice in one ListOffsets is refused', async () => {
   const running = await start(cluster)
-  const { ListOffsets } = await import('../../src/protocol/rpc/list-offsets.js')
+  const { ListOffsets } = await import('../../src/kafka/protocol/rpc/list-offsets.js')
   const one = { partitionIndex: 0, timestamp: LATEST }
   const answer = await ask(running, 1, ListOffsets, 7, {
     replicaId: -2,

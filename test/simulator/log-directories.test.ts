@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { DescribeLogDirs } from '../../src/protocol/rpc/describe-log-dirs.js'
-import { Metadata } from '../../src/protocol/rpc/metadata.js'
+import { DescribeLogDirs } from '../../src/kafka/protocol/rpc/describe-log-dirs.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { listOffset } from './requests.js'
 

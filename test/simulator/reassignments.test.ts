@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { AlterPartitionReassignments } from '../../src/protocol/rpc/alter-partition-reassignments.js'
-import { ListPartitionReassignments } from '../../src/protocol/rpc/list-partition-reassignments.js'
+import { AlterPartitionReassignments } from '../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
+import { ListPartitionReassignments } from '../../src/kafka/protocol/rpc/list-partition-reassignments.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { reassign } from './requests.js'

@@ -1,7 +1,7 @@
-import { AlterPartitionReassignments } from '../../src/protocol/rpc/alter-partition-reassignments.js'
-import { ElectLeaders } from '../../src/protocol/rpc/elect-leaders.js'
-import { Fetch } from '../../src/protocol/rpc/fetch.js'
-import { ListOffsets } from '../../src/protocol/rpc/list-offsets.js'
+import { AlterPartitionReassignments } from '../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
+import { ElectLeaders } from '../../src/kafka/protocol/rpc/elect-leaders.js'
+import { Fetch } from '../../src/kafka/protocol/rpc/fetch.js'
+import { ListOffsets } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
 import { ask } from './client.js'
 

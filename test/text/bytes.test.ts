@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
-import { bytesText } from '../../src/text/bytes.js'
+import { bytesText } from '../../src/lib/text/bytes.js'
 
 // Sizes read alike on the screen and on the command line.
 

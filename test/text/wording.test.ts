@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { count } from '../../src/text/wording.js'
+import { count } from '../../src/lib/text/wording.js'
 
 test('whole numbers are grouped as the platform does it in English', () => {
   const inEnglish = new Intl.NumberFormat('en-US')

@@ -1,14 +1,14 @@
-import { readGuide } from '../../guide/read-guide.js'
+import { readAssessment } from '../../recovery/guide/read-guide.js'
 import { checkCluster } from '../../recovery/use-cases/check-cluster.js'
+import { closingLines } from '../../views/text/advice-text.js'
+import { checkText } from '../../views/text/check-text.js'
+import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { checkToJson } from '../json/check-json.js'
 import type { ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
 import { guidePortsOf } from '../tasks/guide-session.js'
-import { closingLines } from '../text/advice-text.js'
-import { checkText } from '../text/check-text.js'
-import { clusterHeading } from '../text/cluster-heading.js'
 
 export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, options) =>
   withCluster(context, options, async (connected) => {
@@ -17,7 +17,7 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     const cluster = forWholeRead()
     const checked = await context.interruption.whileReading(checkCluster(cluster))
     const guide = await context.interruption.whileReading(
-      readGuide(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
+      readAssessment(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
     )
     if (output.json) output.document(checkToJson(checked, guide.situation.alarms))
     else {

@@ -1,9 +1,10 @@
 import { join } from 'node:path'
-import { type Profile, Profiles } from '../../config/profiles.js'
-import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import type { Place } from '../../console/model/console-data.js'
 import type { DemoHands } from '../../console/model/services.js'
-import { commandLines } from '../../text/command-text.js'
+import { type Profile, Profiles } from '../../kafka/config/profiles.js'
+import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
+import { commandLines } from '../../lib/text/command-text.js'
+import { connectionWords, startedAs } from '../../views/text/command-line.js'
 import { type ConnectionOptions, namesCluster } from '../options/connection.js'
 import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -12,7 +13,6 @@ import { type Connected, whileConnected } from '../tasks/connected.js'
 import { stepToolsFor } from '../tasks/console-steps.js'
 import { DEMO_PORTS, guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
-import { connectionWords, startedAs } from '../text/command-line.js'
 
 export interface ScreenOptions {
   readonly refreshMs?: number

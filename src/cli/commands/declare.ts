@@ -1,15 +1,15 @@
-import { declare } from '../../guide/declare.js'
-import type { Guide } from '../../guide/read-guide.js'
-import type { Statement } from '../../guide/statement.js'
-import { partitionsText } from '../../recovery/advice/text.js'
-import type { DiskState } from '../../recovery/missing-brokers/declarations.js'
-import { surelyEmptyOn } from '../../recovery/missing-brokers/seen-empty.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import type { DiskState } from '../../incident/detectors/declarations.js'
+import { surelyEmptyOn } from '../../incident/detectors/seen-empty.js'
+import { declare } from '../../recovery/guide/declare.js'
+import type { Statement } from '../../recovery/guide/statement.js'
+import { nextStepLines } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { withGuide } from '../tasks/guide-session.js'
-import { nextStepLines } from '../text/steps-text.js'
 
 export interface DeclareOptions extends ConnectionOptions, JsonOption {
   readonly broker: number
@@ -48,7 +48,7 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
 }
 
 /** Null: nothing that was seen speaks against the statement. */
-function disputeText({ broker, disks }: Statement, { incident }: Guide): string | null {
+function disputeText({ broker, disks }: Statement, { incident }: Assessment): string | null {
   const empty = disks === 'intact' ? surelyEmptyOn(broker, incident.remembered.seenEmpty) : []
   if (empty.length === 0) return null
   return `broker ${broker} was seen with an empty log of ${partitionsText(empty)}, and the steps still allow for that. If you have put its original disks in place since, add --old-disk-back`

@@ -1,13 +1,13 @@
-import type { Account } from '../../history/account.js'
-import { accountParts } from '../../history/account-parts.js'
-import { runMarkdown } from '../../history/run-markdown.js'
-import { nodeProgressStore } from '../../recovery/incident/store.js'
+import { nodeProgressStore } from '../../incident/store.js'
+import type { Account } from '../../views/account.js'
+import { accountParts } from '../../views/account-parts.js'
+import { runMarkdown } from '../../views/run-markdown.js'
+import { runText } from '../../views/text/run-text.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
 import { seenFolder } from '../tasks/journals.js'
 import { readAccount } from '../tasks/read-account.js'
-import { runText } from '../text/run-text.js'
 
 interface ShowOptions extends IncidentOptions {
   readonly markdown?: boolean

@@ -1,12 +1,12 @@
+import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
-import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { inspectionDocument } from '../../salvage/inspection/inspection-file.js'
 import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { inspectionHeadline, inspectionText } from '../../views/text/inspection-text.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
-import { inspectionHeadline, inspectionText } from '../text/inspection-text.js'
 
 interface InspectOptions extends JsonOption {
   readonly logDir: readonly string[]

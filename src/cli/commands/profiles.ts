@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
-import { parseBrokerEndpoints } from '../../config/broker-endpoint.js'
-import { endpointText } from '../../config/endpoint.js'
-import { PROFILE_COLOURS, type RepairCommands } from '../../config/profile-schema.js'
-import { maskedProfile, type Profile, Profiles } from '../../config/profiles.js'
-import { parseRepairCommand } from '../../config/repair-command.js'
-import { stateFolders } from '../../config/state-folder.js'
+import { parseBrokerEndpoints } from '../../kafka/config/broker-endpoint.js'
+import { endpointText } from '../../kafka/config/endpoint.js'
+import { PROFILE_COLOURS, type RepairCommands } from '../../kafka/config/profile-schema.js'
+import { maskedProfile, type Profile, Profiles } from '../../kafka/config/profiles.js'
+import { parseRepairCommand } from '../../kafka/config/repair-command.js'
+import { stateFolders } from '../../kafka/config/state-folder.js'
 import { isOneTimeFile } from '../../lib/standard-input.js'
+import { columns } from '../../views/text/columns.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { columns } from '../text/columns.js'
 
 export interface AddProfileOptions extends JsonOption {
   readonly bootstrapServer?: string

@@ -1,20 +1,20 @@
-import { fromControllersText } from '../../cluster/snapshot.js'
-import { inStateFolder, stateFolders } from '../../config/state-folder.js'
-import { writesToCluster } from '../../guide/perform.js'
-import type { Step, StepCode } from '../../recovery/advice/step.js'
-import { totalsOf } from '../../recovery/incident/totals.js'
+import type { Step, StepCode } from '../../assessment/steps/step.js'
+import { totalsOf } from '../../incident/totals.js'
+import { fromControllersText } from '../../kafka/cluster/snapshot.js'
+import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
+import { writesToCluster } from '../../recovery/guide/perform.js'
+import type { TextLine } from '../../views/text/lines.js'
+import { endLines, isServed, stoppedLines } from '../../views/text/recover-text.js'
+import { headingOf, lossLines } from '../../views/text/status-screen.js'
+import { labelled, nextStepLines, screenWidth, wholePathLines } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
-import type { TextLine } from '../process/lines.js'
-import { type GuideSession, hasBroker, type Reading, withGuide } from '../tasks/guide-session.js'
+import { type GuideSession, hasBroker, type SessionRead, withGuide } from '../tasks/guide-session.js'
 import { atTerminal, unattended } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
-import { endLines, isServed, stoppedLines } from '../text/recover-text.js'
-import { headingOf, lossLines } from '../text/status-screen.js'
-import { labelled, nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly dryRun?: boolean
@@ -129,11 +129,11 @@ function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
 }
 
 interface Ended {
-  readonly reading: Reading
+  readonly reading: SessionRead
   readonly turn: Turn
 }
 
-async function dryRun({ output }: CommandContext, walk: Walk, reading: Reading): Promise<Ended> {
+async function dryRun({ output }: CommandContext, walk: Walk, reading: SessionRead): Promise<Ended> {
   const { steps, done } = reading.guide
   const [step] = steps
   if (step === undefined) return { reading, turn: 'next' }
@@ -147,13 +147,19 @@ async function dryRun({ output }: CommandContext, walk: Walk, reading: Reading):
   return { reading, turn: 'next' }
 }
 
-async function oneStep(walk: Walk, session: GuideSession, first: Reading, id: string, skip: boolean): Promise<Ended> {
+async function oneStep(
+  walk: Walk,
+  session: GuideSession,
+  first: SessionRead,
+  id: string,
+  skip: boolean,
+): Promise<Ended> {
   const { steps, done } = first.guide
   if (done.some((step) => step.id === id)) {
     walk.say(`Step ${id} is done already.`)
     return { reading: first, turn: 'next' }
   }
-  const readyIn = ({ guide }: Reading): Step | undefined =>
+  const readyIn = ({ guide }: SessionRead): Step | undefined =>
     guide.steps.find((step) => step.id === id && step.state === 'ready')
   if (readyIn(first) === undefined) {
     const next =

@@ -1,17 +1,22 @@
-import { partitionName } from '../../cluster/snapshot.js'
-import { systemClock } from '../../lib/clock.js'
-import { restoredByToolText } from '../../recovery/apply/restore-guard.js'
-import { confirmedName } from '../../recovery/confirm/election-policy.js'
-import type { FoundJournal } from '../../recovery/journal/found.js'
-import { planRestore, type RestorePreview } from '../../recovery/restore/plan-restore.js'
+import { confirmedName } from '../../assessment/plan/election-policy.js'
+import { restoredByToolText } from '../../election/apply/restore-guard.js'
+import type { FoundJournal } from '../../election/journal/found.js'
+import { planRestore, type RestorePreview } from '../../election/restore/plan-restore.js'
 import {
   RESTORE_DEFAULTS,
   type RestoreOptions,
   type RestoreReport,
   restoreOrders,
-} from '../../recovery/restore/restore.js'
-import { restoreRefusal } from '../../recovery/restore/restore-refusal.js'
-import { type RestoreWait, restoreWaitText } from '../../recovery/restore/wait-text.js'
+} from '../../election/restore/restore.js'
+import { restoreRefusal } from '../../election/restore/restore-refusal.js'
+import { type RestoreWait, restoreWaitText } from '../../election/restore/wait-text.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { systemClock } from '../../lib/clock.js'
+import { clusterHeading } from '../../views/text/cluster-heading.js'
+import { columns } from '../../views/text/columns.js'
+import { nextLines } from '../../views/text/command-line.js'
+import { examplesOf, listsEach, namesText } from '../../views/text/grouping.js'
+import { counted, ids, numberText } from '../../views/text/words.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
 import type { CommandHandler } from '../process/context.js'
@@ -19,11 +24,6 @@ import { CliError, EXIT } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import { withCluster } from '../tasks/connected.js'
 import { journalsToRestore } from '../tasks/journals.js'
-import { clusterHeading } from '../text/cluster-heading.js'
-import { columns } from '../text/columns.js'
-import { nextLines } from '../text/command-line.js'
-import { examplesOf, listsEach, namesText } from '../text/grouping.js'
-import { counted, ids, numberText } from '../text/words.js'
 
 export interface RestoreCommandOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly yes?: boolean

@@ -10,14 +10,14 @@ import {
 import type { Transactions } from '../../salvage/reading/transactions.js'
 import { filesOf, savedEntries } from '../../salvage/show/read-saved.js'
 import type { ShownEntry } from '../../salvage/show/shown-record.js'
+import { namesText } from '../../views/text/grouping.js'
+import { recordsText } from '../../views/text/records-text.js'
+import { restText, salvageHeading, savedLogText } from '../../views/text/salvage-text.js'
 import { recordToJson } from '../json/record-json.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { savedSelectionOf } from '../tasks/named-partitions.js'
-import { namesText } from '../text/grouping.js'
-import { recordsText } from '../text/records-text.js'
-import { restText, salvageHeading, savedLogText } from '../text/salvage-text.js'
 
 export interface SalvageShowOptions extends JsonOption {
   readonly topic?: readonly string[]

@@ -1,7 +1,9 @@
+import { parseElectFile } from '../../election/files/elect-file.js'
+import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
-import { parseElectFile } from '../../recovery/files/elect-file.js'
-import { readInputFile } from '../../recovery/files/input-file.js'
 import { salvageToJson } from '../../salvage/report-json.js'
+import { noteReported } from '../../views/text/noted.js'
+import { incompleteIn, takenText } from '../../views/text/taken-text.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -13,8 +15,6 @@ import { planningOptions, savedPlanFor } from '../tasks/plan.js'
 import { noteInIncident } from '../tasks/steps-around.js'
 import { takeFromDisks } from '../tasks/take-from-disks.js'
 import { type SalvageLimits, saveWithProgress } from '../tasks/take-salvage.js'
-import { noteReported } from '../text/noted.js'
-import { incompleteIn, takenText } from '../text/taken-text.js'
 
 export interface SalvageTakeOptions extends ConnectionOptions, JsonOption, AllOption, SalvageLimits {
   readonly plan?: string

@@ -1,4 +1,4 @@
-import { parseEndpoint } from '../../config/endpoint.js'
+import { parseEndpoint } from '../../kafka/config/endpoint.js'
 import { ControlUnreachableError, sendControl } from '../../simulator/control/control-client.js'
 import { ControlWordsError, eventOfWords } from '../../simulator/control/control-words.js'
 import type { JsonOption } from '../options/connection.js'

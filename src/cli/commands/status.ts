@@ -1,24 +1,23 @@
-import { fromControllersText, partitionName, SHOWN_WITH_BROKERS } from '../../cluster/snapshot.js'
-import { record } from '../../guide/incident-stores.js'
-import { recentLossLine } from '../../history/account-parts.js'
-import { recentTotalLosses } from '../../recovery/incident/totals.js'
-import { someNames } from '../../recovery/missing-brokers/alarm-lines.js'
-import { acknowledgeWiped } from '../../recovery/missing-brokers/remembered.js'
+import { acknowledgeWiped } from '../../incident/detectors/remembered.js'
+import { record } from '../../incident/incident-stores.js'
+import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { recentTotalLosses } from '../../incident/totals.js'
+import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
+import { noteFailures, type SeenFailure } from '../../recovery/repair/note-failures.js'
 import { type ClusterStatus, statusOf } from '../../recovery/use-cases/read-status.js'
-import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
-import { noteFailures, type SeenFailure } from '../../repair/use-cases/note-failures.js'
+import { recentLossLine } from '../../views/account-parts.js'
+import { clusterHeading } from '../../views/text/cluster-heading.js'
+import { plainText, type TextLine } from '../../views/text/lines.js'
+import { statusScreen } from '../../views/text/status-screen.js'
+import { statusText } from '../../views/text/status-text.js'
+import { nextStepLines, screenWidth, wholePathLines } from '../../views/text/steps-text.js'
 import { statusToJson } from '../json/status-json.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
-import { plainText, type TextLine } from '../process/lines.js'
 import { watch } from '../process/watch.js'
-import { type GuideSession, hasBroker, liveGuideOf, type Reading, withGuide } from '../tasks/guide-session.js'
-import { clusterHeading } from '../text/cluster-heading.js'
-import { statusScreen } from '../text/status-screen.js'
-import { statusText } from '../text/status-text.js'
-import { nextStepLines, screenWidth, wholePathLines } from '../text/steps-text.js'
+import { type GuideSession, hasBroker, liveGuideOf, type SessionRead, withGuide } from '../tasks/guide-session.js'
 
 export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly watch?: boolean
@@ -78,7 +77,7 @@ async function giveUp({ output }: CommandContext, session: GuideSession, broker:
 }
 
 interface Current {
-  readonly reading: Reading
+  readonly reading: SessionRead
   /** Null: no broker answers. */
   readonly status: ClusterStatus | null
   /** What is remembered of directories whose broker is down. */

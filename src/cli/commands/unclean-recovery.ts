@@ -1,11 +1,19 @@
-import type { RecoveryReport } from '../../recovery/apply/outcome.js'
-import { outcomeNotAttempted, outcomeOfSkipped } from '../../recovery/apply/partition-outcome.js'
-import { reportOf } from '../../recovery/apply/report.js'
-import { admittedPlan } from '../../recovery/confirm/election-policy.js'
-import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
-import { designatedLeadersText, planToJson } from '../../recovery/files/plan-json.js'
-import { reportToJson } from '../../recovery/files/report-json.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
+import { admittedPlan } from '../../assessment/plan/election-policy.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import type { RecoveryReport } from '../../election/apply/outcome.js'
+import { outcomeNotAttempted, outcomeOfSkipped } from '../../election/apply/partition-outcome.js'
+import { reportOf } from '../../election/apply/report.js'
+import { designatedLeadersText, planToJson } from '../../election/files/plan-json.js'
+import { reportToJson } from '../../election/files/report-json.js'
+import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
+import { closingLines } from '../../views/text/advice-text.js'
+import { clusterHeading } from '../../views/text/cluster-heading.js'
+import { runLines } from '../../views/text/command-line.js'
+import { noteReported } from '../../views/text/noted.js'
+import { electWords } from '../../views/text/plan-commands.js'
+import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
+import { requestsText } from '../../views/text/preview-text.js'
+import { replicasText } from '../../views/text/replicas-text.js'
 import { comparedIn, replicasToJson } from '../json/replicas-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { PlacementOptions, RecoveryOptions, SelectionOptions } from '../options/recovery.js'
@@ -21,14 +29,6 @@ import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
-import { closingLines } from '../text/advice-text.js'
-import { clusterHeading } from '../text/cluster-heading.js'
-import { runLines } from '../text/command-line.js'
-import { noteReported } from '../text/noted.js'
-import { electWords } from '../text/plan-commands.js'
-import { leftOf, planText, skipRemark } from '../text/plan-text.js'
-import { requestsText } from '../text/preview-text.js'
-import { replicasText } from '../text/replicas-text.js'
 
 export interface UncleanRecoveryOptions
   extends ConnectionOptions,
@@ -74,7 +74,7 @@ export const uncleanRecovery: CommandHandler<UncleanRecoveryOptions> = async (co
   })
 }
 
-function isEmpty({ partitions, skipped }: RecoveryPlan): boolean {
+function isEmpty({ partitions, skipped }: Plan): boolean {
   return partitions.length + skipped.length === 0
 }
 
@@ -137,7 +137,7 @@ async function finish(
   return file === undefined ? exitOfShowing(plan) : exitOfPlan(plan)
 }
 
-function exitOfShowing({ skipped }: RecoveryPlan): number {
+function exitOfShowing({ skipped }: Plan): number {
   return skipped.some(({ code }) => code === 'unknownTopic' || code === 'unknownPartition') ? EXIT.failed : EXIT.done
 }
 
@@ -145,7 +145,7 @@ async function writeManualFile(
   { output }: CommandContext,
   { connection }: Connected,
   file: string,
-  plan: RecoveryPlan,
+  plan: Plan,
   options: UncleanRecoveryOptions,
 ): Promise<void> {
   if (plan.partitions.length === 0) {
@@ -159,7 +159,7 @@ async function writeManualFile(
 }
 
 /** A report of a run that elects nothing: one outcome for each partition anyway. */
-function withoutElection(plan: RecoveryPlan, file: string | undefined): RecoveryReport {
+function withoutElection(plan: Plan, file: string | undefined): RecoveryReport {
   const why =
     file === undefined
       ? { code: 'shown', text: 'only shown: neither manual nor automated recovery was asked for' }

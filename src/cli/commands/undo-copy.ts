@@ -1,15 +1,15 @@
 import { resolve } from 'node:path'
-import { problemsOf, undoRecorded } from '../../guide/perform-copy.js'
-import { nodeProgressStore } from '../../recovery/incident/store.js'
+import { nodeProgressStore } from '../../incident/store.js'
+import { counted, shareText } from '../../lib/text/wording.js'
+import { problemsOf, undoRecorded } from '../../recovery/guide/perform-copy.js'
 import { checkUndo } from '../../salvage/copy/undo-copy.js'
-import { counted, shareText } from '../../text/wording.js'
+import { namesText } from '../../views/text/grouping.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { seenEmptyIn, seenFolder } from '../tasks/journals.js'
 import { startProgress } from '../tasks/progress.js'
-import { namesText } from '../text/grouping.js'
 
 export interface UndoCopyOptions extends JsonOption, AllOption {
   readonly yes?: boolean

@@ -1,13 +1,13 @@
 import { dirname } from 'node:path'
-import { connectCluster } from '../../cluster/connect.js'
-import { sessionOptions } from '../../cluster/session-options.js'
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import { isTopicName } from '../../cluster/topic-name.js'
-import { endpointText } from '../../config/endpoint.js'
-import { resolveConnection } from '../../config/resolve-connection.js'
-import { inStateFolder } from '../../config/state-folder.js'
-import { makeFolder } from '../../folders/make-folder.js'
-import { readIfThere, replaceFile } from '../../recovery/files/cluster-file.js'
+import { connectCluster } from '../../kafka/cluster/connect.js'
+import { sessionOptions } from '../../kafka/cluster/session-options.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { isTopicName } from '../../kafka/cluster/topic-name.js'
+import { endpointText } from '../../kafka/config/endpoint.js'
+import { resolveConnection } from '../../kafka/config/resolve-connection.js'
+import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
 
 /** Names of a cluster that a shell can offer. Kept in a file from one press of the tab key to the next. */
 export interface ClusterNames {

@@ -1,5 +1,5 @@
-import { Profiles } from '../../config/profiles.js'
-import { stateFolders } from '../../config/state-folder.js'
+import { Profiles } from '../../kafka/config/profiles.js'
+import { stateFolders } from '../../kafka/config/state-folder.js'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { clusterNames, partitionNames } from './cluster-names.js'
 import { typedWords, type Wanted, wantedAt } from './wanted.js'

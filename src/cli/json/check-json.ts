@@ -1,4 +1,4 @@
-import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { ClusterCheck } from '../../recovery/use-cases/check-cluster.js'
 import { alarmToJson } from './status-json.js'
 

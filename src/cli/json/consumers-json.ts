@@ -1,6 +1,6 @@
-import type { ConsumerImpact } from '../../recovery/consumers/impact.js'
-import { resetCommand, type ShareGroupImpact } from '../../recovery/consumers/share-group-impact.js'
-import type { ToolConnection } from '../../recovery/tool-connection.js'
+import type { ConsumerImpact } from '../../assessment/consumers/impact.js'
+import { resetCommand, type ShareGroupImpact } from '../../assessment/consumers/share-group-impact.js'
+import type { ToolConnection } from '../../kafka/cluster/tool-connection.js'
 
 interface ConsumersJson extends ConsumerImpact {
   readonly shareGroups: readonly (ShareGroupImpact & { readonly resetCommand: string | null })[]

@@ -1,4 +1,4 @@
-import { partitionName } from '../../cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 

@@ -1,11 +1,11 @@
-import { knownLeader, type TopicPartition } from '../../cluster/snapshot.js'
-import type { Gate, GateHold } from '../../repair/gate.js'
-import type { TakenMethod } from '../../repair/method.js'
-import { type ReturnProgress, writtenOffIn } from '../../repair/progress.js'
-import type { RepairReading } from '../../repair/reading.js'
-import { gateFor, type RepairStep } from '../../repair/repair-step.js'
-import type { CommandResult } from '../../repair/run-command.js'
-import type { RunRecord } from '../../repair/run-records.js'
+import type { Gate, GateHold } from '../../assessment/repair/gate.js'
+import type { TakenMethod } from '../../assessment/repair/method.js'
+import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
+import type { RepairReading } from '../../assessment/repair/reading.js'
+import { gateFor, type RepairStep } from '../../assessment/repair/repair-step.js'
+import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { CommandResult } from '../../recovery/repair/run-command.js'
+import type { RunRecord } from '../../recovery/repair/run-records.js'
 
 /** One directory's repair as a document. Offsets are numbers; what is not known is null with a reason beside it. */
 export function repairToJson(

@@ -1,9 +1,10 @@
-import type { PartitionHistory } from '../../cluster/controllers/facts.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { byTopicPartition, type ClusterSnapshot } from '../../cluster/snapshot.js'
-import { historyOf } from '../../recovery/comparison/replica-history.js'
-import { evidenceToJson } from '../../recovery/files/evidence-json.js'
-import type { RankedReplica, RecoveryPlan } from '../../recovery/planning/plan.js'
+import { historyOf } from '../../assessment/comparison/replica-history.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import { evidenceToJson } from '../../election/files/evidence-json.js'
+import type { PartitionHistory } from '../../kafka/cluster/controllers/facts.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { byTopicPartition, type ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { RankedReplica } from '../../kafka/replication/rank.js'
 import { type RecordTimeRead, recordTimeKey } from '../../recovery/use-cases/last-record-time.js'
 import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
 import { recordToJson } from './record-json.js'
@@ -85,7 +86,7 @@ function seenToJson({ from, replicas }: SeenPartition) {
 }
 
 /** Whatever a plan has evidence of, planned or needing a decision. */
-export function comparedIn(plan: RecoveryPlan, snapshot: Pick<ClusterSnapshot, 'controllers'> = {}): Compared[] {
+export function comparedIn(plan: Plan, snapshot: Pick<ClusterSnapshot, 'controllers'> = {}): Compared[] {
   return [...plan.partitions, ...plan.skipped]
     .flatMap(({ evidence, ranking }) =>
       evidence === null ? [] : [{ evidence, ranking, history: historyOf(snapshot, evidence.state) }],

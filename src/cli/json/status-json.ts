@@ -1,11 +1,16 @@
-import { type ClusterSnapshot, fromControllersText, type LogDir, type TopicPartition } from '../../cluster/snapshot.js'
-import type { Step } from '../../recovery/advice/step.js'
-import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
-import { replacedDisks } from '../../recovery/missing-brokers/replaced-disks.js'
-import { electableBeforeStarts } from '../../recovery/missing-brokers/seen-empty-advice.js'
-import type { StartAdvice } from '../../recovery/missing-brokers/start-advice.js'
+import type { Step } from '../../assessment/steps/step.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import { replacedDisks } from '../../incident/detectors/replaced-disks.js'
+import { electableBeforeStarts } from '../../incident/detectors/seen-empty-advice.js'
+import type { StartAdvice } from '../../incident/detectors/start-advice.js'
+import {
+  type ClusterSnapshot,
+  fromControllersText,
+  type LogDir,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
+import type { SeenFailure } from '../../recovery/repair/note-failures.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
-import type { SeenFailure } from '../../repair/use-cases/note-failures.js'
 
 /** docs/commands.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
 export function statusToJson(

@@ -1,6 +1,6 @@
-import type { TopicPartition } from '../../cluster/snapshot.js'
-import type { Advice, Step, StepCode } from '../../recovery/advice/step.js'
-import type { StepSummary } from '../../recovery/incident/record.js'
+import type { Advice, Step, StepCode } from '../../assessment/steps/step.js'
+import type { StepSummary } from '../../incident/record.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** docs/commands.md, "Steps". */
 export interface StepJson {

@@ -1,11 +1,7 @@
 import type { Command } from 'commander'
-import { NO_PLACEMENT } from '../../recovery/planning/equal-logs.js'
-import {
-  ACKNOWLEDGED_CODES,
-  type AcknowledgedCode,
-  type Placement,
-  type Strategy,
-} from '../../recovery/planning/plan.js'
+import { NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
+import { ACKNOWLEDGED_CODES, type AcknowledgedCode, type Placement } from '../../assessment/plan/plan.js'
+import type { Strategy } from '../../kafka/replication/planning-context.js'
 import { codesAmong, integer, milliseconds, option, partitionNumbers, repeatable, repeatableBroker } from './values.js'
 
 export type ElectionMethodOption = 'auto' | 'designated' | 'reorder' | 'unclean'

@@ -1,4 +1,4 @@
-import { errorText } from '../../text/error-text.js'
+import { errorText } from '../../lib/text/error-text.js'
 /** The exit codes that scripts rely on (docs/commands.md, "Exit codes"). */
 export const EXIT = {
   done: 0,

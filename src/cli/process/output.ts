@@ -1,9 +1,9 @@
 import type { Writable } from 'node:stream'
-import { terminalJson, terminalText } from '../../text/terminal-text.js'
+import { terminalJson, terminalText } from '../../lib/text/terminal-text.js'
+import { isCommand, lookOf, plainText, type TextLine } from '../../views/text/lines.js'
+import { wrapLine } from '../../views/text/wrap.js'
 import { exitOfError, messageOf } from './exit.js'
 import { hasKeyboard } from './keyboard.js'
-import { isCommand, lookOf, plainText, type TextLine } from './lines.js'
-import { wrapLine } from './wrap.js'
 
 /**
  * Where a command's words go: data to stdout, everything else to stderr. Each line is made safe for a terminal here, once for all,

@@ -1,6 +1,6 @@
 import { Argument, Command } from 'commander'
-import { packageVersion } from '../../folders/package-version.js'
-import { COMMAND_TIME_LIMIT_MS } from '../../repair/repair-commands.js'
+import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
+import { packageVersion } from '../../lib/files/package-version.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
 import type { ConsoleOptions } from '../commands/console.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'

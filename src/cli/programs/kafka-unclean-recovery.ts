@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { packageVersion } from '../../folders/package-version.js'
+import { packageVersion } from '../../lib/files/package-version.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { withPlacement, withRecovery, withSelection } from '../options/recovery.js'
 import { withSalvageBefore } from '../options/salvage.js'

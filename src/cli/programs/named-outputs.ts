@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { refuseInLogDir } from '../../folders/log-directories.js'
+import { refuseInLogDir } from '../../lib/files/log-directories.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { fullName } from './ignored-options.js'
 

@@ -1,5 +1,4 @@
-import { readReadingDanger } from '../../cluster/failed-directories.js'
-import type { Guide } from '../../guide/read-guide.js'
+import type { Assessment } from '../../assessment/assessment.js'
 import {
   acceptText,
   admittedPlan,
@@ -11,30 +10,31 @@ import {
   missingAcknowledgements,
   type PolicyGround,
   refusedText,
-} from '../../recovery/confirm/election-policy.js'
+} from '../../assessment/plan/election-policy.js'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
+import { capitalized } from '../../lib/text/wording.js'
 import { lostLogs } from '../../recovery/diagnosis/decision-groups.js'
-import type { PlannedPartition, RecoveryPlan } from '../../recovery/planning/plan.js'
 import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { readSituationNow } from '../../recovery/use-cases/read-situation.js'
 import { cutBrokers, cutsRecords, expectedSalvage } from '../../salvage/take/expected-salvage.js'
 import { notReadTexts, onlyOnDisksLines, willBeCutText } from '../../salvage/take/saving-words.js'
-import { capitalized } from '../../text/wording.js'
+import { beforeElectionLines } from '../../views/text/advice-text.js'
+import { clusterHeading } from '../../views/text/cluster-heading.js'
+import { planDetails, planSummary } from '../../views/text/plan-text.js'
+import { readAnywayWords } from '../../views/text/taken-text.js'
+import { askedLines, refusedLines, unacceptedLines, wantedLines } from '../../views/text/terms-text.js'
 import type { AcceptOption, RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import { confirm, confirmPart, refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import type { Output } from '../process/output.js'
-import { beforeElectionLines } from '../text/advice-text.js'
-import { clusterHeading } from '../text/cluster-heading.js'
-import { planDetails, planSummary } from '../text/plan-text.js'
-import { readAnywayWords } from '../text/taken-text.js'
-import { askedLines, refusedLines, unacceptedLines, wantedLines } from '../text/terms-text.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
 
 /** `guide` absent: the steps were shown above an earlier election of the same command. */
-export type PlannedToConfirm = PlannedRecovery & { readonly guide?: Guide }
+export type PlannedToConfirm = PlannedRecovery & { readonly guide?: Assessment }
 
 /** What electing a plan wants, and what of it the command line has given already. */
 export interface Terms extends ElectionTerms {
@@ -83,7 +83,7 @@ export function savingOf({
 async function noteCut(
   { output, interruption }: CommandContext,
   { cluster }: Pick<Connected, 'cluster'>,
-  { partitions }: RecoveryPlan,
+  { partitions }: Plan,
   { folder, howToSave, readAnyway = [] }: Saving,
 ): Promise<void> {
   for (const line of onlyOnDisksLines(partitions)) output.note(line)
@@ -102,7 +102,7 @@ function howToReadAnyway(brokers: readonly number[]): string {
   return `you add ${readAnywayWords(brokers).join(' ')}`
 }
 
-function noteSteps(output: Output, guide: Guide | undefined): void {
+function noteSteps(output: Output, guide: Assessment | undefined): void {
   if (guide !== undefined) for (const line of beforeElectionLines(guide, output.stderrColumns)) output.note(line)
 }
 
@@ -111,7 +111,7 @@ export async function noteWhatWillBeDone(
   context: CommandContext,
   connected: Pick<Connected, 'cluster'>,
   { guide }: PlannedToConfirm,
-  plan: RecoveryPlan,
+  plan: Plan,
   saving: Saving,
 ): Promise<void> {
   const { output } = context
@@ -147,7 +147,7 @@ export async function confirmElection(
     /** The broker under repair, which has to be down. */
     readonly whileDown?: number | null
   },
-): Promise<RecoveryPlan> {
+): Promise<Plan> {
   const { output } = context
   const { plan, snapshot, guide } = planned
   if (yes || !output.canAsk) {
@@ -197,12 +197,7 @@ export async function refuseWhatBegan(
 }
 
 /** One text for each code that is not accepted yet; a partition that one answer leaves out wants no further one. */
-async function askForAcknowledgements(
-  context: CommandContext,
-  plan: RecoveryPlan,
-  terms: Terms,
-  all: boolean,
-): Promise<RecoveryPlan> {
+async function askForAcknowledgements(context: CommandContext, plan: Plan, terms: Terms, all: boolean): Promise<Plan> {
   const typed = new Set<string>()
   const leftOut = new Set<PlannedPartition>()
   for (const { code, partitions } of missingAcknowledgements(terms, terms.isAccepted)) {

@@ -1,15 +1,15 @@
-import type { Cluster } from '../../cluster/cluster.js'
-import { type ConnectedCluster, connectCluster } from '../../cluster/connect.js'
-import { NoBrokerReachableError } from '../../cluster/connections.js'
-import { type ConnectOptions, sessionOptions } from '../../cluster/session-options.js'
-import { type ClusterSnapshot, fromControllersText } from '../../cluster/snapshot.js'
-import type { ConnectionSettings } from '../../config/connection-settings.js'
-import { type Endpoint, endpointText } from '../../config/endpoint.js'
-import type { RepairCommands } from '../../config/profile-schema.js'
-import { type ResolvedConnection, resolveConnection } from '../../config/resolve-connection.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
+import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import { type ConnectOptions, sessionOptions } from '../../kafka/cluster/session-options.js'
+import { type ClusterSnapshot, fromControllersText } from '../../kafka/cluster/snapshot.js'
+import { serversToAdd, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
+import type { ConnectionSettings } from '../../kafka/config/connection-settings.js'
+import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import type { RepairCommands } from '../../kafka/config/profile-schema.js'
+import { type ResolvedConnection, resolveConnection } from '../../kafka/config/resolve-connection.js'
 import { absoluteInput } from '../../lib/standard-input.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
-import { serversToAdd, type ToolConnection } from '../../recovery/tool-connection.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
@@ -153,7 +153,7 @@ export async function resolveTarget(
 async function open(settings: ConnectionSettings, options: ConnectOptions): Promise<ConnectedCluster> {
   const brokers = sessionOptions(settings, options)
   if (settings.controllers === undefined) return connectCluster(brokers)
-  const { connectWithControllers } = await import('../../cluster/with-controllers/connect.js')
+  const { connectWithControllers } = await import('../../kafka/cluster/with-controllers/connect.js')
   return connectWithControllers(brokers, sessionOptions({ ...settings, ...settings.controllers }, options))
 }
 

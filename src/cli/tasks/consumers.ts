@@ -1,5 +1,5 @@
-import { type ConsumerImpact, consumerImpact } from '../../recovery/consumers/impact.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
+import { type ConsumerImpact, consumerImpact } from '../../assessment/consumers/impact.js'
+import type { Plan } from '../../assessment/plan/plan.js'
 import { type ConsumersRead, readConsumers } from '../../recovery/use-cases/read-consumer-impact.js'
 import { withResetCommands } from '../json/consumers-json.js'
 import type { ConsumersOption } from '../options/recovery.js'
@@ -16,7 +16,7 @@ export interface ConsumersOfPlan {
 export async function consumersOf(
   { interruption }: CommandContext,
   { cluster, tools }: Connected,
-  { partitions }: RecoveryPlan,
+  { partitions }: Plan,
   { consumers }: ConsumersOption,
 ): Promise<ConsumersOfPlan | null> {
   if (consumers !== true || partitions.length === 0) return null

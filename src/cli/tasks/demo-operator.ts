@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { reportedLog } from '../../cluster/replica-log.js'
-import { partitionName } from '../../cluster/snapshot.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
 import type { DemoHands } from '../../console/model/services.js'
-import type { Guide } from '../../guide/read-guide.js'
-import { type Answerer, askStatement } from '../../guide/statement.js'
-import type { Action, Step } from '../../recovery/advice/step.js'
-import type { DiskState } from '../../recovery/missing-brokers/declarations.js'
-import { isEmptyLog } from '../../recovery/planning/rank.js'
+import type { DiskState } from '../../incident/detectors/declarations.js'
+import { reportedLog } from '../../kafka/cluster/replica-log.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { isEmptyLog } from '../../kafka/replication/rank.js'
+import { type Answerer, askStatement } from '../../recovery/guide/statement.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
@@ -52,7 +52,12 @@ function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-function answerer(stage: Stage, step: Step, action: Action & { readonly kind: 'declare' }, guide: Guide): Answerer {
+function answerer(
+  stage: Stage,
+  step: Step,
+  action: Action & { readonly kind: 'declare' },
+  guide: Assessment,
+): Answerer {
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
   return {
@@ -80,7 +85,7 @@ function stateOf(
   { id, disks }: ScenarioBroker,
   { question }: Action & { readonly kind: 'declare' },
   { partitions }: Step,
-  { view }: Guide,
+  { view }: Assessment,
 ): DiskState {
   if (question === 'directory' && disks === 'gone') return 'emptied'
   if (question !== 'returned') return disks ?? 'intact'

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs'
-import { partitionName } from '../../cluster/snapshot.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
+import { brokerList, offsetsText } from '../../lib/text/wording.js'
 import { lostLogs } from '../../recovery/diagnosis/decision-groups.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
 import { type PlannedRecovery, planRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import {
   DANGEROUS_TO_WAIT,
@@ -12,15 +13,14 @@ import {
   untilBetterAnswers,
 } from '../../recovery/use-cases/wait-for-better.js'
 import type { SalvageReport } from '../../salvage/events.js'
-import { brokerList, offsetsText } from '../../text/wording.js'
+import { nextLines } from '../../views/text/command-line.js'
+import { namesText } from '../../views/text/grouping.js'
+import { counted } from '../../views/text/words.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import { refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, InterruptedError } from '../process/exit.js'
-import { nextLines } from '../text/command-line.js'
-import { namesText } from '../text/grouping.js'
-import { counted } from '../text/words.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
 import { guideFor } from './guide-session.js'
@@ -90,7 +90,7 @@ async function electInTurn<Given extends Options>(
   let elections = 0
   let exit: number = EXIT.done
   // The folder of the wait belongs to the first plan, whose elections read nothing twice there.
-  const savingFor = ({ planId }: RecoveryPlan): Given => {
+  const savingFor = ({ planId }: Plan): Given => {
     if (wait.saved === null) return savingApart(options, elections)
     return planId === first.plan.planId ? options : savingApart(options, Math.max(2, elections))
   }

@@ -1,15 +1,16 @@
-import { NoBrokerReachableError, onlyIfAllDown } from '../../cluster/connections.js'
-import { fromControllersText } from '../../cluster/snapshot.js'
-import { type Endpoint, endpointText } from '../../config/endpoint.js'
-import { configuredHoldMs } from '../../config/hold-time.js'
-import { nodeGuidePorts } from '../../guide/node-ports.js'
-import { type Guide, type GuideOptions, type GuidePorts, type LiveGuide, readGuide } from '../../guide/read-guide.js'
-import { rememberedGuide } from '../../guide/remembered-guide.js'
-import type { DeclarePorts } from '../../guide/statement.js'
-import type { Progress } from '../../recovery/incident/record.js'
-import { progressAt } from '../../recovery/incident/store.js'
-import { isOpen } from '../../recovery/incident/update.js'
-import { MAX_ADDED } from '../../recovery/tool-connection.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Progress } from '../../incident/record.js'
+import { progressAt } from '../../incident/store.js'
+import { isOpen } from '../../incident/update.js'
+import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
+import { fromControllersText } from '../../kafka/cluster/snapshot.js'
+import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
+import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import { configuredHoldMs } from '../../kafka/config/hold-time.js'
+import { nodeGuidePorts } from '../../recovery/guide/node-ports.js'
+import { type GuideOptions, type GuidePorts, type LiveGuide, readAssessment } from '../../recovery/guide/read-guide.js'
+import { rememberedGuide } from '../../recovery/guide/remembered-guide.js'
+import type { DeclarePorts } from '../../recovery/guide/statement.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, resolveTarget, type Target } from './connected.js'
@@ -17,19 +18,19 @@ import { inspectCommandOf } from './host-command.js'
 import { noteRemembered } from './journals.js'
 
 /** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
-export type Reading = { readonly connection: ConnectionOptions } & (
+export type SessionRead = { readonly connection: ConnectionOptions } & (
   | { readonly guide: LiveGuide; readonly connected: Connected }
-  | { readonly guide: Guide; readonly connected: null; readonly error: NoBrokerReachableError }
+  | { readonly guide: Assessment; readonly connected: null; readonly error: NoBrokerReachableError }
 )
 
 /** @throws NoBrokerReachableError if the steps come from the record alone */
-export function liveGuideOf(reading: Reading): LiveGuide {
+export function liveGuideOf(reading: SessionRead): LiveGuide {
   if (reading.connected === null) throw reading.error
   return reading.guide
 }
 
 /** False: the steps come from the controllers or from the record, since no broker answers. */
-export function hasBroker({ connected, guide }: Reading): boolean {
+export function hasBroker({ connected, guide }: SessionRead): boolean {
   return connected !== null && fromControllersText(guide.view.snapshot) === null
 }
 
@@ -40,13 +41,13 @@ export interface GuideSession {
   /** The folder of the incident record. */
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
-  read(): Promise<Reading>
+  read(): Promise<SessionRead>
 }
 
 /** The steps, for a command that is connected and has read some of the cluster already. */
 export function guideFor(connected: Connected, options: Partial<GuideOptions> = {}): Promise<LiveGuide> {
   const { cluster, requestTimeoutMs } = connected
-  return readGuide(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
+  return readAssessment(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }
 
 /** The demo stops the simulated brokers itself, and so knows that its stops hold. */
@@ -75,17 +76,17 @@ export async function withGuide<T>(
   const ports = { ...guidePortsOf(target), ...own }
   const folder = target.recordFolder
   let connected: Connected | null = null
-  const readLive = async (others: readonly Endpoint[]): Promise<Reading> => {
+  const readLive = async (others: readonly Endpoint[]): Promise<SessionRead> => {
     connected ??= await target.connect(others)
     const options = { durationMs: connected.requestTimeoutMs }
-    const guide = await context.interruption.whileReading(readGuide(connected.forWholeRead(), ports, options))
+    const guide = await context.interruption.whileReading(readAssessment(connected.forWholeRead(), ports, options))
     return { guide, connected, connection: connected.connection }
   }
   const disconnect = async (): Promise<void> => {
     await connected?.cluster.close()
     connected = null
   }
-  const read = async (): Promise<Reading> => {
+  const read = async (): Promise<SessionRead> => {
     const first = await readLive([]).catch(onlyIfAllDown)
     if (!(first instanceof NoBrokerReachableError)) return first
     await disconnect()

@@ -1,17 +1,17 @@
-import type { Broker } from '../../cluster/snapshot.js'
-import type { Guide } from '../../guide/read-guide.js'
-import { isFetch, lastHostOf } from '../../recovery/advice/inspect-rules.js'
-import type { Action, Step } from '../../recovery/advice/step.js'
-import { byHandReason } from '../../recovery/advice/text.js'
-import type { Progress } from '../../recovery/incident/record.js'
-import { fillCommand } from '../../repair/repair-commands.js'
-import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import { isFetch, lastHostOf } from '../../assessment/steps/inspect-rules.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
+import { byHandReason } from '../../assessment/steps/text.js'
+import type { Progress } from '../../incident/record.js'
+import type { Broker } from '../../kafka/cluster/snapshot.js'
+import type { HostCommand } from '../../recovery/repair/run-host-step.js'
 import type { Target } from './connected.js'
 
 /** A string: why the profile's command cannot be used. Null: there is none, or nothing may be changed. */
 export function hostCommandOf(
   { action, broker }: Step,
-  { view, incident }: Guide,
+  { view, incident }: Assessment,
   target: Target,
 ): HostCommand | string | null {
   const name = commandNameOf(action)

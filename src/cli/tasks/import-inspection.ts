@@ -1,17 +1,17 @@
-import { type JoinPorts, joinInspection } from '../../guide/join-inspection.js'
 import { systemClock } from '../../lib/clock.js'
+import { counted } from '../../lib/text/wording.js'
+import { type JoinPorts, joinInspection } from '../../recovery/guide/join-inspection.js'
 import type { Inspection } from '../../salvage/inspection/inspection.js'
-import { counted } from '../../text/wording.js'
+import { EXAMPLES, listsEach } from '../../views/text/grouping.js'
+import { nextStepLines } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { EXAMPLES, listsEach } from '../text/grouping.js'
-import { nextStepLines } from '../text/steps-text.js'
-import { type GuideSession, type Reading, withGuide } from './guide-session.js'
+import { type GuideSession, type SessionRead, withGuide } from './guide-session.js'
 import type { IncidentOptions } from './incident-cluster.js'
 
 /** What an inspection is joined with: this reading's cluster, if a broker answers. */
-export function joinPortsOf({ ports }: GuideSession, { connected }: Reading): JoinPorts {
+export function joinPortsOf({ ports }: GuideSession, { connected }: SessionRead): JoinPorts {
   const { memory, progress } = ports
   const requestTimeoutMs = connected?.requestTimeoutMs ?? 0
   return { memory, progress, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }

@@ -1,22 +1,22 @@
-import type { TopicPartition } from '../../cluster/snapshot.js'
-import { inStateFolder, stateFolders } from '../../config/state-folder.js'
 import {
   describeUnfinished,
   type FoundJournal,
   findRestorable,
   findUnfinished,
   unfinishedOn,
-} from '../../recovery/journal/found.js'
-import type { JournalPlace } from '../../recovery/journal/journal.js'
-import { nodeJournalStorage } from '../../recovery/journal/node-storage.js'
-import { systemProcesses } from '../../recovery/journal/process-table.js'
-import { nodeSeenEmptyStorage, rememberedAt } from '../../recovery/missing-brokers/node-seen-empty-storage.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
-import { rememberedLines } from '../../recovery/missing-brokers/seen-empty-advice.js'
+} from '../../election/journal/found.js'
+import type { JournalPlace } from '../../election/journal/journal.js'
+import { nodeJournalStorage } from '../../election/journal/node-storage.js'
+import { nodeSeenEmptyStorage, rememberedAt } from '../../incident/detectors/node-seen-empty-storage.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { rememberedLines } from '../../incident/detectors/seen-empty-advice.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
+import { systemProcesses } from '../../lib/files/process-table.js'
+import { runLines } from '../../views/text/command-line.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
-import { runLines } from '../text/command-line.js'
 
 export type Journals = Omit<JournalPlace, 'now'>
 

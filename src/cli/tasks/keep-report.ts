@@ -1,8 +1,8 @@
-import { stateFolders } from '../../config/state-folder.js'
-import { keepRun } from '../../history/keep-run.js'
-import type { KeptRun } from '../../history/kept-run.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
-import { keepUnreadDisks } from '../../recovery/missing-brokers/unread-disks-memory.js'
+import { keepRun } from '../../election/history/keep-run.js'
+import type { KeptRun } from '../../election/history/kept-run.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { keepUnreadDisks } from '../../incident/detectors/unread-disks-memory.js'
+import { stateFolders } from '../../kafka/config/state-folder.js'
 import type { Output } from '../process/output.js'
 
 /**

@@ -1,5 +1,5 @@
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
-import { idOf, isPartition, type PartitionName, parseNames } from '../../recovery/files/partition-names.js'
+import { idOf, isPartition, type PartitionName, parseNames } from '../../election/files/partition-names.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { TopicOptions } from '../options/recovery.js'
 import { CliError, EXIT } from '../process/exit.js'
 

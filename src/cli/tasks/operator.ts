@@ -1,5 +1,9 @@
-import { copyAdvice } from '../../guide/name-copy-target.js'
-import type { Guide } from '../../guide/read-guide.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Step, StepCode } from '../../assessment/steps/step.js'
+import { ANSWERS } from '../../assessment/steps/text.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
+import { isTyped } from '../../lib/text/wording.js'
+import { copyAdvice } from '../../recovery/guide/name-copy-target.js'
 import {
   type Answerer,
   askStatement,
@@ -7,14 +11,10 @@ import {
   type Statement,
   typedPaths,
   typedState,
-} from '../../guide/statement.js'
-import type { Step, StepCode } from '../../recovery/advice/step.js'
-import { ANSWERS } from '../../recovery/advice/text.js'
-import { terminalText } from '../../text/terminal-text.js'
-import { isTyped } from '../../text/wording.js'
+} from '../../recovery/guide/statement.js'
+import { answerLines } from '../../views/text/steps-text.js'
 import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
-import { answerLines } from '../text/steps-text.js'
 
 /** Makes the decisions of a recovery: a person at a terminal, the options of an unattended run, or the demo. */
 export interface Operator {
@@ -23,7 +23,7 @@ export interface Operator {
   /** Whether a confirmation takes time, so that the cluster has to be read again after it. */
   readonly deliberates: boolean
   /** The answer to a `declare` step. Null: there is none, and the recovery stops here. */
-  answer(step: Step, guide: Guide): Promise<Statement | null>
+  answer(step: Step, guide: Assessment): Promise<Statement | null>
   /** `phrase`: what confirms a write; null: only the step's codes are to be acknowledged. */
   confirm(step: Step, phrase: string | null): Promise<'yes' | 'skip' | 'no'>
   /** Does a step on a broker's host at once. Absent: a person or a profile's command does it. */
@@ -57,7 +57,7 @@ export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCo
     }
   }
   const paths = async (question: string): Promise<string[]> => typedPaths(await line(question))
-  const answerer = (step: Step, guide: Guide): Answerer => ({
+  const answerer = (step: Step, guide: Assessment): Answerer => ({
     async state(question) {
       for (const text of answerLines(step)) output.note(text)
       for (;;) {

@@ -1,9 +1,9 @@
-import { isLocal, performStep } from '../../guide/perform.js'
-import type { Performer, StepEvent, StepOutcome } from '../../guide/performing.js'
+import type { Step } from '../../assessment/steps/step.js'
 import { systemClock } from '../../lib/clock.js'
-import type { Step } from '../../recovery/advice/step.js'
+import { isLocal, performStep } from '../../recovery/guide/perform.js'
+import type { Performer, StepEvent, StepOutcome } from '../../recovery/guide/performing.js'
 import type { CommandContext } from '../process/context.js'
-import type { GuideSession, Reading } from './guide-session.js'
+import type { GuideSession, SessionRead } from './guide-session.js'
 import { type Progress, startProgress } from './progress.js'
 
 export type PerformOptions = Pick<Performer, 'folders' | 'maxBytesPerSecond' | 'previewed'>
@@ -12,7 +12,7 @@ export type PerformOptions = Pick<Performer, 'folders' | 'maxBytesPerSecond' | '
 export async function performWithProgress(
   { output, interruption }: CommandContext,
   { ports, target }: GuideSession,
-  { step, reading }: { readonly step: Step; readonly reading: Reading },
+  { step, reading }: { readonly step: Step; readonly reading: SessionRead },
   { folders, maxBytesPerSecond, previewed }: PerformOptions,
 ): Promise<StepOutcome> {
   if (reading.connected === null && !isLocal(step)) throw reading.error

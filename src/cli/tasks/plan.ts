@@ -1,10 +1,12 @@
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import { loadIncident, recordedLogs } from '../../guide/incident-stores.js'
-import type { LiveGuide } from '../../guide/read-guide.js'
-import { diskLogsIn } from '../../recovery/comparison/disk-logs.js'
-import { viewIsOld } from '../../recovery/diagnosis/reachability.js'
+import { diskLogsIn } from '../../assessment/comparison/disk-logs.js'
+import { isLedAsWanted, type Plan } from '../../assessment/plan/plan.js'
+import { loadIncident, recordedLogs } from '../../incident/incident-stores.js'
+import { takeSnapshot } from '../../kafka/cluster/cluster.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
+import { viewIsOld } from '../../kafka/replication/reachability.js'
 import { withSituation } from '../../recovery/diagnosis/situation-warnings.js'
-import { ACCEPTABLE_CODES, isLedAsWanted, type RecoveryPlan } from '../../recovery/planning/plan.js'
+import type { LiveGuide } from '../../recovery/guide/read-guide.js'
 import { planInSituation, refuseOtherCluster } from '../../recovery/use-cases/plan-from-file.js'
 import {
   NOTHING_RECORDED,
@@ -13,12 +15,11 @@ import {
   planPartitions,
   type RecordedLogs,
 } from '../../recovery/use-cases/plan-recovery.js'
-import { takeSnapshot } from '../../recovery/use-cases/read-situation.js'
 import type { Selection } from '../../recovery/use-cases/select-partitions.js'
+import { noteProblems } from '../../views/text/noted.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
-import { noteProblems } from '../text/noted.js'
 import type { Connected } from './connected.js'
 import { guideFor, guidePortsOf } from './guide-session.js'
 import { startProgress } from './progress.js'
@@ -80,7 +81,7 @@ export async function planFor(
 export async function savedPlanFor(
   { interruption }: CommandContext,
   connected: Connected,
-  saved: RecoveryPlan,
+  saved: Plan,
   { durationMs, method, accepted }: Pick<PlanningOptions, 'durationMs' | 'method' | 'accepted'>,
 ): Promise<GuidedPlan> {
   const { cluster } = connected
@@ -99,6 +100,6 @@ export function exitOfPlanned({ plan, snapshot }: Pick<PlannedRecovery, 'plan' |
 }
 
 /** 0 if every partition asked for is planned or has a leader: the one that was chosen by hand, where one was. */
-export function exitOfPlan({ skipped }: RecoveryPlan): number {
+export function exitOfPlan({ skipped }: Plan): number {
   return skipped.every(isLedAsWanted) ? EXIT.done : EXIT.failed
 }

@@ -1,9 +1,9 @@
 import type { SingleBar } from 'cli-progress'
 import cliProgress from 'cli-progress'
-import type { LogReadProgress } from '../../cluster/cluster.js'
-import type { RecoveryEvent } from '../../recovery/apply/outcome.js'
-import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../recovery/apply/progress.js'
-import { isDone } from '../../recovery/apply/report.js'
+import type { RecoveryEvent } from '../../election/apply/outcome.js'
+import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../election/apply/progress.js'
+import { isDone } from '../../election/apply/report.js'
+import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 import type { SalvageEvent } from '../../salvage/events.js'
 import {
   amountSaved,
@@ -13,8 +13,8 @@ import {
   salvageStartText,
   shareSaved,
 } from '../../salvage/progress.js'
+import { counted, numberText } from '../../views/text/words.js'
 import type { Output } from '../process/output.js'
-import { counted, numberText } from '../text/words.js'
 
 /** Progress of one job on stderr: a bar where that is a terminal, else a plain line when a phase begins. */
 export interface Progress {

@@ -1,7 +1,7 @@
-import { noteLogDirs } from '../../folders/log-directories.js'
-import { storedClusterIds } from '../../recovery/files/node-cluster-store.js'
-import { nodeProgressStore } from '../../recovery/incident/store.js'
-import { nodeSeenPlacementsStorage } from '../../repair/node-seen-placements-storage.js'
+import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { nodeProgressStore } from '../../incident/store.js'
+import { noteLogDirs } from '../../lib/files/log-directories.js'
+import { storedClusterIds } from '../../lib/files/node-cluster-store.js'
 import { seenEmptyIn, seenFolder } from './journals.js'
 
 /**

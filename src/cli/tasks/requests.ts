@@ -1,6 +1,6 @@
-import { type PreviewedRequest, previewRequests } from '../../recovery/apply/requests-preview.js'
-import { admittedPlan, type ElectionTerms } from '../../recovery/confirm/election-policy.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
+import { admittedPlan, type ElectionTerms } from '../../assessment/plan/election-policy.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import { type PreviewedRequest, previewRequests } from '../../election/apply/requests-preview.js'
 import type { Connected } from './connected.js'
 
 /**
@@ -9,7 +9,7 @@ import type { Connected } from './connected.js'
  */
 export async function requestsFor(
   { cluster, requestTimeoutMs }: Pick<Connected, 'cluster' | 'requestTimeoutMs'>,
-  whole: RecoveryPlan,
+  whole: Plan,
   { refused }: Pick<ElectionTerms, 'refused'> = { refused: [] },
 ): Promise<PreviewedRequest[]> {
   const plan = admittedPlan(whole, { refused, wanted: [] }, () => true)

@@ -1,18 +1,18 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { makeFolder } from '../../folders/make-folder.js'
+import { admittedPlan, missingAcknowledgements, withoutPendingMoves } from '../../assessment/plan/election-policy.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import { type RecoveryCommand, runbookFiles } from '../../election/runbook/runbook.js'
+import { noteDisksOfRunbook } from '../../incident/detectors/unread-disks-memory.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
+import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { absoluteInput, isOneTimeFile } from '../../lib/standard-input.js'
-import { admittedPlan, missingAcknowledgements, withoutPendingMoves } from '../../recovery/confirm/election-policy.js'
-import { checkNewFile, writeNewFile } from '../../recovery/files/new-file.js'
-import { noteDisksOfRunbook } from '../../recovery/missing-brokers/unread-disks-memory.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
-import { type RecoveryCommand, runbookFiles } from '../../recovery/runbook/runbook.js'
-import { counted } from '../../text/wording.js'
+import { counted } from '../../lib/text/wording.js'
+import { connectionWords, startedAs } from '../../views/text/command-line.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { connectionWords, startedAs } from '../text/command-line.js'
 import type { Terms } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
@@ -70,7 +70,7 @@ export async function writeRunbook(
 }
 
 /** Why a plan has nothing that a runbook may elect, with what to do about it. */
-function whyNothing({ partitions }: RecoveryPlan, terms: Terms): string {
+function whyNothing({ partitions }: Plan, terms: Terms): string {
   const missing = missingAcknowledgements(terms, terms.isAccepted)
   const unacknowledged = new Set(missing.flatMap((wanted) => wanted.partitions))
   if (unacknowledged.size > 0) {

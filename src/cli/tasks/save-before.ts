@@ -1,5 +1,6 @@
-import { acceptText } from '../../recovery/confirm/election-policy.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
+import { acceptText } from '../../assessment/plan/election-policy.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import { counted, offsetsText } from '../../lib/text/wording.js'
 import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import type { HeldPartition } from '../../recovery/use-cases/wait-for-better.js'
 import type { SalvageReport } from '../../salvage/events.js'
@@ -7,17 +8,16 @@ import { salvageTotals } from '../../salvage/report.js'
 import { saveBeforeElection } from '../../salvage/save-before-election.js'
 import { cutByReturn } from '../../salvage/take/cut-by-return.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
-import { counted, offsetsText } from '../../text/wording.js'
+import { namesText } from '../../views/text/grouping.js'
+import { noteReported } from '../../views/text/noted.js'
+import { incompleteIn, readAnywayLines, savedBeforeText } from '../../views/text/taken-text.js'
+import { askedLines } from '../../views/text/terms-text.js'
 import type { AllOption } from '../options/connection.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import { confirmPart } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, InterruptedError } from '../process/exit.js'
-import { namesText } from '../text/grouping.js'
-import { noteReported } from '../text/noted.js'
-import { incompleteIn, readAnywayLines, savedBeforeText } from '../text/taken-text.js'
-import { askedLines } from '../text/terms-text.js'
 import { refuseWhatBegan } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { guidePortsOf } from './guide-session.js'
@@ -86,7 +86,7 @@ export async function saveBefore(
 export async function saveBeforeWait(
   context: CommandContext,
   connected: Connected,
-  { clusterId, planId, skipped }: RecoveryPlan,
+  { clusterId, planId, skipped }: Plan,
   held: readonly HeldPartition[],
   options: RecoveryOptions & SalvageBeforeOption & AllOption,
 ): Promise<SalvageReport | null> {

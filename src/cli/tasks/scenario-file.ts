@@ -1,10 +1,10 @@
 import { stat } from 'node:fs/promises'
+import { readInputFile } from '../../lib/files/input-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { LIMITS } from '../../lib/limits.js'
-import { readInputFile } from '../../recovery/files/input-file.js'
+import { count } from '../../lib/text/wording.js'
 import { parseScenario, type Scenario } from '../../simulator/scenario.js'
 import { listNamedScenarios, loadNamedScenario } from '../../simulator/scenarios/named.js'
-import { count } from '../../text/wording.js'
 
 /** A scenario file, checked before anything starts. Throws InputFileError: one line with the place. */
 async function readScenarioFile(file: string): Promise<Scenario> {

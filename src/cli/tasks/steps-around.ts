@@ -1,20 +1,20 @@
-import type { IncidentStores } from '../../guide/incident-stores.js'
-import type { Guide } from '../../guide/read-guide.js'
-import { recordSalvage } from '../../guide/record-salvage.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { recordSalvage } from '../../recovery/guide/record-salvage.js'
+import { closingLines, isAlarming } from '../../views/text/advice-text.js'
+import { type NextStep, nextLines } from '../../views/text/command-line.js'
+import { plainText } from '../../views/text/lines.js'
+import { dangerLines, screenWidth } from '../../views/text/steps-text.js'
 import type { CommandContext } from '../process/context.js'
 import { messageOf } from '../process/exit.js'
-import { plainText } from '../process/lines.js'
 import type { Output } from '../process/output.js'
-import { closingLines, isAlarming } from '../text/advice-text.js'
-import { type NextStep, nextLines } from '../text/command-line.js'
-import { dangerLines, screenWidth } from '../text/steps-text.js'
 import type { Connected } from './connected.js'
 import { guideFor } from './guide-session.js'
 
 /** The steps for commands that do one part of a recovery by themselves. */
 
 /** Where stdout is not for people: a danger or an alarm goes to stderr, with the next step. */
-export function noteDanger(output: Output, { connection }: Pick<Connected, 'connection'>, guide: Guide): void {
+export function noteDanger(output: Output, { connection }: Pick<Connected, 'connection'>, guide: Assessment): void {
   if (isAlarming(guide)) for (const line of closingLines(guide, connection, output.stderrColumns)) output.note(line)
 }
 
@@ -26,7 +26,7 @@ export function noteDanger(output: Output, { connection }: Pick<Connected, 'conn
 export async function printStepAfterElection(
   { output, interruption }: CommandContext,
   connected: Connected,
-  before: Guide,
+  before: Assessment,
   rest: NextStep | null = null,
 ): Promise<void> {
   if (output.json) return
@@ -37,7 +37,7 @@ export async function printStepAfterElection(
     ? null
     : await interruption.whileReading(guideFor(connected, { previous: before.view.snapshot })).catch(() => null)
   const width = screenWidth(columns)
-  const dangerOf = (read: Guide): string[] => dangerLines(read, width).map(plainText)
+  const dangerOf = (read: Assessment): string[] => dangerLines(read, width).map(plainText)
   const shown = guide !== null && dangerOf(guide).join() === dangerOf(before).join() ? dangerOf(guide) : []
   output.text([
     ...(guide === null

@@ -1,5 +1,5 @@
 import { systemClock } from '../../lib/clock.js'
-import { systemProcesses } from '../../recovery/journal/process-table.js'
+import { systemProcesses } from '../../lib/files/process-table.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import type { ClusterToSave, PlanToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'

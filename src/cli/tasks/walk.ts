@@ -1,32 +1,32 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { partitionName } from '../../cluster/snapshot.js'
-import { declare } from '../../guide/declare.js'
-import { phraseOf, skipStep, stillAdvised, writesToCluster } from '../../guide/perform.js'
-import { previewOfCopy } from '../../guide/perform-copy.js'
-import { previewOfReplay } from '../../guide/perform-produce.js'
-import type { StepOutcome } from '../../guide/performing.js'
+import { confirmedName } from '../../assessment/plan/election-policy.js'
+import { isFetch } from '../../assessment/steps/inspect-rules.js'
+import { type Step, takesDown } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { isFetch } from '../../recovery/advice/inspect-rules.js'
-import { type Step, takesDown } from '../../recovery/advice/step.js'
-import { partitionsText } from '../../recovery/advice/text.js'
-import { confirmedName } from '../../recovery/confirm/election-policy.js'
-import { RefusedError } from '../../recovery/refused.js'
-import type { RunOptions } from '../../repair/run-command.js'
-import { fetchInspection } from '../../repair/use-cases/fetch-inspection.js'
-import { awaitedCommand, commandPhrase, type HostCommand, runHostStep } from '../../repair/use-cases/run-host-step.js'
+import { RefusedError } from '../../lib/refused.js'
+import { commandLines } from '../../lib/text/command-text.js'
+import { counted, readOnlyText } from '../../lib/text/wording.js'
+import { declare } from '../../recovery/guide/declare.js'
+import { phraseOf, skipStep, stillAdvised, writesToCluster } from '../../recovery/guide/perform.js'
+import { previewOfCopy } from '../../recovery/guide/perform-copy.js'
+import { previewOfReplay } from '../../recovery/guide/perform-produce.js'
+import type { StepOutcome } from '../../recovery/guide/performing.js'
+import { fetchInspection } from '../../recovery/repair/fetch-inspection.js'
+import type { RunOptions } from '../../recovery/repair/run-command.js'
+import { awaitedCommand, commandPhrase, type HostCommand, runHostStep } from '../../recovery/repair/run-host-step.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
-import { commandLines } from '../../text/command-text.js'
-import { counted, readOnlyText } from '../../text/wording.js'
+import { EXAMPLES, listsEach } from '../../views/text/grouping.js'
+import type { TextLine } from '../../views/text/lines.js'
+import { findingsText, plannedText } from '../../views/text/produce-text.js'
+import type { Stop } from '../../views/text/recover-text.js'
+import { previewLines } from '../../views/text/step-preview.js'
+import { hostAdvice, labelled, screenWidth } from '../../views/text/steps-text.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import type { TextLine } from '../process/lines.js'
-import { EXAMPLES, listsEach } from '../text/grouping.js'
-import { findingsText, plannedText } from '../text/produce-text.js'
-import type { Stop } from '../text/recover-text.js'
-import { previewLines } from '../text/step-preview.js'
-import { hostAdvice, labelled, screenWidth } from '../text/steps-text.js'
-import type { GuideSession, Reading } from './guide-session.js'
+import type { GuideSession, SessionRead } from './guide-session.js'
 import { hostCommandOf } from './host-command.js'
 import { joinPortsOf } from './import-inspection.js'
 import type { Operator } from './operator.js'
@@ -70,7 +70,7 @@ export class Walk {
   ) {}
 
   /** Until no step is left, or one stops the walk. `reading` is the last one. */
-  async toEnd(first: Reading): Promise<{ readonly reading: Reading; readonly turn: Turn }> {
+  async toEnd(first: SessionRead): Promise<{ readonly reading: SessionRead; readonly turn: Turn }> {
     for (let reading = first; ; reading = await this.session.read()) {
       const [step] = reading.guide.steps
       if (step === undefined) return { reading, turn: this.#closingTurn() }
@@ -91,7 +91,7 @@ export class Walk {
   }
 
   /** One turn at a ready step. It may only wait a moment for it. `isNamed`: the operator has asked for this very step. */
-  async take(step: Step, reading: Reading, isNamed = true): Promise<Turn> {
+  async take(step: Step, reading: SessionRead, isNamed = true): Promise<Turn> {
     this.#show(step, reading)
     const { action } = step
     if (isFetch(action)) return this.#onHost(step, reading)
@@ -115,7 +115,7 @@ export class Walk {
     return 'next'
   }
 
-  async skip(step: Step, { guide }: Reading): Promise<void> {
+  async skip(step: Step, { guide }: SessionRead): Promise<void> {
     await skipStep(guide, step, this.session.ports)
     this.#tell(`Skipped: ${step.title}`)
   }
@@ -135,7 +135,7 @@ export class Walk {
     if (!this.#isBrief) this.say(...labelled('', text, 2, this.#width))
   }
 
-  #show(step: Step, { guide }: Reading): void {
+  #show(step: Step, { guide }: SessionRead): void {
     const last = this.#shown?.step
     if (last?.id === step.id) return
     const wasAwaited = last !== undefined && this.#awaited.delete(last.id)
@@ -162,7 +162,7 @@ export class Walk {
     }
   }
 
-  async #declare(step: Step, { guide }: Reading): Promise<Turn> {
+  async #declare(step: Step, { guide }: SessionRead): Promise<Turn> {
     const statement = await this.operator.answer(step, guide)
     if (statement === null) return 'decision'
     try {
@@ -184,9 +184,9 @@ export class Walk {
   /** The step in a reading that is fresh after its confirmation, or the turn if it is not to be done now. */
   async #confirmed(
     step: Step,
-    reading: Reading,
+    reading: SessionRead,
     phrase: string | null,
-  ): Promise<Turn | { readonly step: Step; readonly reading: Reading }> {
+  ): Promise<Turn | { readonly step: Step; readonly reading: SessionRead }> {
     await this.context.output.flushed()
     const answer = await this.operator.confirm(step, phrase)
     if (answer === 'no') return 'decision'
@@ -203,7 +203,7 @@ export class Walk {
     return 'next'
   }
 
-  async #onHost(step: Step, reading: Reading): Promise<Turn> {
+  async #onHost(step: Step, reading: SessionRead): Promise<Turn> {
     const { guide } = reading
     const { isPresent, onHost } = this.operator
     const found = hostCommandOf(step, guide, this.session.target)
@@ -246,7 +246,7 @@ export class Walk {
   }
 
   /** The recovery goes on whether or not the inspection arrives. */
-  async #fetch(step: Step, command: HostCommand, reading: Reading): Promise<Turn> {
+  async #fetch(step: Step, command: HostCommand, reading: SessionRead): Promise<Turn> {
     const ports = joinPortsOf(this.session, reading)
     const outcome = await fetchInspection({ step, guide: reading.guide }, command, ports, this.#runOptions)
     this.#report(step, outcome)
@@ -266,7 +266,7 @@ export class Walk {
     interruption.signal.throwIfAborted()
   }
 
-  async #perform(shown: Step, first: Reading): Promise<Turn> {
+  async #perform(shown: Step, first: SessionRead): Promise<Turn> {
     const { target } = this.session
     const { clusterId } = first.guide.view.snapshot
     const previewed = await this.preview(shown, first)
@@ -284,7 +284,7 @@ export class Walk {
   }
 
   /** What the step would change. Sends nothing that writes. Resolves to the plan of a replay. */
-  async preview(step: Step, reading: Reading): Promise<ProducePlan | undefined> {
+  async preview(step: Step, reading: SessionRead): Promise<ProducePlan | undefined> {
     const { all, folders } = this.options
     const ports = { cluster: reading.connected?.cluster ?? null, clock: systemClock, folders }
     const replay = await this.context.interruption.whileReading(previewOfReplay(reading.guide, step, ports))
@@ -299,6 +299,6 @@ function isRepairOf(broker: number | null, { action }: Step): boolean {
   return action.kind === 'stop' && action.cause === 'repair' && action.broker === broker
 }
 
-function isStillDown({ broker }: Step, { view }: Reading['guide']): boolean {
+function isStillDown({ broker }: Step, { view }: SessionRead['guide']): boolean {
   return view.snapshot.brokers.some(({ id, state }) => id === broker && state === 'down')
 }

@@ -1,4 +1,4 @@
-import { displayWidth } from '../../text/display-width.js'
+import { displayWidth } from '../../lib/text/display-width.js'
 import { inputLine } from '../components/input-line.js'
 import type { Look } from '../components/look.js'
 import { ruleLine } from '../components/section.js'

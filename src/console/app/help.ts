@@ -1,5 +1,5 @@
 import { groupBy } from '../../lib/groups.js'
-import { displayWidth } from '../../text/display-width.js'
+import { displayWidth } from '../../lib/text/display-width.js'
 import { keyLabel, type Registry } from '../engine/keys/registry.js'
 import { pad } from '../engine/layout/cut.js'
 import { type Line, span } from '../engine/layout/line.js'

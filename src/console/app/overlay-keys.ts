@@ -1,4 +1,4 @@
-import { isTyped } from '../../text/wording.js'
+import { isTyped } from '../../lib/text/wording.js'
 import type { InputEvent, KeyEvent } from '../engine/keys/key-event.js'
 import { defaultMatch, type Registry } from '../engine/keys/registry.js'
 import { editKey, insertPaste, type LineEdit, textOf } from '../state/line-edit.js'

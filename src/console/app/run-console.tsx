@@ -1,7 +1,7 @@
 import './react-mode.js'
 import { render } from 'ink'
 import type { ReactElement } from 'react'
-import { errorText } from '../../text/error-text.js'
+import { errorText } from '../../lib/text/error-text.js'
 import { lookFor } from '../components/look.js'
 import { panelRows } from '../components/panel.js'
 import { firstShown } from '../components/section.js'

@@ -1,5 +1,5 @@
-import { cutMiddle } from '../../text/cut-middle.js'
-import { displayWidth } from '../../text/display-width.js'
+import { cutMiddle } from '../../lib/text/cut-middle.js'
+import { displayWidth } from '../../lib/text/display-width.js'
 import { ageText } from '../engine/layout/amounts.js'
 import { type Line, lineWidth, type Span, span, withRight } from '../engine/layout/line.js'
 import { sentenceLines } from '../engine/layout/sentence.js'

@@ -1,4 +1,4 @@
-import { displayWidth, tailWithin } from '../../text/display-width.js'
+import { displayWidth, tailWithin } from '../../lib/text/display-width.js'
 import { type Line, type Span, span } from '../engine/layout/line.js'
 import type { LineEdit } from '../state/line-edit.js'
 import type { Look } from './look.js'

@@ -1,6 +1,6 @@
+import type { Alarm } from '../../incident/detectors/alarm.js'
 import { groupBy } from '../../lib/groups.js'
-import type { Alarm } from '../../recovery/missing-brokers/alarm.js'
-import { brokerList } from '../../text/wording.js'
+import { brokerList } from '../../lib/text/wording.js'
 
 /** One text for each kind of alarm: the gravest in full, and the other brokers by name. */
 export function alarmTexts(alarms: readonly Alarm[]): string[] {

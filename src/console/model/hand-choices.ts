@@ -1,7 +1,7 @@
-import { partitionName } from '../../cluster/snapshot.js'
-import type { Step } from '../../recovery/advice/step.js'
-import type { DraftEntry } from '../../recovery/drafts/draft.js'
-import { counted } from '../../text/wording.js'
+import type { DraftEntry } from '../../assessment/drafts/draft.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { counted } from '../../lib/text/wording.js'
 import type { ConsoleData } from './console-data.js'
 
 /** The choices made by hand that an elect step would go against: another leader, or no election. */

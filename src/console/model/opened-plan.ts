@@ -1,11 +1,10 @@
-import type { Capabilities } from '../../cluster/cluster.js'
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
-import type { RequestTarget } from '../../recovery/apply/requests-preview.js'
-import type { DecidedPartition } from '../../recovery/diagnosis/diagnosed-partition.js'
+import type { Draft, DraftEntry } from '../../assessment/drafts/draft.js'
+import type { SelectionPlan } from '../../assessment/drafts/selection-plan.js'
+import type { AcknowledgedCode, DecidedPartition, Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { RequestTarget } from '../../election/apply/requests-preview.js'
+import type { Capabilities } from '../../kafka/cluster/cluster.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Diagnosis } from '../../recovery/diagnosis/diagnosis.js'
-import type { Draft, DraftEntry } from '../../recovery/drafts/draft.js'
-import type { SelectionPlan } from '../../recovery/drafts/selection-plan.js'
-import type { AcknowledgedCode, PlannedPartition, RecoveryPlan } from '../../recovery/planning/plan.js'
 
 /** Which partitions a plan is for. Named by topic and partition: whatever moves in a list, the plan stays with these. */
 export interface PlanScope {
@@ -88,7 +87,7 @@ export function isAsInFile({ file, now }: Pick<OpenedPlan, 'file' | 'now'>): boo
 }
 
 /** What would be applied: the plan without what changed since it was seen. */
-export function planToElect({ selection, changed }: PlanNow): RecoveryPlan {
+export function planToElect({ selection, changed }: PlanNow): Plan {
   if (changed.size === 0) return selection.plan
   const { plan } = selection
   return { ...plan, partitions: plan.partitions.filter((one) => !changed.has(partitionName(one))) }

@@ -1,6 +1,6 @@
-import { PartitionMap } from '../../cluster/partition-map.js'
-import type { TopicPartition } from '../../cluster/snapshot.js'
-import type { Advice, Step } from '../../recovery/advice/step.js'
+import type { Advice, Step } from '../../assessment/steps/step.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** A step with its number, counted from the first step of the incident. */
 export interface NumberedStep {

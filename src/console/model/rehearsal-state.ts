@@ -1,13 +1,13 @@
-import type { LogReadProgress } from '../../cluster/cluster.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
-import type { Capture } from '../../rehearsal/capture/capture-cluster.js'
-import type { ElectionOnCopy, Rehearsal } from '../../rehearsal/rehearse.js'
-import type { ChangeResult } from '../../rehearsal/what-if/apply-change.js'
-import type { Change } from '../../rehearsal/what-if/change.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import type { Capture } from '../../election/rehearsal/capture/capture-cluster.js'
+import type { ElectionOnCopy, Rehearsal } from '../../election/rehearsal/rehearse.js'
+import type { ChangeResult } from '../../election/rehearsal/what-if/apply-change.js'
+import type { Change } from '../../election/rehearsal/what-if/change.js'
+import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 
 /** A plan on a simulated copy of the cluster. */
 export interface RehearsalState {
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   /** What the plan is for, in words. */
   readonly title: string
   /** When it began, or ended. */

@@ -1,12 +1,11 @@
-import { partitionName } from '../../cluster/snapshot.js'
-import { countUp } from '../../lib/groups.js'
+import type { Plan } from '../../assessment/plan/plan.js'
 import type {
   PartitionOutcome,
   PhaseBegun,
   RecoveryEvent,
   RecoveryPhase,
   RecoveryReport,
-} from '../../recovery/apply/outcome.js'
+} from '../../election/apply/outcome.js'
 import {
   afterThisBatch,
   NOT_STARTED,
@@ -15,16 +14,17 @@ import {
   type RunProgress,
   remainingMs,
   shareDone,
-} from '../../recovery/apply/progress.js'
-import type { UnreadDisk } from '../../recovery/missing-brokers/unread-disks.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
+} from '../../election/apply/progress.js'
+import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { countUp } from '../../lib/groups.js'
+import { offsetsText } from '../../lib/text/wording.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import { NO_SALVAGE, type SalvageProgress, salvageAfter } from '../../salvage/progress.js'
-import { offsetsText } from '../../text/wording.js'
 
 /** A recovery that is in progress, as its events describe it. Immutable. */
 export interface RunUnderWay {
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   readonly title: string
   readonly startedAt: Date
   /** What is cut is being saved, or was: the election begins after it. Null: it is not saved. */
@@ -69,7 +69,7 @@ export interface RunCounts {
 
 /** A recovery that has ended. */
 export interface FinishedRun {
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   readonly title: string
   readonly report: RecoveryReport
   /** What was saved before; null: it was switched off, or nothing was cut. */
@@ -85,12 +85,7 @@ export interface FinishedRun {
 const KEPT = 500
 
 /** `salvageFolder`: where what is cut is saved first; null: it is not. */
-export function newRun(
-  plan: RecoveryPlan,
-  title: string,
-  startedAt: Date,
-  salvageFolder: string | null = null,
-): RunUnderWay {
+export function newRun(plan: Plan, title: string, startedAt: Date, salvageFolder: string | null = null): RunUnderWay {
   return {
     plan,
     title,
@@ -133,7 +128,7 @@ export function afterSalvage(run: RunUnderWay, report: SalvageReport): RunUnderW
 }
 
 /** The election of `plan` begins after its salvage: its time counts from now. */
-export function electionBegun(run: RunUnderWay, plan: RecoveryPlan, now: Date): RunUnderWay {
+export function electionBegun(run: RunUnderWay, plan: Plan, now: Date): RunUnderWay {
   const salvage = run.salvage === null ? null : { ...run.salvage, isOver: true }
   return { ...run, plan, salvage, startedAt: now, notes: [], total: plan.partitions.length + plan.skipped.length }
 }

@@ -1,7 +1,7 @@
-import type { Account } from '../../history/account.js'
 import type { SalvagedFile, SalvageManifest } from '../../salvage/manifest.js'
 import type { Transactions } from '../../salvage/reading/transactions.js'
 import type { RecordCells } from '../../salvage/show/record-cells.js'
+import type { Account } from '../../views/account.js'
 
 /** A salvage that this machine knows for the cluster. */
 export interface SavedFolder {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { SalvageReport } from '../../salvage/events.js'
 
 /** Whether and where this console saves what elections cut. */

@@ -1,21 +1,22 @@
-import type { Capabilities } from '../../cluster/cluster.js'
-import type { Watcher } from '../../cluster/watcher.js'
-import type { Performer } from '../../guide/performing.js'
-import type { Guide, GuidePorts, LiveGuide } from '../../guide/read-guide.js'
-import type { Answerer, DeclarePorts } from '../../guide/statement.js'
-import type { Action, Step } from '../../recovery/advice/step.js'
-import type { DraftStorage } from '../../recovery/drafts/draft.js'
-import type { Progress } from '../../recovery/incident/record.js'
-import type { JournalPlace } from '../../recovery/journal/journal.js'
-import type { SeenEmptyStorage } from '../../recovery/missing-brokers/remembered.js'
-import type { MethodChoice } from '../../recovery/planning/election-method.js'
-import type { RecoveryPlan } from '../../recovery/planning/plan.js'
-import type { PlanningContext } from '../../recovery/planning/planning-context.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import type { DraftStorage } from '../../assessment/drafts/draft.js'
+import type { MethodChoice } from '../../assessment/plan/election-method.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import type { Repair, RepairTarget } from '../../assessment/repair/reading.js'
+import type { RepairMethod } from '../../assessment/repair/repair-step.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
+import type { JournalPlace } from '../../election/journal/journal.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import type { Progress } from '../../incident/record.js'
+import type { Capabilities } from '../../kafka/cluster/cluster.js'
+import type { Watcher } from '../../kafka/cluster/watcher.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import type { Performer } from '../../recovery/guide/performing.js'
+import type { GuidePorts, LiveGuide } from '../../recovery/guide/read-guide.js'
+import type { Answerer, DeclarePorts } from '../../recovery/guide/statement.js'
+import type { HostCommand } from '../../recovery/repair/run-host-step.js'
+import type { RunRecords } from '../../recovery/repair/run-records.js'
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
-import type { Repair, RepairTarget } from '../../repair/reading.js'
-import type { RepairMethod } from '../../repair/repair-step.js'
-import type { RunRecords } from '../../repair/run-records.js'
-import type { HostCommand } from '../../repair/use-cases/run-host-step.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
@@ -63,7 +64,7 @@ export interface LiveSteps {
   /** The cluster may have changed in a way that no diagnosis shows: it is read, and advised from, again. */
   outdate(): void
   /** The steps from a reading that begins now, for the check before a write. Rejects if the cluster cannot be read. */
-  readNow(): Promise<Guide | LiveGuide>
+  readNow(): Promise<Assessment | LiveGuide>
   /** Resolves when it writes to the record no more. A reading in progress is not waited for. */
   stop(): Promise<void>
 }
@@ -74,19 +75,19 @@ export interface StepTools {
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
   /** What the step changes, and what its codes mean. Sends nothing that writes. */
-  preview(step: Step, guide: Guide | LiveGuide, width: number, replay?: ProducePlan): Promise<readonly string[]>
+  preview(step: Step, guide: Assessment | LiveGuide, width: number, replay?: ProducePlan): Promise<readonly string[]>
   /** The account of an incident, with this machine's reports. */
   account(clusterId: string, progress: Progress): Promise<ReadAccount>
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
-  hostAdvice(step: Step, guide: Guide): string
+  hostAdvice(step: Step, guide: Assessment): string
   /** The profile's command for it. A string: why that cannot be used. Null: there is none. */
-  hostCommand(step: Step, guide: Guide): HostCommand | string | null
+  hostCommand(step: Step, guide: Assessment): HostCommand | string | null
 }
 
 /** In a demo the simulator stands in for the person at the brokers' hosts. */
 export interface DemoHands {
   /** The true answers to a step's questions. A disk that is asked for is mounted. */
-  answerer(step: Step, action: Action & { readonly kind: 'declare' }, guide: Guide): Answerer
+  answerer(step: Step, action: Action & { readonly kind: 'declare' }, guide: Assessment): Answerer
   /** Stops or starts the step's broker, after any work on its disks that the step names. */
   onHost(step: Step): Promise<void>
   /** Does the work on the disk of a stopped broker. */
@@ -94,7 +95,7 @@ export interface DemoHands {
 }
 
 export interface RunOrder {
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   /** What it is for, in words. */
   readonly title: string
   readonly context: Pick<PlanningContext, 'strategy' | 'topicConfigs'>

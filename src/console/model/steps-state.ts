@@ -1,9 +1,9 @@
-import type { Guide } from '../../guide/read-guide.js'
+import type { Assessment } from '../../assessment/assessment.js'
 
 /** The steps as they were last advised. */
 export interface AdvisedSteps {
   /** Null: none were advised yet. */
-  readonly guide: Guide | null
+  readonly guide: Assessment | null
   /** False: the cluster or the incident record has changed since, and the steps must not be followed. */
   readonly isCurrent: boolean
   /** Why the last attempt to advise failed, one line. Null: it did not. */

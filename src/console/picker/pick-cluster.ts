@@ -1,5 +1,5 @@
 import '../app/react-mode.js'
-import type { Profile } from '../../config/profiles.js'
+import type { Profile } from '../../kafka/config/profiles.js'
 import { type ListColumn, listScreen } from '../app/list-screen.js'
 import { type ConsoleEnd, runConsole } from '../app/run-console.js'
 import type { Screen } from '../app/screen.js'

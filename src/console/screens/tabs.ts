@@ -1,5 +1,5 @@
-import { type Broker, partitionName } from '../../cluster/snapshot.js'
-import type { RecoveryReport } from '../../recovery/apply/outcome.js'
+import type { RecoveryReport } from '../../election/apply/outcome.js'
+import { type Broker, partitionName } from '../../kafka/cluster/snapshot.js'
 import { wholeNumber } from '../engine/layout/amounts.js'
 import type { ConsoleData } from '../model/console-data.js'
 import { planToElect } from '../model/opened-plan.js'

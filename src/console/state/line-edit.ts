@@ -1,5 +1,5 @@
-import { graphemes } from '../../text/display-width.js'
-import { terminalText } from '../../text/terminal-text.js'
+import { graphemes } from '../../lib/text/display-width.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
 import type { KeyEvent } from '../engine/keys/key-event.js'
 
 /** Longer than any path or text that is asked for; what would be beyond is left out. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterStore } from '../../recovery/files/cluster-store.js'
-import { errorText } from '../../text/error-text.js'
+import type { ClusterStore } from '../../lib/files/cluster-store.js'
+import { errorText } from '../../lib/text/error-text.js'
 
 /** A store that tells the changes of other writers from those that are made through it. */
 export interface FollowedStore<T> extends ClusterStore<T> {

@@ -1,21 +1,21 @@
-import { NoBrokerReachableError } from '../../cluster/connections.js'
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import type { Watcher } from '../../cluster/watcher.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import { diskLogsIn } from '../../assessment/comparison/disk-logs.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
+import type { Progress } from '../../incident/record.js'
+import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { Watcher } from '../../kafka/cluster/watcher.js'
+import type { Timers } from '../../lib/clock.js'
+import { errorText } from '../../lib/text/error-text.js'
 import {
-  type Guide,
   type GuideCluster,
   type GuideOptions,
   type GuidePorts,
   type LiveGuide,
-  readGuide,
-} from '../../guide/read-guide.js'
-import { rememberedGuide } from '../../guide/remembered-guide.js'
-import type { Timers } from '../../lib/clock.js'
-import { diskLogsIn } from '../../recovery/comparison/disk-logs.js'
-import type { Progress } from '../../recovery/incident/record.js'
-import type { Remembered } from '../../recovery/missing-brokers/remembered.js'
+  readAssessment,
+} from '../../recovery/guide/read-guide.js'
+import { rememberedGuide } from '../../recovery/guide/remembered-guide.js'
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
-import { errorText } from '../../text/error-text.js'
 import type { LiveSteps } from '../model/services.js'
 import { type AdvisedSteps, NO_STEPS } from '../model/steps-state.js'
 import { type FollowedStore, followStore } from './followed-store.js'
@@ -99,7 +99,7 @@ class FollowedSteps implements LiveSteps {
     this.look()
   }
 
-  readNow(): Promise<Guide | LiveGuide> {
+  readNow(): Promise<Assessment | LiveGuide> {
     return this.#inTurn(() => this.#read({}))
   }
 
@@ -176,9 +176,9 @@ class FollowedSteps implements LiveSteps {
     return basis.snapshot?.partitions !== snapshot?.partitions || isWaiting
   }
 
-  async #read(known: Omit<GuideOptions, 'durationMs'>): Promise<Guide | LiveGuide> {
+  async #read(known: Omit<GuideOptions, 'durationMs'>): Promise<Assessment | LiveGuide> {
     const { cluster, live, durationMs } = this.sources
-    return readGuide(cluster, this.#ports, { durationMs, ...known }).catch(async (error: unknown) => {
+    return readAssessment(cluster, this.#ports, { durationMs, ...known }).catch(async (error: unknown) => {
       const clusterId = live.current()?.clusterId
       // A step may have stopped the last broker that was up.
       const isAllDown = error instanceof NoBrokerReachableError && error.isEveryBrokerDown

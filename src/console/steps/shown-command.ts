@@ -1,4 +1,4 @@
-import { commandText } from '../../text/command-text.js'
+import { commandText } from '../../lib/text/command-text.js'
 import { QUESTION_SHOWS } from '../app/layout.js'
 import type { Sentence } from '../engine/layout/sentence.js'
 import { wrapSentence } from '../engine/layout/wrap.js'

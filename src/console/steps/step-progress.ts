@@ -1,6 +1,6 @@
-import type { StepEvent } from '../../guide/performing.js'
+import { count, counted } from '../../lib/text/wording.js'
+import type { StepEvent } from '../../recovery/guide/performing.js'
 import { amountSaved, NO_SALVAGE, salvageAfter, shareSaved } from '../../salvage/progress.js'
-import { count, counted } from '../../text/wording.js'
 import type { StepRun } from '../model/steps-state.js'
 
 /** A listener for the events of one step, which reports how far the step is. */

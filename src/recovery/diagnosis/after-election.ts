@@ -1,4 +1,4 @@
-import { type ClusterSnapshot, groupByTopic, type TopicPartition } from '../../cluster/snapshot.js'
+import { type ClusterSnapshot, groupByTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** How far partitions that were elected are back to what they were. */
 export interface AfterElection {

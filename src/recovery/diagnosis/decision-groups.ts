@@ -1,14 +1,14 @@
-import { partitionName } from '../../cluster/snapshot.js'
-import { isInternal } from '../../cluster/system-topics.js'
+import { betterMissingBrokers } from '../../assessment/plan/better-missing.js'
+import { allInMark } from '../../assessment/plan/loss-summary.js'
+import type { DecidedPartition, SkipCode } from '../../assessment/plan/plan.js'
+import { isPlanned } from '../../assessment/plan/plan.js'
+import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
+import type { StartFinding } from '../../incident/detectors/start-advice.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { addTo, countUp } from '../../lib/groups.js'
-import type { ShownLoss } from '../../text/wording.js'
-import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
-import type { StartFinding } from '../missing-brokers/start-advice.js'
-import { missingWithMore } from '../planning/better-missing.js'
-import { allInMark } from '../planning/loss-summary.js'
-import type { SkipCode } from '../planning/plan.js'
-import { isPlanned } from '../planning/plan-partition.js'
-import { type DecidedPartition, type DiagnosedPartition, type GroupId, waitsFor } from './diagnosed-partition.js'
+import type { ShownLoss } from '../../lib/text/wording.js'
+import { type DiagnosedPartition, type GroupId, waitsFor } from './diagnosed-partition.js'
 
 /** What is lost over several partitions, offsets. `open`: some replica was not read, so more may be ("N + ?"). */
 export interface LossSum extends Pick<ShownLoss, 'all' | 'allIn'> {
@@ -27,14 +27,6 @@ export interface DecisionGroup {
   readonly loss: LossSum | null
   /** Why they needed a decision, the most frequent first; `alarmedLeader`: planned, and an alarm forbids it. Empty where all can be elected. */
   readonly codes: readonly { readonly code: SkipCode; readonly count: number }[]
-}
-
-/** Replicas that cannot be elected and may hold more. The planned partitions that have one are betterMissing. */
-export function betterMissingBrokers(decided: DecidedPartition): number[] {
-  const { evidence, ranking } = decided
-  return evidence === null
-    ? []
-    : missingWithMore(evidence, ranking, isPlanned(decided) ? decided.designatedLeader : null)
 }
 
 /**

@@ -1,7 +1,5 @@
-import type { PartitionState, TopicPartition } from '../../cluster/snapshot.js'
-import type { PlannedPartition, SkippedPartition } from '../planning/plan.js'
-
-export type DecidedPartition = PlannedPartition | SkippedPartition
+import type { DecidedPartition } from '../../assessment/plan/plan.js'
+import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /**
  * By what can be decided of a partition:

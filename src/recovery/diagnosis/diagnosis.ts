@@ -1,9 +1,9 @@
-import type { LogReadProgress } from '../../cluster/cluster.js'
-import { type Broker, byTopicPartition, type PartitionLeader, type TopicPartition } from '../../cluster/snapshot.js'
-import type { Alarm } from '../missing-brokers/alarm.js'
-import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
-import type { RecoveryPlan } from '../planning/plan.js'
-import type { PlanningContext } from '../planning/planning-context.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
+import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
+import type { Broker, PartitionLeader, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { DecisionGroup } from './decision-groups.js'
 import type { DiagnosedPartition, GroupId } from './diagnosed-partition.js'
 import type { Overview } from './overview.js'
@@ -45,7 +45,7 @@ export interface Diagnosis {
   /** Brokers that are away, and were up with empty logs of partitions that still have no leader. */
   readonly seenEmpty: readonly SeenEmpty[]
   /** Over all partitions whose logs were read, nothing chosen by hand. */
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   /** With it comparisons are made, and choices checked. */
   readonly context: PlanningContext
   readonly brokers: readonly Broker[]
@@ -57,29 +57,6 @@ export interface Diagnosis {
   readonly changes: DiagnosisChanges
   /** What could not be read, one line each: the logs, the reassignments in progress, or what the brokers offer. */
   readonly problems: readonly string[]
-}
-
-/** Finds a partition in a list that is ordered by topic, then partition. */
-export function findPartition<T extends TopicPartition>(ordered: readonly T[], wanted: TopicPartition): T | undefined {
-  let low = 0
-  let high = ordered.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const candidate = ordered[middle]
-    if (candidate !== undefined && byTopicPartition(candidate, wanted) < 0) low = middle + 1
-    else high = middle
-  }
-  const found = ordered[low]
-  return found !== undefined && byTopicPartition(found, wanted) === 0 ? found : undefined
-}
-
-/** Some broker leads it, as the snapshot shows. */
-export function hasLeader(
-  partition: TopicPartition,
-  { partitions }: { readonly partitions: readonly (TopicPartition & { readonly leader: PartitionLeader })[] },
-): boolean {
-  const leader = findPartition(partitions, partition)?.leader ?? null
-  return leader !== null
 }
 
 /** When this partition's logs were last seen as its evidence has them; null: never read. */

@@ -1,7 +1,7 @@
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import { brokerList, counted } from '../../text/wording.js'
-import type { Alarm } from '../missing-brokers/alarm.js'
-import type { Reachability } from './reachability.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { Reachability } from '../../kafka/replication/reachability.js'
+import { brokerList, counted } from '../../lib/text/wording.js'
 
 /** The numbers above everything: how bad it is. */
 export interface Overview {

@@ -1,18 +1,14 @@
-import { partitionName } from '../../cluster/snapshot.js'
+import { betterMissingBrokers, betterMissingWarning } from '../../assessment/plan/better-missing.js'
+import type { Plan, PlannedPartition, Warning } from '../../assessment/plan/plan.js'
+import { type Alarm, alarmedBrokers } from '../../incident/detectors/alarm.js'
+import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
+import type { Situation } from '../../incident/detectors/situation.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
-import { brokerList } from '../../text/wording.js'
-import { type Alarm, alarmedBrokers } from '../missing-brokers/alarm.js'
-import type { SeenEmpty } from '../missing-brokers/seen-empty.js'
-import type { Situation } from '../missing-brokers/situation.js'
-import { betterMissingWarning } from '../planning/better-missing.js'
-import type { PlannedPartition, RecoveryPlan, Warning } from '../planning/plan.js'
-import { betterMissingBrokers } from './decision-groups.js'
+import { brokerList } from '../../lib/text/wording.js'
 
 /** What the situation of the cluster adds to a plan's warnings. */
-export function withSituation(
-  plan: RecoveryPlan,
-  { alarms, seenEmpty }: Pick<Situation, 'alarms' | 'seenEmpty'>,
-): RecoveryPlan {
+export function withSituation(plan: Plan, { alarms, seenEmpty }: Pick<Situation, 'alarms' | 'seenEmpty'>): Plan {
   return withSeenEmpty(withAlarmedLeaders(plan, alarms), seenEmpty)
 }
 
@@ -31,7 +27,7 @@ export function plannedInSituation(
  * that broker is still up, and once it is stopped one of them that is in ISR by then takes over. Not elected, its log
  * would be down with it. But it has to be known.
  */
-function withAlarmedLeaders(plan: RecoveryPlan, alarms: readonly Alarm[]): RecoveryPlan {
+function withAlarmedLeaders(plan: Plan, alarms: readonly Alarm[]): Plan {
   const alarmed = alarmedBrokers(alarms)
   if (alarmed.size === 0) return plan
   return {
@@ -50,7 +46,7 @@ function alarmedLeader(planned: PlannedPartition): PlannedPartition {
  * A replica that was seen empty before it was stopped does not "probably hold more", as its role says: betterMissing names the others
  * alone, and what was seen is a warning of its own.
  */
-function withSeenEmpty(plan: RecoveryPlan, seen: readonly SeenEmpty[]): RecoveryPlan {
+function withSeenEmpty(plan: Plan, seen: readonly SeenEmpty[]): Plan {
   if (seen.length === 0) return plan
   const brokers = emptied(seen)
   return { ...plan, partitions: plan.partitions.map((planned) => notProbablyMore(planned, brokers)) }

@@ -1,11 +1,12 @@
 import { z } from 'zod'
-import { partitionName } from '../../cluster/snapshot.js'
+import type { Draft, DraftEntry } from '../../assessment/drafts/draft.js'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import { planOf } from '../../election/files/plan-file.js'
+import { planToJson } from '../../election/files/plan-json.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { firstIssue } from '../../lib/schema-issue.js'
 import { type JsonDocument, readStrictJson } from '../../lib/strict-json.js'
-import { planOf } from '../files/plan-file.js'
-import { planToJson } from '../files/plan-json.js'
-import { ACCEPTABLE_CODES, type PlannedPartition, type RecoveryPlan } from '../planning/plan.js'
-import type { Draft, DraftEntry } from './draft.js'
 
 const place = { topic: z.string(), partition: z.int().min(0).max(2_147_483_647) }
 const contents = z.object({
@@ -20,7 +21,7 @@ const contents = z.object({
 /** A draft as text. What was looked at when each choice was made stands in `plan`, in the form of a plan file. */
 export function draftFileText({ clusterId, entries }: Draft, savedAt: Date): string {
   const all = [...entries.values()]
-  const plan: RecoveryPlan = {
+  const plan: Plan = {
     planId: 'draft',
     clusterId,
     createdAt: savedAt,

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { makeFolder } from '../../folders/make-folder.js'
+import type { DraftStorage, LoadedDraft } from '../../assessment/drafts/draft.js'
+import { clusterFileName, readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { clusterFileName, readIfThere, replaceFile } from '../files/cluster-file.js'
-import type { DraftStorage, LoadedDraft } from './draft.js'
 import { draftFileText, draftOf } from './draft-file.js'
 
 /** Drafts in a folder of this machine, one file for each cluster, for their owner alone (folder 0700, file 0600). */

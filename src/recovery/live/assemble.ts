@@ -1,24 +1,24 @@
 import { randomUUID } from 'node:crypto'
-import type { NotReadCause, PartitionEvidence } from '../../cluster/replica-log.js'
-import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { alarmRefusals } from '../../assessment/plan/election-policy.js'
+import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import { isPlanned } from '../../assessment/plan/plan.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import { alarmsAndDoubts } from '../../incident/detectors/alarms.js'
+import { allEmptyCollector } from '../../incident/detectors/all-empty.js'
+import type { TouchFinding } from '../../incident/detectors/broker-alarms.js'
+import type { LedReading } from '../../incident/detectors/led-by-emptied.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
+import { type SeenEmpty, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
+import { doubtfulAmong } from '../../incident/detectors/situation.js'
+import type { NotReadCause, PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { countUp } from '../../lib/groups.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
-import { alarmRefusals } from '../confirm/election-policy.js'
 import { type DecisionGroup, groupCollector, groupOf, isInternal, lostLogs } from '../diagnosis/decision-groups.js'
 import type { DiagnosedPartition, GroupId } from '../diagnosis/diagnosed-partition.js'
 import { type Overview, overviewOf, type UnreadBroker } from '../diagnosis/overview.js'
-import { reachabilityOf } from '../diagnosis/reachability.js'
-import type { Alarm } from '../missing-brokers/alarm.js'
-import { alarmsAndDoubts } from '../missing-brokers/alarms.js'
-import { allEmptyCollector } from '../missing-brokers/all-empty.js'
-import type { TouchFinding } from '../missing-brokers/broker-alarms.js'
-import type { LedReading } from '../missing-brokers/led-by-emptied.js'
-import type { Remembered } from '../missing-brokers/remembered.js'
-import { type SeenEmpty, seenEmptyAway } from '../missing-brokers/seen-empty.js'
-import { doubtfulAmong } from '../missing-brokers/situation.js'
-import type { PlannedPartition, RecoveryPlan, SkippedPartition } from '../planning/plan.js'
-import { isPlanned } from '../planning/plan-partition.js'
-import type { PlanningContext } from '../planning/planning-context.js'
 import type { Tracked } from './tracked.js'
 
 /** What follows from all partitions together. */
@@ -32,7 +32,7 @@ export interface Assembled {
   readonly seenEmpty: readonly SeenEmpty[]
   /** Brokers none of whose logs has a record. */
   readonly emptyBrokers: ReadonlySet<number>
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   readonly regrouped: readonly (TopicPartition & { readonly from: GroupId; readonly to: GroupId })[]
   readonly notRead: number
   readonly outdated: number
@@ -110,7 +110,7 @@ export async function assemble(
     toBeRead: notRead + outdated,
     notReadable,
   })
-  const plan: RecoveryPlan = {
+  const plan: Plan = {
     planId: randomUUID(),
     clusterId: snapshot.clusterId,
     createdAt: snapshot.readAt,

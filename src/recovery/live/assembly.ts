@@ -1,18 +1,18 @@
-import { PartitionMap } from '../../cluster/partition-map.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../cluster/snapshot.js'
-import type { Slices } from '../../lib/slices.js'
-import { type Diagnosis, findPartition } from '../diagnosis/diagnosis.js'
-import type { LogsOfReading } from '../missing-brokers/held-logs.js'
-import type { LedReading } from '../missing-brokers/led-by-emptied.js'
+import type { LogsOfReading } from '../../incident/detectors/held-logs.js'
+import type { LedReading } from '../../incident/detectors/led-by-emptied.js'
 import {
   acknowledgeWiped,
   NOTHING_REMEMBERED,
   type Remembered,
   rememberAll,
   type SeenEmptyStorage,
-} from '../missing-brokers/remembered.js'
-import type { PlanningContext } from '../planning/planning-context.js'
+} from '../../incident/detectors/remembered.js'
+import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import type { Slices } from '../../lib/slices.js'
+import type { Diagnosis } from '../diagnosis/diagnosis.js'
 import { type Assembled, assemble } from './assemble.js'
 import type { LedLogs } from './led-logs.js'
 import type { Tracked } from './tracked.js'

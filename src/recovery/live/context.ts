@@ -1,6 +1,6 @@
-import { sameMembers } from '../../cluster/same-reads.js'
-import type { ClusterSnapshot, TopicConfig } from '../../cluster/snapshot.js'
-import type { PlanningContext } from '../planning/planning-context.js'
+import { sameMembers } from '../../kafka/cluster/same-reads.js'
+import type { ClusterSnapshot, TopicConfig } from '../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 
 export interface RenewedContext {
   /** The same object where nothing changed. */

@@ -1,9 +1,9 @@
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../../cluster/snapshot.js'
-import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
-import { leadersToAsk, rememberedAndLed } from '../missing-brokers/led-to-read.js'
-import type { Remembered } from '../missing-brokers/remembered.js'
-import { situationContext } from '../missing-brokers/situation.js'
+import { type LedReading, NO_LED } from '../../incident/detectors/led-by-emptied.js'
+import { leadersToAsk, rememberedAndLed } from '../../incident/detectors/led-to-read.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
+import { situationContext } from '../../incident/detectors/situation.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { type LedCluster, readLedLogs, type WellLed } from './read-led-logs.js'
 
 /**

@@ -1,7 +1,7 @@
-import type { Capabilities, Cluster, LogReadProgress } from '../../cluster/cluster.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { type PartitionState, partitionName } from '../../cluster/snapshot.js'
-import { errorText } from '../../text/error-text.js'
+import type { Capabilities, Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { errorText } from '../../lib/text/error-text.js'
 import { findOvertaken, proofOfWipe } from './overtaken-logs.js'
 
 export interface LogsRead {

@@ -1,4 +1,4 @@
-import type { Cluster, LogReadProgress } from '../../cluster/cluster.js'
+import type { Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
 import type { Clock } from '../../lib/clock.js'
 import type { DiagnosisProgress } from '../diagnosis/diagnosis.js'
 import { type LogsRead, readLogs } from './log-reader.js'

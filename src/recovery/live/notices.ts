@@ -1,5 +1,5 @@
-import type { Broker, BrokerState, LogDir, PartitionLeader, TopicPartition } from '../../cluster/snapshot.js'
-import type { AlarmCode } from '../missing-brokers/alarm.js'
+import type { AlarmCode } from '../../incident/detectors/alarm.js'
+import type { Broker, BrokerState, LogDir, PartitionLeader, TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** Something that was noticed while watching, for the Activity view. Texts from the cluster are not escaped. */
 export type Notice = { readonly at: Date } & (

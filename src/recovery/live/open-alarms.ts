@@ -1,4 +1,9 @@
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import { readLog } from '../../incident/detectors/held-logs.js'
+import { unavailable } from '../../incident/detectors/led-to-read.js'
+import { situationContext } from '../../incident/detectors/situation.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   byTopicPartition,
   type ClusterSnapshot,
@@ -6,14 +11,10 @@ import {
   isCountedOn,
   type PartitionState,
   sameTopic,
-} from '../../cluster/snapshot.js'
+} from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
 import type { DiagnosedPartition } from '../diagnosis/diagnosed-partition.js'
-import { type Diagnosis, findPartition } from '../diagnosis/diagnosis.js'
-import type { Alarm } from '../missing-brokers/alarm.js'
-import { readLog } from '../missing-brokers/held-logs.js'
-import { unavailable } from '../missing-brokers/led-to-read.js'
-import { situationContext } from '../missing-brokers/situation.js'
+import type { Diagnosis } from '../diagnosis/diagnosis.js'
 import type { Notice } from './notices.js'
 
 interface OpenAlarm {

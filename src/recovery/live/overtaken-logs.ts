@@ -1,9 +1,9 @@
-import type { Cluster } from '../../cluster/cluster.js'
-import { PartitionMap } from '../../cluster/partition-map.js'
-import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../cluster/replica-log.js'
-import type { PartitionState } from '../../cluster/snapshot.js'
+import { hasOlderThan, leaderLog } from '../../incident/detectors/held-logs.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
-import { hasOlderThan, leaderLog } from '../missing-brokers/held-logs.js'
 
 export interface Recheck {
   /** Logs whose partition changed its leader or epoch during the read, each with the partition's new state. */

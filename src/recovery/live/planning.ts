@@ -1,9 +1,9 @@
+import type { DiskLogs } from '../../assessment/comparison/disk-logs.js'
+import { planPartition } from '../../assessment/plan/plan-partition.js'
+import { touchFinding } from '../../incident/detectors/broker-alarms.js'
+import { startFindings } from '../../incident/detectors/start-advice.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
-import type { DiskLogs } from '../comparison/disk-logs.js'
-import { touchFinding } from '../missing-brokers/broker-alarms.js'
-import { startFindings } from '../missing-brokers/start-advice.js'
-import { planPartition } from '../planning/plan-partition.js'
-import type { PlanningContext } from '../planning/planning-context.js'
 import type { Tracked } from './tracked.js'
 
 /** Works out what follows from the evidence of each partition for which that is due. @returns whether any was */

@@ -1,7 +1,5 @@
-import type { Cluster } from '../../cluster/cluster.js'
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../../cluster/snapshot.js'
-import { hasInternalTopic } from '../missing-brokers/all-empty.js'
-import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
+import { hasInternalTopic } from '../../incident/detectors/all-empty.js'
+import { type LedReading, NO_LED } from '../../incident/detectors/led-by-emptied.js'
 import {
   type Disks,
   isSuspect,
@@ -9,9 +7,11 @@ import {
   leadersToAsk,
   recordsOnDisks,
   rememberedAndLed,
-} from '../missing-brokers/led-to-read.js'
-import type { Remembered } from '../missing-brokers/remembered.js'
-import { situationContext } from '../missing-brokers/situation.js'
+} from '../../incident/detectors/led-to-read.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
+import { situationContext } from '../../incident/detectors/situation.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 
 export type LedCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'directories'>
 

@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, PartitionLeader, TopicPartition } from '../../cluster/snapshot.js'
+import type { ClusterSnapshot, PartitionLeader, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { DiagnosisChanges } from '../diagnosis/diagnosis.js'
 import type { Merged, Tracked } from './tracked.js'
 

@@ -1,11 +1,11 @@
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { sameState } from '../../cluster/same-reads.js'
-import { byTopicPartition, type ClusterSnapshot, type PartitionState } from '../../cluster/snapshot.js'
+import type { TouchFinding } from '../../incident/detectors/broker-alarms.js'
+import type { StartFinding } from '../../incident/detectors/start-advice.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { sameState } from '../../kafka/cluster/same-reads.js'
+import { byTopicPartition, type ClusterSnapshot, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
 import type { DiagnosedPartition, OfflineSince } from '../diagnosis/diagnosed-partition.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
-import type { TouchFinding } from '../missing-brokers/broker-alarms.js'
-import type { StartFinding } from '../missing-brokers/start-advice.js'
 
 /** What is kept of one offline partition while it is watched. */
 export interface Tracked {

@@ -1,6 +1,6 @@
-import type { AclOperation, AllowedOperations, Permissions } from '../../cluster/answers.js'
-import type { Capabilities, Cluster } from '../../cluster/cluster.js'
-import type { ClusterSnapshot, ReadProblem } from '../../cluster/snapshot.js'
+import type { AclOperation, AllowedOperations, Permissions } from '../../kafka/cluster/answers.js'
+import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
+import type { ClusterSnapshot, ReadProblem } from '../../kafka/cluster/snapshot.js'
 
 export interface PermissionCheck {
   /** `Alter on Cluster` */

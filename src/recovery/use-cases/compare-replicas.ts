@@ -1,8 +1,10 @@
-import type { Cluster, LogReadProgress } from '../../cluster/cluster.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import type { ClusterSnapshot } from '../../cluster/snapshot.js'
-import type { RankedReplica, SkippedPartition, Strategy } from '../planning/plan.js'
-import { rankReplicas } from '../planning/rank.js'
+import type { SkippedPartition } from '../../assessment/plan/plan.js'
+import type { Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { Strategy } from '../../kafka/replication/planning-context.js'
+import type { RankedReplica } from '../../kafka/replication/rank.js'
+import { rankReplicas } from '../../kafka/replication/rank.js'
 import { type Selection, selectPartitions } from './select-partitions.js'
 
 interface ComparedPartition {

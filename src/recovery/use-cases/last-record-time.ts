@@ -1,12 +1,12 @@
-import type { Cluster, LastRecordTime } from '../../cluster/cluster.js'
+import type { Cluster, LastRecordTime } from '../../kafka/cluster/cluster.js'
 import {
   type ClusterSnapshot,
   type PartitionState,
   partitionName,
   type TopicPartition,
-} from '../../cluster/snapshot.js'
+} from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
-import { errorText } from '../../text/error-text.js'
+import { errorText } from '../../lib/text/error-text.js'
 
 /** The time of a replica's last record as the operator asked for it, or one line why it was not looked up. */
 export type RecordTimeRead = LastRecordTime

@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, LogDir, TopicPartition } from '../../cluster/snapshot.js'
+import type { ClusterSnapshot, LogDir, TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /**
  * Partitions whose replica on this broker is offline because this log directory failed, by topic, then partition. A failed directory does not

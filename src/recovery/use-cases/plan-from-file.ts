@@ -1,5 +1,15 @@
-import type { Capabilities, Cluster } from '../../cluster/cluster.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
+import { electionsBy } from '../../assessment/plan/election-method.js'
+import { equalLogs } from '../../assessment/plan/equal-logs.js'
+import { makePlan } from '../../assessment/plan/make-plan.js'
+import { withPresentCause } from '../../assessment/plan/no-candidate.js'
+import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import { isPlanned } from '../../assessment/plan/plan.js'
+import { type LeaderChoice, planPartition, skippedNow } from '../../assessment/plan/plan-partition.js'
+import { changedSince } from '../../assessment/plan/stale.js'
+import { plannedDuringMove } from '../../assessment/plan/warnings.js'
+import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -7,20 +17,11 @@ import {
   type PartitionLeader,
   partitionName,
   type TopicPartition,
-} from '../../cluster/snapshot.js'
-import { brokerList } from '../../text/wording.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
+} from '../../kafka/cluster/snapshot.js'
+import type { AcceptableCode, PlanningContext, Strategy } from '../../kafka/replication/planning-context.js'
+import { RefusedError } from '../../lib/refused.js'
+import { brokerList } from '../../lib/text/wording.js'
 import { withSituation } from '../diagnosis/situation-warnings.js'
-import { electionsBy } from '../planning/election-method.js'
-import { equalLogs } from '../planning/equal-logs.js'
-import { makePlan } from '../planning/make-plan.js'
-import { withPresentCause } from '../planning/no-candidate.js'
-import type { AcceptableCode, PlannedPartition, RecoveryPlan, SkippedPartition, Strategy } from '../planning/plan.js'
-import { isPlanned, type LeaderChoice, planPartition, skippedNow } from '../planning/plan-partition.js'
-import type { PlanningContext } from '../planning/planning-context.js'
-import { changedSince } from '../planning/stale.js'
-import { plannedDuringMove } from '../planning/warnings.js'
-import { RefusedError } from '../refused.js'
 import { type PlannedRecovery, type PlanningOptions, planPartitions } from './plan-recovery.js'
 import { readSituation, type SituationOptions } from './read-situation.js'
 
@@ -31,7 +32,7 @@ import { readSituation, type SituationOptions } from './read-situation.js'
  */
 export async function planFromFile(
   cluster: Cluster,
-  saved: RecoveryPlan,
+  saved: Plan,
   method: PlanningOptions['method'],
   options: Pick<SituationOptions, 'durationMs' | 'memory'> & Partial<Pick<PlanningOptions, 'accepted'>> = {
     durationMs: 30_000,
@@ -49,7 +50,7 @@ export async function planFromFile(
 
 /** planFromFile, where the cluster was read already. Pure. */
 export function planInSituation(
-  saved: RecoveryPlan,
+  saved: Plan,
   { snapshot, capabilities, situation }: Pick<PlannedRecovery, 'snapshot' | 'capabilities' | 'situation'>,
   method: PlanningOptions['method'],
   accepted: PlanningOptions['accepted'] = new Set(),
@@ -107,11 +108,7 @@ export interface PlanChange extends TopicPartition {
 }
 
 /** What of a plan does not hold any more, by what the cluster shows now; writes nothing. Empty: all is as planned. */
-export async function changesSince(
-  cluster: Cluster,
-  plan: RecoveryPlan,
-  options: PlanningOptions,
-): Promise<PlanChange[]> {
+export async function changesSince(cluster: Cluster, plan: Plan, options: PlanningOptions): Promise<PlanChange[]> {
   const { partitions } = plan
   const choices = new Map(partitions.map((entry) => [partitionName(entry), handChoice(entry)]))
   const selection = { kind: 'named', partitions } as const
@@ -137,7 +134,7 @@ export interface BrokerChange {
 
 /** Of the brokers that the plan's partitions are on; by id. */
 export function brokersChangedSince(
-  { partitions, skipped }: Pick<RecoveryPlan, 'partitions' | 'skipped'>,
+  { partitions, skipped }: Pick<Plan, 'partitions' | 'skipped'>,
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,
 ): BrokerChange[] {
   const before = new Map<number, BrokerState>()
@@ -152,7 +149,7 @@ export function brokersChangedSince(
     .sort((a, b) => a.broker - b.broker)
 }
 
-export function refuseOtherCluster(saved: RecoveryPlan, { clusterId }: ClusterSnapshot): void {
+export function refuseOtherCluster(saved: Plan, { clusterId }: ClusterSnapshot): void {
   if (clusterId === saved.clusterId) return
   throw new RefusedError(
     'otherCluster',
@@ -161,7 +158,7 @@ export function refuseOtherCluster(saved: RecoveryPlan, { clusterId }: ClusterSn
 }
 
 function contextOf(
-  saved: RecoveryPlan,
+  saved: Plan,
   snapshot: ClusterSnapshot,
   capabilities: Capabilities,
   method: PlanningOptions['method'],

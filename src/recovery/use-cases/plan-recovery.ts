@@ -1,19 +1,21 @@
 import { randomUUID } from 'node:crypto'
-import type { Capabilities, Cluster, LogReadProgress } from '../../cluster/cluster.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { type ClusterSnapshot, partitionName } from '../../cluster/snapshot.js'
-import { type DiskLogs, NO_DISK_LOGS } from '../comparison/disk-logs.js'
+import { type DiskLogs, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
+import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
+import { leadershipOf, NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
+import { makePlan } from '../../assessment/plan/make-plan.js'
+import type { Placement, Plan } from '../../assessment/plan/plan.js'
+import { type LeaderChoice, skippedAsLed } from '../../assessment/plan/plan-partition.js'
+import { allEmptyBrokers } from '../../incident/detectors/all-empty.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { type Situation, toReadForSituation } from '../../incident/detectors/situation.js'
+import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
+import type { Capabilities, Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
+import { takeSnapshot } from '../../kafka/cluster/cluster.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { type ClusterSnapshot, partitionName } from '../../kafka/cluster/snapshot.js'
+import type { AcceptableCode, PlanningContext, Strategy } from '../../kafka/replication/planning-context.js'
 import { withSituation } from '../diagnosis/situation-warnings.js'
-import { allEmptyBrokers } from '../missing-brokers/all-empty.js'
-import type { SeenEmptyStorage } from '../missing-brokers/remembered.js'
-import { type Situation, toReadForSituation } from '../missing-brokers/situation.js'
-import { electionsBy, type MethodChoice } from '../planning/election-method.js'
-import { leadershipOf, NO_PLACEMENT } from '../planning/equal-logs.js'
-import { makePlan } from '../planning/make-plan.js'
-import type { AcceptableCode, Placement, RecoveryPlan, Strategy } from '../planning/plan.js'
-import { type LeaderChoice, skippedAsLed } from '../planning/plan-partition.js'
-import type { PlanningContext } from '../planning/planning-context.js'
-import { readSituation, takeSnapshot } from './read-situation.js'
+import { readSituation } from './read-situation.js'
 import { type Selection, selectPartitions } from './select-partitions.js'
 
 export interface PlanningOptions {
@@ -46,7 +48,7 @@ export const NOTHING_RECORDED: RecordedLogs = { expected: [], diskLogs: NO_DISK_
 
 /** A plan with what it was made from. */
 export interface Planned {
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   readonly snapshot: ClusterSnapshot
   readonly capabilities: Capabilities
   readonly context: PlanningContext
@@ -137,12 +139,4 @@ export async function planPartitions(
     ...(options.choices ? { choices: options.choices } : {}),
   })
   return { plan, snapshot, capabilities, context, evidences }
-}
-
-/** Only the controller knows reassignments in progress, and reports them to those who may elect. */
-export function reportsReassignments(
-  { problems }: Pick<ClusterSnapshot, 'problems'>,
-  { mayElect }: Pick<Capabilities, 'mayElect'>,
-): boolean {
-  return mayElect !== false && !problems.some(({ code }) => code === 'noQuorum')
 }

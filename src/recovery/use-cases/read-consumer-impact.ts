@@ -1,11 +1,11 @@
-import type { Cluster } from '../../cluster/cluster.js'
-import type { GroupOffsetsRead, TransactionsRead } from '../../cluster/consumers.js'
-import { partitionName } from '../../cluster/snapshot.js'
-import { errorText } from '../../text/error-text.js'
-import type { RecoveryReport } from '../apply/outcome.js'
-import { type ConsumerImpact, consumerImpact } from '../consumers/impact.js'
-import { earliestKnownOffsets } from '../consumers/share-group-impact.js'
-import type { PlannedPartition } from '../planning/plan.js'
+import { type ConsumerImpact, consumerImpact } from '../../assessment/consumers/impact.js'
+import { earliestKnownOffsets } from '../../assessment/consumers/share-group-impact.js'
+import type { PlannedPartition } from '../../assessment/plan/plan.js'
+import type { RecoveryReport } from '../../election/apply/outcome.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import type { GroupOffsetsRead, TransactionsRead } from '../../kafka/cluster/consumers.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { errorText } from '../../lib/text/error-text.js'
 
 /** Groups and transactions that are not read within this time are unknown: they hold up no plan. ms */
 const CONSUMERS_WITHIN_MS = 10_000

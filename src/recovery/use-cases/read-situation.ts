@@ -1,29 +1,29 @@
-import type { Cluster } from '../../cluster/cluster.js'
-import { byPartition } from '../../cluster/partition-map.js'
-import type { PartitionEvidence } from '../../cluster/replica-log.js'
-import { sameState } from '../../cluster/same-reads.js'
-import { type ClusterSnapshot, isCountedOn, type PartitionState } from '../../cluster/snapshot.js'
-import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
-import { findOvertaken, keepLogs, proofOfWipe } from '../live/overtaken-logs.js'
-import { type LedCluster, readLedLogs, type WellLed } from '../live/read-led-logs.js'
-import type { LogsOfReading } from '../missing-brokers/held-logs.js'
-import { type LedReading, NO_LED } from '../missing-brokers/led-by-emptied.js'
-import { summarizing } from '../missing-brokers/offline-summary.js'
+import type { LogsOfReading } from '../../incident/detectors/held-logs.js'
+import { type LedReading, NO_LED } from '../../incident/detectors/led-by-emptied.js'
+import { summarizing } from '../../incident/detectors/offline-summary.js'
 import {
   recall,
   remember,
   rememberAll,
   type SeenEmptyStorage,
   withReplacedDisks,
-} from '../missing-brokers/remembered.js'
+} from '../../incident/detectors/remembered.js'
 import {
   type Situation,
   shownEmpty,
   situationContext,
   situationOf,
   toReadForSituation,
-} from '../missing-brokers/situation.js'
+} from '../../incident/detectors/situation.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { takeSnapshot } from '../../kafka/cluster/cluster.js'
+import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { sameState } from '../../kafka/cluster/same-reads.js'
+import { type ClusterSnapshot, isCountedOn, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { findOvertaken, keepLogs, proofOfWipe } from '../live/overtaken-logs.js'
+import { type LedCluster, readLedLogs, type WellLed } from '../live/read-led-logs.js'
 
 export interface SituationOptions {
   /** How long logs may take that have to be read for it. ms */
@@ -73,15 +73,6 @@ export async function readSituationNow(
 ): Promise<SituationRead> {
   const snapshot = await takeSnapshot(cluster, logDirs)
   return readConsistently(cluster, snapshot, { ...options, known: known.filter((log) => isUnchanged(log, snapshot)) })
-}
-
-/** A snapshot with all that a situation needs. `previous`: its unchanged partitions are not kept twice. */
-export function takeSnapshot(
-  cluster: Pick<Cluster, 'snapshot'>,
-  logDirs: boolean,
-  previous: ClusterSnapshot | null = null,
-): Promise<ClusterSnapshot> {
-  return cluster.snapshot({ logDirs, offlinePlacements: logDirs, elr: true, configs: true, quorum: true, previous })
 }
 
 /** As readSituation, with the snapshot and the logs that the situation rests on. */

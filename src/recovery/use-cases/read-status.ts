@@ -1,8 +1,8 @@
-import type { ClusterSnapshot, LogDir, PartitionState } from '../../cluster/snapshot.js'
-import { isUnderMinIsr, isUnderReplicated } from '../diagnosis/in-sync.js'
-import { type Reachability, reachabilityOf } from '../diagnosis/reachability.js'
-import type { Alarm } from '../missing-brokers/alarm.js'
-import type { Situation } from '../missing-brokers/situation.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { Situation } from '../../incident/detectors/situation.js'
+import type { ClusterSnapshot, LogDir, PartitionState } from '../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr, isUnderReplicated } from '../../kafka/replication/in-sync.js'
+import { type Reachability, reachabilityOf } from '../../kafka/replication/reachability.js'
 
 export interface ClusterStatus {
   readonly snapshot: ClusterSnapshot

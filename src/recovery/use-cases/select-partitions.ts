@@ -1,11 +1,11 @@
+import type { SkippedPartition } from '../../assessment/plan/plan.js'
 import {
   byTopicPartition,
   type ClusterSnapshot,
   type PartitionState,
   partitionName,
   type TopicPartition,
-} from '../../cluster/snapshot.js'
-import type { SkippedPartition } from '../planning/plan.js'
+} from '../../kafka/cluster/snapshot.js'
 
 /** What a job is asked to work on; keyed by topic and partition, never by a place in a list that may change. */
 export type Selection =

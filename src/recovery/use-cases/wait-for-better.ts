@@ -1,11 +1,11 @@
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { holdersOfMore } from '../../assessment/plan/election-policy.js'
+import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import { anyStartHarms } from '../../incident/detectors/alarm.js'
+import type { Situation } from '../../incident/detectors/situation.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import type { Clock } from '../../lib/clock.js'
-import { holdersOfMore } from '../confirm/election-policy.js'
 import { type LostLogs, lostLogs } from '../diagnosis/decision-groups.js'
-import { anyStartHarms } from '../missing-brokers/alarm.js'
-import type { Situation } from '../missing-brokers/situation.js'
-import { distinctOffsets, lossOf } from '../planning/loss.js'
-import type { PlannedPartition, RecoveryPlan, SkippedPartition } from '../planning/plan.js'
 import type { PlannedRecovery } from './plan-recovery.js'
 
 /** Pause between looks at the partitions that wait; longer where a look takes long. ms */
@@ -21,9 +21,9 @@ export interface HeldPartition {
 
 /** What of a plan waits for missing replicas (the acknowledgement `betterMissing`), and the plan without it. */
 export function holdForBetter(
-  plan: RecoveryPlan,
+  plan: Plan,
   lost: LostLogs,
-): { readonly now: RecoveryPlan; readonly held: readonly HeldPartition[] } {
+): { readonly now: Plan; readonly held: readonly HeldPartition[] } {
   const held = plan.partitions.flatMap((planned): HeldPartition[] => {
     const brokers = holdersOfMore(planned, lost)
     return brokers.length === 0 ? [] : [{ planned, brokers }]

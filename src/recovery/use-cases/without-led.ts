@@ -1,9 +1,9 @@
-import type { Cluster } from '../../cluster/cluster.js'
-import { byTopicPartition, partitionName, sameTopic } from '../../cluster/snapshot.js'
-import { ledWithoutLoss, otherLeaderText } from '../apply/other-leaders.js'
-import { findPartition } from '../diagnosis/diagnosis.js'
-import type { PlannedPartition, SkippedPartition } from '../planning/plan.js'
-import { skippedAsLed } from '../planning/plan-partition.js'
+import type { PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import { skippedAsLed } from '../../assessment/plan/plan-partition.js'
+import { ledWithoutLoss, otherLeaderText } from '../../election/apply/other-leaders.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { byTopicPartition, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import type { PlannedRecovery } from './plan-recovery.js'
 
 /**

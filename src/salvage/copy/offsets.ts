@@ -1,6 +1,6 @@
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncFolder } from '../../folders/sync-folder.js'
+import { syncFolder } from '../../lib/files/sync-folder.js'
 import { readOffsetCheckpoint } from '../log-dir/checkpoints.js'
 import { ownershipIn, textFile, writeVerified } from './owned-files.js'
 import { PartitionRefusal } from './request.js'

@@ -1,6 +1,6 @@
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readEpochCheckpoint } from '../log-dir/checkpoints.js'
 import { foldersOf } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'

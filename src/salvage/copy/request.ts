@@ -1,5 +1,5 @@
-import type { ReplicaLog } from '../../cluster/replica-log.js'
-import type { TopicPartition } from '../../cluster/snapshot.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** A broker and its log directories, as paths on this machine. */
 export interface BrokerDirs {

@@ -1,7 +1,7 @@
 import { getSystemErrorName } from 'node:util'
-import { loadKoffi } from '../../cluster/logins/load-koffi.js'
-import { RefusedError } from '../../recovery/refused.js'
-import { errorText } from '../../text/error-text.js'
+import { loadKoffi } from '../../kafka/cluster/logins/load-koffi.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
 
 /** Linux system calls that Node.js lacks. */
 export interface SystemCalls {

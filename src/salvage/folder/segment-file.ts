@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { makeFolder } from '../../folders/make-folder.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
 
 /** A new file of record batches, being written. */
 export class SegmentFile {

@@ -1,4 +1,4 @@
-import type { EpochStart } from '../../cluster/replica-log.js'
+import type { EpochStart } from '../../kafka/cluster/replica-log.js'
 import { type BatchHeader, type Extent, NO_EPOCH, type OffsetBounds } from './intact-batches.js'
 
 /** Adjacent batches of one leader epoch. Every offset of a run is in a batch, or was removed by compaction. */

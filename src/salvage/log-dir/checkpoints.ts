@@ -1,5 +1,5 @@
-import type { EpochStart } from '../../cluster/replica-log.js'
-import { readIfThere } from '../../recovery/files/cluster-file.js'
+import type { EpochStart } from '../../kafka/cluster/replica-log.js'
+import { readIfThere } from '../../lib/files/cluster-file.js'
 import { errorCode } from './disk-file.js'
 
 /** Receives one line about a problem that does not stop the salvage. */

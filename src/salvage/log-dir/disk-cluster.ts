@@ -1,4 +1,4 @@
-import { partitionName } from '../../cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Gap, LogAnswer, LogRequest } from '../take/log-source.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
 import type { ClusterToSave } from '../take/take.js'

@@ -1,5 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises'
-import { errorText } from '../../text/error-text.js'
+import { errorText } from '../../lib/text/error-text.js'
 
 /** Bytes read at once. */
 export const WINDOW_BYTES = 1024 * 1024

@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** Kafka shortens the topic in a suffixed folder name to stay within this length. */
 const MAX_NAME_LENGTH = 255

@@ -1,5 +1,5 @@
-import { crc32c, crc32cOfPieces } from '../../records/crc32c.js'
-import { AT, LENGTH_END } from '../../records/layout.js'
+import { crc32c, crc32cOfPieces } from '../../kafka/records/crc32c.js'
+import { AT, LENGTH_END } from '../../kafka/records/layout.js'
 import { type DiskFile, errorWithin, WINDOW_BYTES } from './disk-file.js'
 
 /** Bytes `at` to `end` (exclusive) of a segment, which hold offsets `from` to `to` (inclusive) of one leader epoch. */

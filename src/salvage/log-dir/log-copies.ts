@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { partitionName } from '../../cluster/snapshot.js'
-import type { ElectedPartition } from '../../recovery/files/report-file.js'
+import type { ElectedPartition } from '../../election/files/report-file.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { foldersOf } from './folder-names.js'
 import type { MountedLogDir } from './mounted-log-dir.js'
 

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { count } from '../../text/wording.js'
+import { count } from '../../lib/text/wording.js'
 import type { LogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
 import type { SegmentScan } from './stored-segment.js'

@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { EpochStart } from '../../cluster/replica-log.js'
+import type { EpochStart } from '../../kafka/cluster/replica-log.js'
 import { readEpochCheckpoint, type Warn } from './checkpoints.js'
 import type { EndEvidence } from './segment-index.js'
 import type { SegmentName } from './stored-segment.js'

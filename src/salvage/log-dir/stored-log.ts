@@ -1,5 +1,5 @@
-import { type EpochStart, type ReplicaLog, writtenEpoch } from '../../cluster/replica-log.js'
-import { count } from '../../text/wording.js'
+import { type EpochStart, type ReplicaLog, writtenEpoch } from '../../kafka/cluster/replica-log.js'
+import { count } from '../../lib/text/wording.js'
 import type { Gap } from '../take/log-source.js'
 import { appendAscending, epochAt, fitsEpochs, type Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'

@@ -1,4 +1,4 @@
-import { AT } from '../../records/layout.js'
+import { AT } from '../../kafka/records/layout.js'
 import { BatchRuns, type Run, type RunRules } from './batch-runs.js'
 import { DiskFile, errorCode, errorWithin, type ReadError } from './disk-file.js'
 import {

@@ -1,5 +1,5 @@
-import type { RecordBatch } from '../../records/batch.js'
-import type { EpochHistory } from '../../recovery/planning/truncation.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { type Place, sizeOf, toPlaces } from '../reading/places.js'
 import { holds, writtenSince } from './log-places.js'
 import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'

@@ -1,4 +1,4 @@
-import { count } from '../../text/wording.js'
+import { count } from '../../lib/text/wording.js'
 import type { Span } from '../reading/places.js'
 
 /** Records that the operator has to know of by their offsets. */

@@ -1,7 +1,7 @@
-import { checkedLine } from '../../recovery/journal/line.js'
-import { nodeJournalStorage } from '../../recovery/journal/node-storage.js'
-import type { JournalFile } from '../../recovery/journal/storage.js'
-import { errorText } from '../../text/error-text.js'
+import { checkedLine } from '../../election/journal/line.js'
+import { nodeJournalStorage } from '../../election/journal/node-storage.js'
+import type { JournalFile } from '../../election/journal/storage.js'
+import { errorText } from '../../lib/text/error-text.js'
 import { folderFault } from '../folder/folder-error.js'
 import { type Entry, JOURNAL_NAME } from './produce-journal.js'
 

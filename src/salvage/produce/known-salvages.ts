@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import { readdir, readFile, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
-import { makeFolder } from '../../folders/make-folder.js'
-import { clusterFileName, readIfThere, replaceFile } from '../../recovery/files/cluster-file.js'
+import { clusterFileName, readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
 import type { KnownSalvages } from './history-folders.js'
 import { JOURNAL_NAME } from './produce-journal.js'
 

@@ -1,5 +1,5 @@
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import { addTo, countUp, groupBy } from '../../lib/groups.js'
-import type { RecordBatch } from '../../records/batch.js'
 import { byPlace, countBefore, type Place, PlaceSet, placeOf, type Span, spanOf, toSpans } from '../reading/places.js'
 import { type BatchHeader, controlKind, type TransactionOutcome } from '../reading/transactions.js'
 import { type KeyWrite, KeyWrites } from './key-writes.js'

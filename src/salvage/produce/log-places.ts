@@ -1,4 +1,4 @@
-import type { EpochHistory } from '../../recovery/planning/truncation.js'
+import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import type { Place, Span } from '../reading/places.js'
 
 /**

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
+import type { KafkaRecord } from '../../kafka/records/batch.js'
 import { addTo } from '../../lib/groups.js'
-import type { KafkaRecord } from '../../records/batch.js'
 import { byPlace, type Place, placeOf, type Span, toSpans } from '../reading/places.js'
 import { surveyPartition } from '../reading/saved-partition.js'
 import { firstOffsetOf } from './copies.js'

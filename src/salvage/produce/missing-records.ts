@@ -1,4 +1,4 @@
-import { counted } from '../../text/wording.js'
+import { counted } from '../../lib/text/wording.js'
 import { PlaceSet } from '../reading/places.js'
 import { rangesText } from './findings.js'
 import type { ProducedBefore } from './produce-journal.js'

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { z } from 'zod'
-import { sameTopic } from '../../cluster/snapshot.js'
+import { intactText } from '../../election/journal/line.js'
+import { sameTopic } from '../../kafka/cluster/snapshot.js'
+import { readIfThere } from '../../lib/files/cluster-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { readIfThere } from '../../recovery/files/cluster-file.js'
-import { intactText } from '../../recovery/journal/line.js'
 import type { Place, Span } from '../reading/places.js'
 import { Format1Journal, format1Entry } from './journal-format-1.js'
 import {

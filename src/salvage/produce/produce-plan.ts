@@ -1,6 +1,6 @@
 import pLimit from 'p-limit'
-import { byTopicPartition, INTERNAL_TOPICS, partitionName, sameTopic } from '../../cluster/snapshot.js'
-import { systemTopic } from '../../cluster/system-topics.js'
+import { byTopicPartition, INTERNAL_TOPICS, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
+import { systemTopic } from '../../kafka/cluster/system-topics.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
 import { checkFiles, nothingSaved, type SavedPartition, type SavedSelection } from '../reading/saved-partition.js'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import type { RecordBatch } from '../../records/batch.js'
-import { AT } from '../../records/layout.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { AT } from '../../kafka/records/layout.js'
 
 /** One of the times that a batch was sent. */
 interface Sending<Name> {

@@ -1,5 +1,5 @@
-import type { TopicLimits } from '../../cluster/records.js'
-import type { RecordBatch } from '../../records/batch.js'
+import type { TopicLimits } from '../../kafka/cluster/records.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import { PlaceSet, placeOf, spanOf, toSpans } from '../reading/places.js'
 import { type Copies, CopyScan, firstOffsetOf } from './copies.js'
 import { type KeyWrite, KeyWrites, keyName } from './key-writes.js'

@@ -1,4 +1,4 @@
-import type { Compression, KafkaRecord, RecordBatch } from '../../records/batch.js'
+import type { Compression, KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
 import { byPlace, type Place, PlaceSet } from '../reading/places.js'
 import type { TransactionOutcome } from '../reading/transactions.js'
 import { type Finding, type FindingCode, finding } from './findings.js'

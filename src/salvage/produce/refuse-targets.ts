@@ -1,13 +1,13 @@
-import type { PartitionsRead } from '../../cluster/cluster.js'
+import type { PartitionsRead } from '../../kafka/cluster/cluster.js'
 import {
   knownLeader,
   type PartitionState,
   partitionName,
   sameTopic,
   type TopicPartition,
-} from '../../cluster/snapshot.js'
-import { RefusedError } from '../../recovery/refused.js'
-import { counted } from '../../text/wording.js'
+} from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import { counted } from '../../lib/text/wording.js'
 import type { SavedPartition } from '../reading/saved-partition.js'
 import type { ClusterToProduce } from './target.js'
 

@@ -1,5 +1,5 @@
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import { addTo } from '../../lib/groups.js'
-import type { RecordBatch } from '../../records/batch.js'
 import { byPlace, type Place, placeOf } from '../reading/places.js'
 import { RaisedEpochs } from './raised-epochs.js'
 import { storedKey } from './sent-batch.js'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { RecordBatch } from '../../records/batch.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { Place, Span } from '../reading/places.js'
 
 /**

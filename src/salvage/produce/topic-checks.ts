@@ -1,6 +1,6 @@
-import type { TopicLimits } from '../../cluster/records.js'
-import type { PartitionState } from '../../cluster/snapshot.js'
-import { counted, recordTimeText } from '../../text/wording.js'
+import type { TopicLimits } from '../../kafka/cluster/records.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import { counted, recordTimeText } from '../../lib/text/wording.js'
 
 /** What a topic's configuration would do to the records, checked before the first one is sent. */
 

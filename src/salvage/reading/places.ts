@@ -1,4 +1,4 @@
-import type { RecordBatch } from '../../records/batch.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
 
 /** The identity of a record in a partition's history. An epoch has one leader, so no two records share it (KIP-101). */
 export interface Place {

@@ -1,11 +1,11 @@
-import type { ClusterRecords } from '../../cluster/records.js'
-import { partitionName, type TopicPartition } from '../../cluster/snapshot.js'
+import type { ClusterRecords } from '../../kafka/cluster/records.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
 import type { Clock } from '../../lib/clock.js'
-import type { RecordBatch } from '../../records/batch.js'
-import { MalformedBatchError } from '../../records/malformed-batch-error.js'
-import { batchesIn, isIntact } from '../../records/read-batches.js'
-import { delayBeforeRetry, type RetryPolicy } from '../../recovery/apply/retry.js'
-import { errorText } from '../../text/error-text.js'
+import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
+import { errorText } from '../../lib/text/error-text.js'
 
 /** A replica's log could not be read; one line. */
 class ReplicaReadError extends Error {

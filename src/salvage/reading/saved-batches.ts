@@ -1,10 +1,10 @@
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { batchesIn } from '../../kafka/records/read-batches.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import type { RecordBatch } from '../../records/batch.js'
-import { MalformedBatchError } from '../../records/malformed-batch-error.js'
-import { batchesIn } from '../../records/read-batches.js'
-import { errorText } from '../../text/error-text.js'
+import { errorText } from '../../lib/text/error-text.js'
 import type { SalvagedFile } from '../manifest.js'
 
 /** Read at once; more only for a batch that is larger. Bytes. */

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
-import { displayWidth, headWithin } from '../../text/display-width.js'
-import { terminalText } from '../../text/terminal-text.js'
-import { counted } from '../../text/wording.js'
+import { displayWidth, headWithin } from '../../lib/text/display-width.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
+import { counted } from '../../lib/text/wording.js'
 
 /** Bytes of a value that are looked at for one line: no character of UTF-8 takes more than four. */
 const BYTES_PER_COLUMN = 4

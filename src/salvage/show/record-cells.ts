@@ -1,4 +1,4 @@
-import { count, recordTimeText } from '../../text/wording.js'
+import { count, recordTimeText } from '../../lib/text/wording.js'
 import { contentText } from './content-text.js'
 import type { InternalRecord } from './internal-record.js'
 import type { ShownEntry } from './shown-record.js'

@@ -1,7 +1,7 @@
-import type { KafkaRecord, RecordBatch } from '../../records/batch.js'
-import { MalformedBatchError } from '../../records/malformed-batch-error.js'
-import { recordsOf } from '../../records/read-records.js'
-import type { LostRange } from '../../recovery/planning/plan.js'
+import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { recordsOf } from '../../kafka/records/read-records.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
 import { type ControlKind, controlKind, type TransactionOutcome } from '../reading/transactions.js'
 import { type InternalRecord, internalRecord } from './internal-record.js'
 

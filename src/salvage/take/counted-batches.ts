@@ -1,7 +1,7 @@
-import type { RecordBatch } from '../../records/batch.js'
-import { MalformedBatchError } from '../../records/malformed-batch-error.js'
-import { recordsOf } from '../../records/read-records.js'
-import type { LostRange } from '../../recovery/planning/plan.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { recordsOf } from '../../kafka/records/read-records.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
 
 /** Records that an election cuts: how many, and from when to when. */
 export interface CountedRecords {

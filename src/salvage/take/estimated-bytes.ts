@@ -1,5 +1,5 @@
-import { reportedLog } from '../../cluster/replica-log.js'
-import { offsetsIn } from '../../recovery/planning/ranges.js'
+import { reportedLog } from '../../kafka/cluster/replica-log.js'
+import { offsetsIn } from '../../kafka/replication/ranges.js'
 import type { PartitionSalvage } from './partition-salvage.js'
 
 /** About how much is to be read, by each log's size and the share of its offsets that is wanted; null: some size is unknown. */

@@ -1,6 +1,6 @@
-import type { RecordBatch } from '../../records/batch.js'
-import type { LostRange } from '../../recovery/planning/plan.js'
-import { within } from '../../recovery/planning/ranges.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
+import { within } from '../../kafka/replication/ranges.js'
 
 /** A replica holds other records than the plan's evidence says: whatever was concluded from that is wrong. */
 export class ContradictionError extends Error {

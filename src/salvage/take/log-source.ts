@@ -1,6 +1,6 @@
-import type { FetchedRecords, FetchLimits, WantedRecords } from '../../cluster/records.js'
-import type { TopicPartition } from '../../cluster/snapshot.js'
-import type { LostRange } from '../../recovery/planning/plan.js'
+import type { FetchedRecords, FetchLimits, WantedRecords } from '../../kafka/cluster/records.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
 
 export interface LogRequest extends WantedRecords {
   /** The wanted range that contains `offset`. A disk can hold several copies of a log, with different epochs. */

@@ -1,7 +1,7 @@
-import { freeName } from '../../folders/free-name.js'
-import type { PlannedPartition } from '../../recovery/planning/plan.js'
-import { offsetsOnlyOnDisks, onlyOnDisks } from '../../recovery/planning/served-loss.js'
-import { brokerList, capitalized, count, offsetsText } from '../../text/wording.js'
+import type { PlannedPartition } from '../../assessment/plan/plan.js'
+import { offsetsOnlyOnDisks, onlyOnDisks } from '../../assessment/plan/served-loss.js'
+import { freeName } from '../../lib/files/free-name.js'
+import { brokerList, capitalized, count, offsetsText } from '../../lib/text/wording.js'
 import { cutsRecords, type ExpectedSalvage } from './expected-salvage.js'
 
 /** What an operator reads before an election about the records that it cuts: the same in the console and on the command line. */

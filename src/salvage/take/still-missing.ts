@@ -1,6 +1,6 @@
-import { partitionName } from '../../cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { groupBy } from '../../lib/groups.js'
-import { withoutRanges } from '../../recovery/planning/ranges.js'
 import type { MissingRecords, SalvagedFile } from '../manifest.js'
 import type { PartitionLoss } from './partition-salvage.js'
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../lib/clock.js'
-import type { ProcessTable } from '../../recovery/journal/process-table.js'
+import type { ProcessTable } from '../../lib/files/process-table.js'
 import type { SalvageEvent, SalvageReport } from '../events.js'
 import { SalvageFolder } from '../folder/salvage-folder.js'
 import { type ClusterToSave, type PlanToSave, Take, type TakeOptions } from './take.js'

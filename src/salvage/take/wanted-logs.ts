@@ -1,5 +1,6 @@
-import type { LostRange, ReplicaLoss } from '../../recovery/planning/plan.js'
-import { offsetsIn, withoutRanges } from '../../recovery/planning/ranges.js'
+import type { ReplicaLoss } from '../../kafka/replication/loss.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
+import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 
 /** What is to be read from one replica of a partition. */
 export interface WantedLog {

@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../protocol/error-codes.js'
+import { ErrorCode } from '../../kafka/protocol/error-codes.js'
 import { type ApiError, apiError, SUCCESS } from '../model/errors.js'
 import type { SimulatedPartition } from '../model/partition.js'
 import type { Registration } from '../model/registration.js'

@@ -17,7 +17,7 @@ export type Touch = Partial<Omit<ChangeRequest, 'isAcceptable' | 'minIsr' | 'elr
 
 /**
  * The controller's rules: which partitions an event touches, and what becomes of them. A second writing of what real brokers do,
- * on purpose apart from the program's own prediction (src/recovery). Source: behaviour of ReplicationControlManager, 4.4.0.
+ * on purpose apart from the program's own prediction (src/kafka/replication). Source: behaviour of ReplicationControlManager, 4.4.0.
  */
 export class Controller {
   readonly cluster: SimulatedCluster

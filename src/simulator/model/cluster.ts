@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
+import type { DecodedMetadataLog } from '../../kafka/protocol/metadata-log/record-schemas.js'
 import type { Timers } from '../../lib/clock.js'
-import type { DecodedMetadataLog } from '../../protocol/metadata-log/record-schemas.js'
 import type { Authorizer } from './authorizer.js'
 import type { SimulatedBroker } from './broker.js'
 import type { SimulatedGroup, SimulatedTransaction } from './coordinated.js'

@@ -1,4 +1,4 @@
-import { ErrorCode, errorName } from '../../protocol/error-codes.js'
+import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js'
 
 /**
  * KIP-1275 names this error and gives no number; no release has it (4.4.0's table ends at 136). The simulator's own number, for

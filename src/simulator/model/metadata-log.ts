@@ -1,5 +1,5 @@
-import type { DecodedMetadataLog, MetadataRecord } from '../../protocol/metadata-log/record-schemas.js'
-import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../protocol/rpc/describe-configs.js'
+import type { DecodedMetadataLog, MetadataRecord } from '../../kafka/protocol/metadata-log/record-schemas.js'
+import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../kafka/protocol/rpc/describe-configs.js'
 import type { SimulatedBroker } from './broker.js'
 import * as records from './metadata-records.js'
 import type { SimulatedPartition, SimulatedTopic } from './partition.js'

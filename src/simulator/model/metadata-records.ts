@@ -1,5 +1,5 @@
-import { metadataRecord } from '../../protocol/metadata-log/record-frame.js'
-import { LEADER_UNCHANGED, type MetadataRecord } from '../../protocol/metadata-log/record-schemas.js'
+import { metadataRecord } from '../../kafka/protocol/metadata-log/record-frame.js'
+import { LEADER_UNCHANGED, type MetadataRecord } from '../../kafka/protocol/metadata-log/record-schemas.js'
 import { HOST, type SimulatedBroker } from './broker.js'
 import type { SimulatedPartition, SimulatedTopic } from './partition.js'
 import { type Registration, sameList } from './registration.js'

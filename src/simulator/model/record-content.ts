@@ -1,4 +1,4 @@
-import type { KafkaRecord } from '../../records/batch.js'
+import type { KafkaRecord } from '../../kafka/records/batch.js'
 import { hash } from './hash.js'
 
 /** A record that no one produced: worked out of where it is. Two logs that part have different records at the same offset, since their epochs differ. */

@@ -1,4 +1,4 @@
-import type { RecordBatch } from '../../records/batch.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import { epochSpans, type ReplicaLog } from './replica-log.js'
 
 /** Where nothing says when records were written: so far are two of one epoch apart. ms */

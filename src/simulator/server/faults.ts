@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../protocol/error-codes.js'
+import { ErrorCode } from '../../kafka/protocol/error-codes.js'
 import type { ScenarioFault } from '../scenario/scenario-schema.js'
 import type { NamedPartition } from './handlers/api.js'
 

@@ -1,4 +1,4 @@
-import { ByteReader } from '../../protocol/schema/bytes.js'
+import { ByteReader } from '../../kafka/protocol/schema/bytes.js'
 
 export interface RequestHeader {
   readonly apiKey: number

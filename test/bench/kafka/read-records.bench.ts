@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os'
 import { execa } from 'execa'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { batchesIn, isIntact } from '../../../src/records/read-batches.js'
+import { batchesIn, isIntact } from '../../../src/kafka/records/read-batches.js'
 import { startCluster, type TestCluster } from '../../kafka/harness/cluster.js'
 import { kafkaJars } from '../../kafka/harness/jars.js'
 import { connectTo } from '../../kafka/harness/replica-records.js'

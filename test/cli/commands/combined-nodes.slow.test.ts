@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { Step } from '../../../src/recovery/advice/step.js'
+import type { Step } from '../../../src/assessment/steps/step.js'
 import { type Played, played, unwrapped } from '../played.js'
 import { emptiedScenario, logEnds, RECORDS, stepsOf } from './emptied-scenario.js'
 

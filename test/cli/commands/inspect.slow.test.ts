@@ -10,16 +10,17 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import type { Assessment } from '../../../src/assessment/assessment.js'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { withGuide } from '../../../src/cli/tasks/guide-session.js'
 import { joinPortsOf } from '../../../src/cli/tasks/import-inspection.js'
 import { seenFolder } from '../../../src/cli/tasks/journals.js'
-import type { BrokerHistory } from '../../../src/cluster/controllers/facts.js'
-import { joinInspection, parseInspection } from '../../../src/guide/join-inspection.js'
-import { inspect } from '../../../src/guide/perform-inspect.js'
-import type { LocalPerformer } from '../../../src/guide/performing.js'
-import { type Guide, guideOf } from '../../../src/guide/read-guide.js'
-import { nodeProgressStore } from '../../../src/recovery/incident/store.js'
+import { nodeProgressStore } from '../../../src/incident/store.js'
+import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
+import { joinInspection, parseInspection } from '../../../src/recovery/guide/join-inspection.js'
+import { inspect } from '../../../src/recovery/guide/perform-inspect.js'
+import type { LocalPerformer } from '../../../src/recovery/guide/performing.js'
+import { guideOf } from '../../../src/recovery/guide/read-guide.js'
 import { type InspectedLog, type Inspection, logsOf } from '../../../src/salvage/inspection/inspection.js'
 import { inspectionDocument } from '../../../src/salvage/inspection/inspection-file.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
@@ -210,7 +211,7 @@ describe('a broker that has run since its disk was read', () => {
     await expect(night.run('incident', 'import', night.file)).rejects.toThrow(/is outdated/)
   })
 
-  const withHistory = (guide: Guide, change: Partial<BrokerHistory>): Guide => {
+  const withHistory = (guide: Assessment, change: Partial<BrokerHistory>): Assessment => {
     const broker = { epoch: 70, registeredAt: null, directories: [], replaced: [], ...change }
     const history = { since: null, brokers: new Map([[3, broker]]), partitions: new Map() }
     const snapshot = { ...guide.view.snapshot, controllers: { uncleanLeaderElection: false, history } }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { withGuide } from '../../../src/cli/tasks/guide-session.js'
-import { guideOf } from '../../../src/guide/read-guide.js'
+import { guideOf } from '../../../src/recovery/guide/read-guide.js'
 import { contextOf } from '../in-process.js'
 import { played } from '../played.js'
 

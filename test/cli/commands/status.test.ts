@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { commandLines } from '../../../src/text/command-text.js'
+import { commandLines } from '../../../src/lib/text/command-text.js'
 import { expectOneScreenThroughout } from './status-screen.js'
 
 test.each(['emptied-leader', 'failed-directory'])('status fits one screen at every step of %s', (name) =>

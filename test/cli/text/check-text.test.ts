@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { checkText } from '../../../src/cli/text/check-text.js'
 import type { ClusterCheck } from '../../../src/recovery/use-cases/check-cluster.js'
+import { checkText } from '../../../src/views/text/check-text.js'
 
 const linesFor = (...granted: readonly (boolean | null)[]) =>
   checkText(

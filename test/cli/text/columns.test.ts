@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import stringWidth from 'string-width'
 import { describe, expect, test } from 'vitest'
-import { columns } from '../../../src/cli/text/columns.js'
-import { bytesText, lossText } from '../../../src/cli/text/words.js'
+import { columns } from '../../../src/views/text/columns.js'
+import { bytesText, lossText } from '../../../src/views/text/words.js'
 
 const heads = [{ title: 'PARTITION', mayCut: true }, { title: 'END', align: 'right' }, { title: 'NOTE' }] as const
 const long = `${'a'.repeat(245)}-17`

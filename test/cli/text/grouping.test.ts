@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Output } from '../../../src/cli/process/output.js'
-import { groupedLines, isGrouped, type Remark, reasonLines } from '../../../src/cli/text/grouping.js'
-import { noteReported } from '../../../src/cli/text/noted.js'
+import { groupedLines, isGrouped, type Remark, reasonLines } from '../../../src/views/text/grouping.js'
+import { noteReported } from '../../../src/views/text/noted.js'
 
 const told = (partition: number, text: string, code = 'noCandidate'): Remark => ({
   topic: 'orders',

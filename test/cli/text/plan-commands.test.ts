@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
+import type { Action, Step } from '../../../src/assessment/steps/step.js'
 import type { PlanOptions } from '../../../src/cli/commands/plan.js'
 import { placementOf } from '../../../src/cli/options/recovery.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
 import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
 import { allCommands } from '../../../src/cli/programs/program.js'
-import { afterDryRun, afterPlan } from '../../../src/cli/text/plan-commands.js'
-import type { Action, Step } from '../../../src/recovery/advice/step.js'
+import { afterDryRun, afterPlan } from '../../../src/views/text/plan-commands.js'
 import { simulate } from '../../recovery/record-by-record.js'
 import { PlayedCluster } from '../../salvage/take/played-cluster.js'
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { type Controllers, openControllers } from '../../../src/cluster/controllers/reader/controllers.js'
+import { type Controllers, openControllers } from '../../../src/kafka/cluster/controllers/reader/controllers.js'
 import type { RunningSimulator } from '../../../src/simulator/simulator.js'
 import { log, scenarioOf, start } from '../../simulator/client.js'
 

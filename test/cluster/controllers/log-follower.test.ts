@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { LogFollower, type LogSource } from '../../../src/cluster/controllers/reader/log-follower.js'
-import { logProblem } from '../../../src/cluster/controllers/reader/read-problems.js'
-import { runAtOnce } from '../../../src/lib/slices.js'
+import { LogFollower, type LogSource } from '../../../src/kafka/cluster/controllers/reader/log-follower.js'
+import { logProblem } from '../../../src/kafka/cluster/controllers/reader/read-problems.js'
 import {
   encodeMetadataRecord,
   metadataRecord,
   snapshotHeader,
-} from '../../../src/protocol/metadata-log/record-frame.js'
-import { encodeBatch } from '../../../src/records/encode-batch.js'
+} from '../../../src/kafka/protocol/metadata-log/record-frame.js'
+import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
+import { runAtOnce } from '../../../src/lib/slices.js'
 
 // What no healthy controller sends, and the simulator neither: uncommitted, damaged and unknown records.
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { replayMetadata } from '../../../src/cluster/controllers/replay/replay.js'
+import { replayMetadata } from '../../../src/kafka/cluster/controllers/replay/replay.js'
 import { epochTimers } from '../../../src/lib/clock.js'
 import { buildCluster } from '../../../src/simulator/build.js'
 import { ChangeBatch } from '../../../src/simulator/controller/change-batch.js'

@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import type { SaslLogin } from '../../../src/protocol/transport/settings.js'
+import type { SaslLogin } from '../../../src/kafka/protocol/transport/settings.js'
 import { temporaryFolder } from '../../config/command-configs.js'
 
 // Every test that loads the AWS SDK starts here: fake keys, no real configuration, no metadata service, STS on loopback.

@@ -1,5 +1,5 @@
-import { saslLogin } from '../../../src/cluster/logins/sasl-login.js'
-import type { SaslLogin } from '../../../src/protocol/transport/settings.js'
+import { saslLogin } from '../../../src/kafka/cluster/logins/sasl-login.js'
+import type { SaslLogin } from '../../../src/kafka/protocol/transport/settings.js'
 import { connectionOf } from '../../config/command-configs.js'
 
 /** The login that these client properties describe. */

@@ -4,7 +4,7 @@ import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { BearerToken } from '../../../src/protocol/transport/settings.js'
+import type { BearerToken } from '../../../src/kafka/protocol/transport/settings.js'
 import { STORES, temporaryFolder } from '../../config/command-configs.js'
 import { loginOf } from './login-of.js'
 

@@ -12,7 +12,7 @@ import {
   shareOf,
   timeLeft,
 } from '../../../src/console/model/run-progress.js'
-import type { OutcomeResult, RecoveryEvent, RecoveryPhase } from '../../../src/recovery/apply/outcome.js'
+import type { OutcomeResult, RecoveryEvent, RecoveryPhase } from '../../../src/election/apply/outcome.js'
 import { EMPTY_PLAN } from './empty-plan.js'
 
 // Proves: what is shown of a run adds up at every moment, and never goes backwards.

@@ -6,8 +6,8 @@ import { cutEnd, sized } from '../../../src/console/engine/layout/cut.js'
 import { cutLine, drawLine, lineWidth, plainText, span, withRight } from '../../../src/console/engine/layout/line.js'
 import { wrapSentence } from '../../../src/console/engine/layout/wrap.js'
 import { themeFor } from '../../../src/console/engine/terminal/theme.js'
-import { cutMiddle } from '../../../src/text/cut-middle.js'
-import { displayWidth } from '../../../src/text/display-width.js'
+import { cutMiddle } from '../../../src/lib/text/cut-middle.js'
+import { displayWidth } from '../../../src/lib/text/display-width.js'
 
 // Proves: nothing is ever wider than its room, no number is cut off a partition, no control character gets through, no word is lost.
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
+import { emptyDraft, takeOut } from '../../../src/assessment/drafts/draft.js'
 import { type OpenedPlan, planToElect } from '../../../src/console/model/opened-plan.js'
 import { planEdit } from '../../../src/console/screens/plan/draft/edit-plan.js'
 import { planNow, takeOverChanges } from '../../../src/console/screens/plan/draft/follow.js'
-import { emptyDraft, takeOut } from '../../../src/recovery/drafts/draft.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { diagnosisOf } from '../../recovery/diagnosed.js'
 import { notRead, planningContext, replicaLog } from '../../recovery/scenario-evidence.js'
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { type Comparison, comparePartition } from '../../../src/assessment/comparison/comparison.js'
+import type { EpochSegment } from '../../../src/assessment/comparison/ruler.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { kafkaText } from '../../../src/console/screens/compare/compare-lines.js'
 import { rulerLines } from '../../../src/console/screens/compare/ruler-lines.js'
 import { whatIfLines } from '../../../src/console/screens/compare/what-if-lines.js'
-import { type Comparison, comparePartition } from '../../../src/recovery/comparison/comparison.js'
-import type { EpochSegment } from '../../../src/recovery/comparison/ruler.js'
 import { planningContext } from '../../recovery/scenario-evidence.js'
 
 // The ruler and the losses of the comparison.

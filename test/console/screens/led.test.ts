@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { partitionName } from '../../../src/cluster/snapshot.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { ledParams } from '../../../src/console/screens/listing/led-lists.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { partitionName } from '../../../src/cluster/snapshot.js'
 import { nameMatcher } from '../../../src/console/screens/listing/name-matcher.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 
 it('finds the same names as a search through the text of each', () => {
   const part = fc.string({ unit: fc.constantFrom('a', 'B', '-', '1', '2', '.'), maxLength: 4 })

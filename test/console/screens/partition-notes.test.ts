@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { codeWords } from '../../../src/assessment/plan/code-words.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { partitionNotes } from '../../../src/console/screens/listing/partition-notes.js'
 import { codeExplanation } from '../../../src/console/screens/plan/draft/group-words.js'
 import { planRows } from '../../../src/console/screens/plan/draft/plan-rows.js'
 import { rowDetails } from '../../../src/console/screens/plan/draft/row-details.js'
-import { codeWords } from '../../../src/recovery/planning/code-words.js'
-import { ACCEPTABLE_CODES } from '../../../src/recovery/planning/plan.js'
+import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { WatchedNight } from '../../recovery/live/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 

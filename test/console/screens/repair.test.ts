@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
 import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { CommandRun } from '../../../src/console/model/command-run.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
@@ -14,9 +13,10 @@ import {
   repairKey,
   repairParams,
 } from '../../../src/console/screens/repair/repair-state.js'
-import { nodeRunRecords } from '../../../src/repair/run-records.js'
-import { NOTHING_SEEN } from '../../../src/repair/seen-placements.js'
-import { readRepairSteps, stepsOf } from '../../../src/repair/use-cases/read-repair-steps.js'
+import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
+import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
+import { readRepairSteps, stepsOf } from '../../../src/recovery/repair/read-repair-steps.js'
+import { nodeRunRecords } from '../../../src/recovery/repair/run-records.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'

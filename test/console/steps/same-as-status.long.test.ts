@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import type { Step } from '../../../src/recovery/advice/step.js'
+import type { Step } from '../../../src/assessment/steps/step.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { documentOf, ownFolder, recovery, simulators } from '../../cli/harness.js'
 import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'

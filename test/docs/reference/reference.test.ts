@@ -85,7 +85,7 @@ describe('the check', () => {
   })
 
   it('notices a missing row and a stale one', () => {
-    const request = 'src/recovery/planning/plan.ts Strategy'
+    const request = 'src/kafka/replication/planning-context.ts Strategy'
     expect(rowProblems(`<!-- checked: ${request} -->\n\n| code |\n| --- |\n| \`rank\` |\n| \`oldest\` |\n`)).toEqual([
       `${request}: add a row for longest-log`,
       `${request}: remove the row of oldest`,

@@ -2,16 +2,16 @@ import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { connectCluster } from '../../../src/cluster/connect.js'
-import type { ReplicaHistory } from '../../../src/cluster/controllers/facts.js'
+import { connectCluster } from '../../../src/kafka/cluster/connect.js'
+import type { ReplicaHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import {
   type Controllers,
   type ControllersRead,
   openControllers,
-} from '../../../src/cluster/controllers/reader/controllers.js'
-import { partitionName } from '../../../src/cluster/snapshot.js'
-import { BROKER_RESOURCE } from '../../../src/protocol/rpc/describe-configs.js'
-import { IncrementalAlterConfigs } from '../../../src/protocol/rpc/incremental-alter-configs.js'
+} from '../../../src/kafka/cluster/controllers/reader/controllers.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { BROKER_RESOURCE } from '../../../src/kafka/protocol/rpc/describe-configs.js'
+import { IncrementalAlterConfigs } from '../../../src/kafka/protocol/rpc/incremental-alter-configs.js'
 import { startCluster, type TestCluster } from '../harness/cluster.js'
 import { CONTROLLER_PASSWORD, controllerLogins, NODE_USER } from '../harness/controller-logins.js'
 import { type AdminJob, askAsAdmin } from '../harness/kafka-admin.js'

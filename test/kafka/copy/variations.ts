@@ -1,6 +1,6 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { batchesIn } from '../../../src/records/read-batches.js'
+import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import { segmentName } from '../../salvage/copy/disks.js'
 import type { Settings } from '../harness/server-properties.js'
 

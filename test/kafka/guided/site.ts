@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
-import type { DiskState } from '../../../src/recovery/missing-brokers/declarations.js'
+import type { DiskState } from '../../../src/incident/detectors/declarations.js'
 import type { TestCluster } from '../harness/cluster.js'
 
 /** A truthful answer to a `declare` step. */

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import type { Compression } from '../../../src/records/batch.js'
+import type { Compression } from '../../../src/kafka/records/batch.js'
 import type { TestCluster } from './cluster.js'
 import { kafkaJars } from './jars.js'
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { execa } from 'execa'
-import { ApiVersions } from '../../../src/protocol/rpc/api-versions.js'
+import { ApiVersions } from '../../../src/kafka/protocol/rpc/api-versions.js'
 import type { KafkaJars } from './jars.js'
 import { noteEnded, noteStarted } from './leftovers.js'
 import { preferProcess } from './priority.js'

@@ -1,5 +1,5 @@
-import { DescribeTopicPartitions } from '../../../src/protocol/rpc/describe-topic-partitions.js'
-import { Metadata } from '../../../src/protocol/rpc/metadata.js'
+import { DescribeTopicPartitions } from '../../../src/kafka/protocol/rpc/describe-topic-partitions.js'
+import { Metadata } from '../../../src/kafka/protocol/rpc/metadata.js'
 import type { TestBroker } from './broker.js'
 
 /** A partition as DescribeTopicPartitions tells it. */

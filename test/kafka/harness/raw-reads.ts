@@ -1,5 +1,5 @@
-import { Fetch } from '../../../src/protocol/rpc/fetch.js'
-import { DEBUGGING_REPLICA_ID, ListOffsets } from '../../../src/protocol/rpc/list-offsets.js'
+import { Fetch } from '../../../src/kafka/protocol/rpc/fetch.js'
+import { DEBUGGING_REPLICA_ID, ListOffsets } from '../../../src/kafka/protocol/rpc/list-offsets.js'
 import type { TestBroker } from './broker.js'
 
 export interface OffsetAnswer {

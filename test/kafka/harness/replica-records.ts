@@ -1,7 +1,7 @@
-import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
-import type { RecordBatch } from '../../../src/records/batch.js'
-import { batchesIn, isIntact } from '../../../src/records/read-batches.js'
-import { recordsOf } from '../../../src/records/read-records.js'
+import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
+import type { RecordBatch } from '../../../src/kafka/records/batch.js'
+import { batchesIn, isIntact } from '../../../src/kafka/records/read-batches.js'
+import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import type { TestCluster } from './cluster.js'
 
 /** This program's own connection to the brokers that run, once it knows them. Close it. */

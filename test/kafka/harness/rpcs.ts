@@ -1,4 +1,4 @@
-import { rpc } from '../../../src/protocol/schema/rpc.js'
+import { rpc } from '../../../src/kafka/protocol/schema/rpc.js'
 import {
   array,
   arrayOf,
@@ -14,7 +14,7 @@ import {
   tagged,
   uuid,
   ZERO_UUID,
-} from '../../../src/protocol/schema/types.js'
+} from '../../../src/kafka/protocol/schema/types.js'
 
 // What only tests ask of a cluster: the program itself never creates, writes or deletes.
 

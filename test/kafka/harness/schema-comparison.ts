@@ -1,6 +1,6 @@
-import type { RecordSchema } from '../../../src/protocol/metadata-log/record-schemas.js'
-import type { AnyRpc } from '../../../src/protocol/schema/rpc.js'
-import { type Fields, type WireShape, ZERO_UUID } from '../../../src/protocol/schema/types.js'
+import type { RecordSchema } from '../../../src/kafka/protocol/metadata-log/record-schemas.js'
+import type { AnyRpc } from '../../../src/kafka/protocol/schema/rpc.js'
+import { type Fields, type WireShape, ZERO_UUID } from '../../../src/kafka/protocol/schema/types.js'
 import {
   type FieldDefinition,
   type MessageDefinition,

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net'
-import { ApiVersions } from '../../../src/protocol/rpc/api-versions.js'
+import { ApiVersions } from '../../../src/kafka/protocol/rpc/api-versions.js'
 import {
   type AnyRpc,
   decodeResponse,
@@ -7,8 +7,8 @@ import {
   isFlexible,
   type RequestInput,
   type ResponseOf,
-} from '../../../src/protocol/schema/rpc.js'
-import { askVersions, type BrokerVersions } from '../../../src/protocol/transport/versions.js'
+} from '../../../src/kafka/protocol/schema/rpc.js'
+import { askVersions, type BrokerVersions } from '../../../src/kafka/protocol/transport/versions.js'
 
 const CLIENT_ID = 'kafka-recovery-test'
 const CONNECT_MS = 5_000

@@ -1,12 +1,17 @@
-import type { Cluster } from '../../../src/cluster/cluster.js'
-import { connectCluster } from '../../../src/cluster/connect.js'
-import type { PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import { knownLeader, type PartitionState, partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
-import { NO_LED } from '../../../src/recovery/missing-brokers/led-by-emptied.js'
-import { NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
-import { shownEmpty } from '../../../src/recovery/missing-brokers/situation.js'
-import type { Placement, PlannedPartition, SkippedPartition } from '../../../src/recovery/planning/plan.js'
-import { isPlanned } from '../../../src/recovery/planning/plan-partition.js'
+import type { Placement, PlannedPartition, SkippedPartition } from '../../../src/assessment/plan/plan.js'
+import { isPlanned } from '../../../src/assessment/plan/plan.js'
+import { NO_LED } from '../../../src/incident/detectors/led-by-emptied.js'
+import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { shownEmpty } from '../../../src/incident/detectors/situation.js'
+import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
+import { connectCluster } from '../../../src/kafka/cluster/connect.js'
+import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import {
+  knownLeader,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../../src/kafka/cluster/snapshot.js'
 import { type PlanningOptions, planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 
 /** What this program sees of one partition, and what it would do. What may differ between two right clusters is left out. */

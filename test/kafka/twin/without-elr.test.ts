@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { DescribeCluster } from '../../../src/protocol/rpc/describe-cluster.js'
-import { Metadata } from '../../../src/protocol/rpc/metadata.js'
+import { DescribeCluster } from '../../../src/kafka/protocol/rpc/describe-cluster.js'
+import { Metadata } from '../../../src/kafka/protocol/rpc/metadata.js'
 import { startCluster, type TestCluster } from '../harness/cluster.js'
 import { Twins } from './twins.js'
 

@@ -1,19 +1,19 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ALL_RPCS } from '../../../src/protocol/rpc/all.js'
-import { ApiVersions } from '../../../src/protocol/rpc/api-versions.js'
-import { DescribeLogDirs } from '../../../src/protocol/rpc/describe-log-dirs.js'
-import { ElectLeaders } from '../../../src/protocol/rpc/elect-leaders.js'
-import { Metadata } from '../../../src/protocol/rpc/metadata.js'
-import { MAX_STRUCTURES, MalformedMessageError } from '../../../src/protocol/schema/bytes.js'
+import { ALL_RPCS } from '../../../src/kafka/protocol/rpc/all.js'
+import { ApiVersions } from '../../../src/kafka/protocol/rpc/api-versions.js'
+import { DescribeLogDirs } from '../../../src/kafka/protocol/rpc/describe-log-dirs.js'
+import { ElectLeaders } from '../../../src/kafka/protocol/rpc/elect-leaders.js'
+import { Metadata } from '../../../src/kafka/protocol/rpc/metadata.js'
+import { MAX_STRUCTURES, MalformedMessageError } from '../../../src/kafka/protocol/schema/bytes.js'
 import {
   type AnyRpc,
   decodeRequest,
   decodeResponse,
   encodeRequest,
   encodeResponse,
-} from '../../../src/protocol/schema/rpc.js'
-import type { Fields, WireShape } from '../../../src/protocol/schema/types.js'
+} from '../../../src/kafka/protocol/schema/rpc.js'
+import type { Fields, WireShape } from '../../../src/kafka/protocol/schema/types.js'
 
 /** Any value of a wire type in one version; fields that the version lacks keep their fallback. */
 function anyValue(type: WireShape, version: number): fc.Arbitrary<unknown> {

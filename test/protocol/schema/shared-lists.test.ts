@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { DescribeTopicPartitions } from '../../../src/kafka/protocol/rpc/describe-topic-partitions.js'
+import { decodeResponse, decodeResponseInSlices, encodeResponse } from '../../../src/kafka/protocol/schema/rpc.js'
 import { SharedLists } from '../../../src/lib/shared-lists.js'
-import { DescribeTopicPartitions } from '../../../src/protocol/rpc/describe-topic-partitions.js'
-import { decodeResponse, decodeResponseInSlices, encodeResponse } from '../../../src/protocol/schema/rpc.js'
 
 const ids = fc.oneof(fc.nat(40), fc.constantFrom(2 ** 17 - 1, 2 ** 17, 2 ** 31 - 1, -1))
 const lists = fc.array(fc.array(ids, { maxLength: 5 }), { maxLength: 200 })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { describeConnectFailure } from '../../../src/protocol/transport/connect-failure.js'
-import type { TransportSettings } from '../../../src/protocol/transport/settings.js'
+import { describeConnectFailure } from '../../../src/kafka/protocol/transport/connect-failure.js'
+import type { TransportSettings } from '../../../src/kafka/protocol/transport/settings.js'
 
 // Codes as OpenSSL 3.0 (Node 20) and 3.2 and later (Node 24) name them; that real brokers cause them is proved in test/kafka/logins.
 

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { ApiVersions } from '../../../src/protocol/rpc/api-versions.js'
-import { ElectLeaders } from '../../../src/protocol/rpc/elect-leaders.js'
-import { Metadata } from '../../../src/protocol/rpc/metadata.js'
-import { encodeResponse } from '../../../src/protocol/schema/rpc.js'
-import { BrokerConnection } from '../../../src/protocol/transport/connection.js'
-import type { TransportSettings } from '../../../src/protocol/transport/settings.js'
-import { TransportError } from '../../../src/protocol/transport/transport-error.js'
+import { ApiVersions } from '../../../src/kafka/protocol/rpc/api-versions.js'
+import { ElectLeaders } from '../../../src/kafka/protocol/rpc/elect-leaders.js'
+import { Metadata } from '../../../src/kafka/protocol/rpc/metadata.js'
+import { encodeResponse } from '../../../src/kafka/protocol/schema/rpc.js'
+import { BrokerConnection } from '../../../src/kafka/protocol/transport/connection.js'
+import type { TransportSettings } from '../../../src/kafka/protocol/transport/settings.js'
+import { TransportError } from '../../../src/kafka/protocol/transport/transport-error.js'
 import { type Behaviour, type FakeBroker, fakeBroker, framed } from './fake-broker.js'
 
 const settings: TransportSettings = { clientId: 'test', tls: null, sasl: null, readOnly: false }

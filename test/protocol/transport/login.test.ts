@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { BrokerLink } from '../../../src/cluster/broker-link.js'
-import { ApiVersions } from '../../../src/protocol/rpc/api-versions.js'
-import { Metadata } from '../../../src/protocol/rpc/metadata.js'
-import { encodeResponse } from '../../../src/protocol/schema/rpc.js'
-import type { BearerToken, TransportSettings } from '../../../src/protocol/transport/settings.js'
+import { BrokerLink } from '../../../src/kafka/cluster/broker-link.js'
+import { ApiVersions } from '../../../src/kafka/protocol/rpc/api-versions.js'
+import { Metadata } from '../../../src/kafka/protocol/rpc/metadata.js'
+import { encodeResponse } from '../../../src/kafka/protocol/schema/rpc.js'
+import type { BearerToken, TransportSettings } from '../../../src/kafka/protocol/transport/settings.js'
 import { type FakeBroker, type FakeRequest, fakeBroker } from './fake-broker.js'
 
 // Logins as a broker sees them byte by byte, and what becomes of one that runs out. With real brokers: test/kafka/logins.

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Outlook, outlookOf } from '../../../src/recovery/advice/outlook.js'
-import type { Case, Copy, World } from '../../../src/recovery/advice/world.js'
+import { Outlook, outlookOf } from '../../../src/assessment/steps/outlook.js'
+import type { Partition, Replica, World } from '../../../src/assessment/steps/world.js'
 import { runs } from '../../runs.js'
 import { replicaLog } from '../scenario-evidence.js'
 
@@ -23,8 +23,8 @@ const partitions = fc
     logs: fc.array(three(log), { minLength: 30, maxLength: 30 }),
   })
   .map(({ shapes, elr, last, logs }) =>
-    logs.map((own, partition): Case => {
-      const copies = shapes.map(({ access, isRead, stop }, index): Copy => {
+    logs.map((own, partition): Partition => {
+      const copies = shapes.map(({ access, isRead, stop }, index): Replica => {
         const { end, uncommitted, hasDiverged } = own[index]!
         const broker = index + 1
         const epochs: [number, number][] =
@@ -42,7 +42,7 @@ const partitions = fc
         }
         const known = access === 'live' || isRead ? read : null
         const source = access === 'live' ? 'broker' : isRead ? 'disk' : null
-        return { broker, access, returns: true, fate: 'kept', log: known, held: known, source, stop } as Copy
+        return { broker, access, returns: true, fate: 'kept', log: known, held: known, source, stop } as Replica
       })
       const offlineReplicas = copies.filter(({ access }) => access === 'away').map(({ broker }) => broker)
       const roles = { isr: [], elr: elr.filter((id) => offlineReplicas.includes(id)), lastKnownElr: [last] }
@@ -55,7 +55,7 @@ const partitions = fc
         offlineReplicas,
         ...roles,
       }
-      return { state, copies, secured: [], isInternal: partition % 2 === 0 } as unknown as Case
+      return { state, copies, secured: [], isInternal: partition % 2 === 0 } as unknown as Partition
     }),
   )
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Cost, costOf, FREE, isCheaper, plus } from '../../../src/recovery/advice/cost.js'
-import type { Outlook } from '../../../src/recovery/advice/outlook.js'
-import { cheapestOrder, within } from '../../../src/recovery/advice/start-order.js'
+import { type Cost, costOf, FREE, isCheaper, plus } from '../../../src/assessment/steps/cost.js'
+import type { Outlook } from '../../../src/assessment/steps/outlook.js'
+import { cheapestOrder, within } from '../../../src/assessment/steps/start-order.js'
 import { runs } from '../../runs.js'
 
 const ids = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1)

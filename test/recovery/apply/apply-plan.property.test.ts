@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { partitionName } from '../../../src/cluster/snapshot.js'
-import type { PartitionOutcome, RecoveryReport } from '../../../src/recovery/apply/outcome.js'
-import { exitCodeOf } from '../../../src/recovery/apply/report.js'
-import type { RecoveryPlan } from '../../../src/recovery/planning/plan.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import type { PartitionOutcome, RecoveryReport } from '../../../src/election/apply/outcome.js'
+import { exitCodeOf } from '../../../src/election/apply/report.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { runs } from '../../runs.js'
 import { MemoryStorage } from '../journal/memory-storage.js'
 import { anyOutage, type Outage } from './arbitrary-outage.js'
@@ -77,7 +77,7 @@ test('no partition is named by more election requests than allowed', async () =>
   )
 })
 
-function checkTruth(fake: FakeCluster, plan: RecoveryPlan, outcome: PartitionOutcome, lagMs: number): void {
+function checkTruth(fake: FakeCluster, plan: Plan, outcome: PartitionOutcome, lagMs: number): void {
   const name = partitionName(outcome)
   const leaders = fake.leaders.get(name) ?? []
   const sent = fake.writes.some(({ partitions }) => partitions.includes(name))

@@ -1,3 +1,4 @@
+import type { ClusterToRecover } from '../../../src/election/apply/ports.js'
 import {
   type AssignmentOrder,
   type Election,
@@ -5,10 +6,9 @@ import {
   type PartitionsRead,
   type PendingMove,
   RequestFailedError,
-} from '../../../src/cluster/cluster.js'
-import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import { type PartitionState, partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
-import type { ClusterToRecover } from '../../../src/recovery/apply/ports.js'
+} from '../../../src/kafka/cluster/cluster.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import type { VirtualClock } from './virtual-clock.js'
 
 export interface FakePartition {

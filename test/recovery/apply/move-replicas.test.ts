@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { moveReplicas, readMoveTargets } from '../../../src/recovery/apply/move-replicas.js'
+import { moveReplicas, readMoveTargets } from '../../../src/election/apply/move-replicas.js'
 import { logsOf, moveOf, OPTIONS, simulated, T0 } from './simulated.js'
 
 const ALONE = { assignment: [1, 2, 3], leader: 1, isr: [1], elr: [2], logs: logsOf({ 1: 50, 2: 40, 3: 30 }) }

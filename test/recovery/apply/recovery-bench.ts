@@ -1,12 +1,12 @@
-import { partitionName } from '../../../src/cluster/snapshot.js'
-import { runPlan } from '../../../src/recovery/apply/apply-plan.js'
-import type { RecoveryEvent, RecoveryReport } from '../../../src/recovery/apply/outcome.js'
-import type { ApplyOptions, ApplyPorts } from '../../../src/recovery/apply/ports.js'
-import { makePlan } from '../../../src/recovery/planning/make-plan.js'
-import type { RecoveryPlan } from '../../../src/recovery/planning/plan.js'
-import type { LeaderChoice } from '../../../src/recovery/planning/plan-partition.js'
-import type { PlanningContext } from '../../../src/recovery/planning/planning-context.js'
-import type { RestoreOptions } from '../../../src/recovery/restore/restore.js'
+import { makePlan } from '../../../src/assessment/plan/make-plan.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import type { LeaderChoice } from '../../../src/assessment/plan/plan-partition.js'
+import { runPlan } from '../../../src/election/apply/apply-plan.js'
+import type { RecoveryEvent, RecoveryReport } from '../../../src/election/apply/outcome.js'
+import type { ApplyOptions, ApplyPorts } from '../../../src/election/apply/ports.js'
+import type { RestoreOptions } from '../../../src/election/restore/restore.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { FakeProcesses, MemoryStorage } from '../journal/memory-storage.js'
 import { planningContext } from '../scenario-evidence.js'
 import type { FakeCluster, FakePartition } from './fake-cluster.js'
@@ -47,7 +47,7 @@ export async function planOf(
   names: readonly string[],
   differing: Partial<PlanningContext> = {},
   choices?: ReadonlyMap<string, LeaderChoice>,
-): Promise<RecoveryPlan> {
+): Promise<Plan> {
   const partitions = names.map((name) => {
     const { topic, partition } = cluster.partition(name)
     return { topic, partition }
@@ -101,7 +101,7 @@ export interface Ran {
 
 export async function run(
   cluster: FakeCluster,
-  plan: RecoveryPlan,
+  plan: Plan,
   { ports = portsFor(cluster), options = {} }: { ports?: ApplyPorts; options?: Partial<ApplyOptions> } = {},
 ): Promise<Ran> {
   const events: RecoveryEvent[] = []

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { readMoveTargets } from '../../../src/recovery/apply/move-replicas.js'
-import { recreateEmpty } from '../../../src/recovery/apply/recreate-empty.js'
+import { readMoveTargets } from '../../../src/election/apply/move-replicas.js'
+import { recreateEmpty } from '../../../src/election/apply/recreate-empty.js'
 import { logsOf, moveOf, OPTIONS, simulated, T0 } from './simulated.js'
 
 const LOST = { assignment: [1, 2, 3], leader: -1, isr: [1], logs: logsOf({ 1: 50, 2: 40, 3: 30 }) }

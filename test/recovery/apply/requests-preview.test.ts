@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { previewRequests, requestLines } from '../../../src/recovery/apply/requests-preview.js'
+import { previewRequests, requestLines } from '../../../src/election/apply/requests-preview.js'
 import { FakeCluster } from './fake-cluster.js'
 import { offlinePartition, planOf, portsFor, run } from './recovery-bench.js'
 import { VirtualClock } from './virtual-clock.js'

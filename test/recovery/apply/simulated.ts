@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
-import type { PartitionState } from '../../../src/cluster/snapshot.js'
-import type { MoveOptions, ReplicaMove } from '../../../src/recovery/apply/move-loop.js'
+import type { MoveOptions, ReplicaMove } from '../../../src/election/apply/move-loop.js'
+import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 

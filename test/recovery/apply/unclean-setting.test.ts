@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { readUncleanOverrides, setUncleanOverrides } from '../../../src/recovery/apply/unclean-setting.js'
+import { readUncleanOverrides, setUncleanOverrides } from '../../../src/election/apply/unclean-setting.js'
 import { simulated } from './simulated.js'
 
 const LED = [{ assignment: [1, 2], leader: 1, isr: [1, 2] }]

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
-import { comparePartition } from '../../../src/recovery/comparison/comparison.js'
-import { planPartition } from '../../../src/recovery/planning/plan-partition.js'
+import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
+import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { offlinePartitions } from '../evidences.js'
 import { notRead, planningContext, replicaLog, scenarioCase, scenarioNames } from '../scenario-evidence.js'
 

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
-import { partitionName } from '../../../src/cluster/snapshot.js'
-import { declare } from '../../../src/guide/declare.js'
-import { loadIncident, record } from '../../../src/guide/incident-stores.js'
-import { readGuide } from '../../../src/guide/read-guide.js'
-import { type DiskLogs, diskLogsIn, NO_DISK_LOGS } from '../../../src/recovery/comparison/disk-logs.js'
-import { ACCEPTABLE_CODES, type PlannedPartition } from '../../../src/recovery/planning/plan.js'
+import { type DiskLogs, diskLogsIn, NO_DISK_LOGS } from '../../../src/assessment/comparison/disk-logs.js'
+import type { PlannedPartition } from '../../../src/assessment/plan/plan.js'
+import { loadIncident, record } from '../../../src/incident/incident-stores.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
+import { declare } from '../../../src/recovery/guide/declare.js'
+import { readAssessment } from '../../../src/recovery/guide/read-guide.js'
 import { planPartitions } from '../../../src/recovery/use-cases/plan-recovery.js'
 import type { SimulatedPartition } from '../../../src/simulator/model/partition.js'
 import { epochSpans } from '../../../src/simulator/model/replica-log.js'
@@ -34,7 +35,7 @@ async function plansOf(
   const { clusterId } = world.cluster
   const cluster = modelCluster(world, async () => {})
   const ports = memoryPorts()
-  const read = () => readGuide(cluster, ports, { durationMs: 200 })
+  const read = () => readAssessment(cluster, ports, { durationMs: 200 })
   for (const { id: broker } of (await read()).view.snapshot.brokers) {
     const mounts = world.disksOf(broker).flatMap((disk) => (world.isLive(disk) ? [] : mountOf(disk)))
     if (mounts.length === 0) continue

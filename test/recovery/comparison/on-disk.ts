@@ -1,5 +1,5 @@
-import type { PartitionEvidence, ReplicaLog } from '../../../src/cluster/replica-log.js'
-import type { PartitionState } from '../../../src/cluster/snapshot.js'
+import type { PartitionEvidence, ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
 
 export const CONTEXT = planningContext(

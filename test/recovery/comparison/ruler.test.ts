@@ -1,6 +1,5 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { ReplicaLog } from '../../../src/cluster/replica-log.js'
 import {
   columnScale,
   cutsOf,
@@ -8,7 +7,8 @@ import {
   epochSegments,
   partingOf,
   scaleSegments,
-} from '../../../src/recovery/comparison/ruler.js'
+} from '../../../src/assessment/comparison/ruler.js'
+import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { histories } from '../histories.js'
 import { toldLog } from '../record-by-record.js'
 import { replicaLog } from '../scenario-evidence.js'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { acknowledgementReason } from '../../../src/recovery/confirm/election-policy.js'
-import type { PlannedPartition, Warning } from '../../../src/recovery/planning/plan.js'
+import { acknowledgementReason } from '../../../src/assessment/plan/election-policy.js'
+import type { PlannedPartition, Warning } from '../../../src/assessment/plan/plan.js'
 
 it('the reason of an acknowledgement is the warning about that code, not another one', () => {
   const warnings: Warning[] = [

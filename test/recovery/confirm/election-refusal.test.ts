@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { ReadProblem } from '../../../src/cluster/snapshot.js'
-import { electionRefusal } from '../../../src/recovery/confirm/election-refusal.js'
-import type { FoundJournal } from '../../../src/recovery/journal/found.js'
+import { electionRefusal } from '../../../src/assessment/plan/election-refusal.js'
+import type { FoundJournal } from '../../../src/election/journal/found.js'
+import type { ReadProblem } from '../../../src/kafka/cluster/snapshot.js'
 
 // What forbids every election of a cluster, and what does not. With real brokers: test/kafka/permissions.
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { OpenInLog, TransactionsRead } from '../../../src/cluster/consumers.js'
-import { hangingTransactions } from '../../../src/recovery/consumers/hanging-transactions.js'
+import { hangingTransactions } from '../../../src/assessment/consumers/hanging-transactions.js'
+import type { OpenInLog, TransactionsRead } from '../../../src/kafka/cluster/consumers.js'
 
 const ORDERS = { topic: 'orders', partition: 0 }
 const open = (producerId: number, startOffset: number): OpenInLog => ({ ...ORDERS, broker: 2, producerId, startOffset })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { PartitionState } from '../../../src/cluster/snapshot.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { afterElection } from '../../../src/recovery/diagnosis/after-election.js'
 
 const state = (topic: string, partition: number, leader: number | null, isr: readonly number[]): PartitionState => ({

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { PartitionState } from '../../../src/cluster/snapshot.js'
-import { ledStanding } from '../../../src/recovery/diagnosis/in-sync.js'
-import { costOfStopping } from '../../../src/recovery/missing-brokers/stopping-cost.js'
+import { costOfStopping } from '../../../src/incident/detectors/stopping-cost.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
+import { ledStanding } from '../../../src/kafka/replication/in-sync.js'
 
 it('a partition is under min ISR only with fewer in sync than it can have, whatever is configured', () => {
   fc.assert(

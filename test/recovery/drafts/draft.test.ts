@@ -3,8 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
-import { partitionName } from '../../../src/cluster/snapshot.js'
 import {
   acceptCode,
   checkDraft,
@@ -13,9 +11,11 @@ import {
   emptyDraft,
   forget,
   takeOut,
-} from '../../../src/recovery/drafts/draft.js'
+} from '../../../src/assessment/drafts/draft.js'
+import { planSelection } from '../../../src/assessment/drafts/selection-plan.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { nodeDraftStorage } from '../../../src/recovery/drafts/node-draft-storage.js'
-import { planSelection } from '../../../src/recovery/drafts/selection-plan.js'
 import { diagnosisOf } from '../diagnosed.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { partitionName } from '../../../src/cluster/snapshot.js'
-import { chooseLeader, emptyDraft, takeOut } from '../../../src/recovery/drafts/draft.js'
-import { lossWithChoices } from '../../../src/recovery/drafts/loss-with-choices.js'
-import { lossOver } from '../../../src/recovery/drafts/topic-roll-up.js'
+import { chooseLeader, emptyDraft, takeOut } from '../../../src/assessment/drafts/draft.js'
+import { lossWithChoices } from '../../../src/assessment/drafts/loss-with-choices.js'
+import { lossOver } from '../../../src/assessment/drafts/topic-roll-up.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { settled, WatchedNight } from '../live/watched-night.js'
 
 it('a choice by hand counts with its own loss in the sums of groups and lists, one taken out with none', async () => {

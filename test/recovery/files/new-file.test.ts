@@ -2,8 +2,8 @@ import { mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { readInputFile } from '../../../src/recovery/files/input-file.js'
-import { checkNewFile, writeNewFile } from '../../../src/recovery/files/new-file.js'
+import { readInputFile } from '../../../src/lib/files/input-file.js'
+import { checkNewFile, writeNewFile } from '../../../src/lib/files/new-file.js'
 
 let folder: string
 beforeEach(async () => {

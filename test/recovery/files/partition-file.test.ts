@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { parsePartitionFile } from '../../../src/recovery/files/partition-file.js'
+import { parsePartitionFile } from '../../../src/election/files/partition-file.js'
 
 const read = (text: string) => parsePartitionFile(Buffer.from(text), 'f.json')
 const entry = (fields: string) => read(`{"partitions":[{"topic":"orders",${fields}}]}`)

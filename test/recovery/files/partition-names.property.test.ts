@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
-import { isTopicName } from '../../../src/cluster/topic-name.js'
+import { parsePartitionList } from '../../../src/election/files/partition-list.js'
+import { MAX_ID, type PartitionName, parseNames } from '../../../src/election/files/partition-names.js'
+import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
+import { isTopicName } from '../../../src/kafka/cluster/topic-name.js'
 import { InputFileError } from '../../../src/lib/input-file-error.js'
-import { parsePartitionList } from '../../../src/recovery/files/partition-list.js'
-import { MAX_ID, type PartitionName, parseNames } from '../../../src/recovery/files/partition-names.js'
 import { runs } from '../../runs.js'
 
 const RUNS = { numRuns: runs(1000) }

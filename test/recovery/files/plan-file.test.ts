@@ -1,11 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import { byTopicPartition } from '../../../src/cluster/snapshot.js'
-import { parseElectFile } from '../../../src/recovery/files/elect-file.js'
-import { parsePartitionFile } from '../../../src/recovery/files/partition-file.js'
-import { designatedLeadersText, planFileText } from '../../../src/recovery/files/plan-json.js'
-import type { RankedReplica, RecoveryPlan } from '../../../src/recovery/planning/plan.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import { parseElectFile } from '../../../src/election/files/elect-file.js'
+import { parsePartitionFile } from '../../../src/election/files/partition-file.js'
+import { designatedLeadersText, planFileText } from '../../../src/election/files/plan-json.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import { byTopicPartition } from '../../../src/kafka/cluster/snapshot.js'
+import type { RankedReplica } from '../../../src/kafka/replication/rank.js'
 import { runs } from '../../runs.js'
 
 const id = fc.integer({ min: 0, max: 2 ** 31 - 1 })
@@ -134,7 +135,7 @@ const skipped = fc
   }))
 
 const key = (entry: { topic: string; partition: number }) => `${entry.topic}-${entry.partition}`
-const plan: fc.Arbitrary<RecoveryPlan> = fc
+const plan: fc.Arbitrary<Plan> = fc
   .record({
     planId: fc.stringMatching(/^[a-z0-9]{1,12}$/),
     clusterId: fc.stringMatching(/^[A-Za-z0-9_-]{1,22}$/),

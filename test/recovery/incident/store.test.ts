@@ -2,9 +2,9 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { NO_PROGRESS } from '../../../src/recovery/incident/record.js'
-import { progressOf, progressText } from '../../../src/recovery/incident/record-file.js'
-import { nodeProgressStore, progressAt } from '../../../src/recovery/incident/store.js'
+import { NO_PROGRESS } from '../../../src/incident/record.js'
+import { progressOf, progressText } from '../../../src/incident/record-file.js'
+import { nodeProgressStore, progressAt } from '../../../src/incident/store.js'
 import { minutesIn, SAMPLE_PROGRESS } from './sample-progress.js'
 
 let folder = ''

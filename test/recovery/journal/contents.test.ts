@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { readContents } from '../../../src/recovery/journal/contents.js'
-import type { JournalEntry, JournalledOrder } from '../../../src/recovery/journal/entry.js'
-import { encodeLine } from '../../../src/recovery/journal/line.js'
+import { readContents } from '../../../src/election/journal/contents.js'
+import type { JournalEntry, JournalledOrder } from '../../../src/election/journal/entry.js'
+import { encodeLine } from '../../../src/election/journal/line.js'
 
 const order = (partition: number): JournalledOrder => ({
   topic: 't',

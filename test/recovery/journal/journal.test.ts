@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { describeUnfinished, findUnfinished, openJournals } from '../../../src/recovery/journal/found.js'
-import { type JournalHeader, startJournal } from '../../../src/recovery/journal/journal.js'
+import { describeUnfinished, findUnfinished, openJournals } from '../../../src/election/journal/found.js'
+import { type JournalHeader, startJournal } from '../../../src/election/journal/journal.js'
 import { FakeProcesses, MemoryStorage } from './memory-storage.js'
 
 const header: JournalHeader = { purpose: 'apply', planId: 'p', clusterId: 'c', bytes: 100 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { JournalEntry } from '../../../src/recovery/journal/entry.js'
-import { decodeLine, encodeLine, type JournalLine } from '../../../src/recovery/journal/line.js'
+import type { JournalEntry } from '../../../src/election/journal/entry.js'
+import { decodeLine, encodeLine, type JournalLine } from '../../../src/election/journal/line.js'
 
 const partition = fc.record({ topic: fc.string({ unit: 'binary' }), partition: fc.nat() })
 const brokers = fc.array(fc.nat(), { maxLength: 5 })

@@ -1,7 +1,6 @@
-import type { ClusterToRecover } from '../../../src/recovery/apply/ports.js'
-import type { ProcessIdentity } from '../../../src/recovery/journal/entry.js'
-import type { HolderState, ProcessTable } from '../../../src/recovery/journal/process-table.js'
-import type { JournalFile, JournalStorage } from '../../../src/recovery/journal/storage.js'
+import type { ClusterToRecover } from '../../../src/election/apply/ports.js'
+import type { JournalFile, JournalStorage } from '../../../src/election/journal/storage.js'
+import type { HolderState, ProcessIdentity, ProcessTable } from '../../../src/lib/files/process-table.js'
 
 export class PowerCut extends Error {
   override readonly name = 'PowerCut'

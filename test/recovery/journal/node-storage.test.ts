@@ -2,10 +2,10 @@ import { appendFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { findUnfinished } from '../../../src/recovery/journal/found.js'
-import { startJournal, takeOverJournal } from '../../../src/recovery/journal/journal.js'
-import { nodeJournalStorage } from '../../../src/recovery/journal/node-storage.js'
-import type { JournalFile } from '../../../src/recovery/journal/storage.js'
+import { findUnfinished } from '../../../src/election/journal/found.js'
+import { startJournal, takeOverJournal } from '../../../src/election/journal/journal.js'
+import { nodeJournalStorage } from '../../../src/election/journal/node-storage.js'
+import type { JournalFile } from '../../../src/election/journal/storage.js'
 import { FakeProcesses } from './memory-storage.js'
 
 let home: string

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, test } from 'vitest'
-import { startByPs, systemProcesses } from '../../../src/recovery/journal/process-table.js'
+import { startByPs, systemProcesses } from '../../../src/lib/files/process-table.js'
 
 const self = systemProcesses.self()
 

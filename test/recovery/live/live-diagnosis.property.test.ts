@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { partitionName } from '../../../src/cluster/snapshot.js'
+import { makePlan } from '../../../src/assessment/plan/make-plan.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
-import { makePlan } from '../../../src/recovery/planning/make-plan.js'
 import { runs } from '../../runs.js'
 import { settled, WatchedNight } from './watched-night.js'
 

@@ -1,6 +1,6 @@
-import type { Capabilities, ReplicaLogOptions } from '../../../src/cluster/cluster.js'
-import { PartitionMap } from '../../../src/cluster/partition-map.js'
-import type { LogStart, PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
+import type { Capabilities, ReplicaLogOptions } from '../../../src/kafka/cluster/cluster.js'
+import { PartitionMap } from '../../../src/kafka/cluster/partition-map.js'
+import type { LogStart, PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   byTopicPartition,
@@ -10,8 +10,8 @@ import {
   type PartitionState,
   partitionName,
   type TopicConfig,
-} from '../../../src/cluster/snapshot.js'
-import type { Watcher } from '../../../src/cluster/watcher.js'
+} from '../../../src/kafka/cluster/snapshot.js'
+import type { Watcher } from '../../../src/kafka/cluster/watcher.js'
 import { diagnoseLive, type LiveDiagnosis, type LiveOptions } from '../../../src/recovery/use-cases/live-diagnosis.js'
 import { VirtualClock } from '../apply/virtual-clock.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'

@@ -1,10 +1,5 @@
-import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
-
-import {
-  type StartAdvice,
-  startAdviceCollector,
-  startFindings,
-} from '../../../src/recovery/missing-brokers/start-advice.js'
+import { type StartAdvice, startAdviceCollector, startFindings } from '../../../src/incident/detectors/start-advice.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 
 /** What is advised to start, as the program collects it. */
 export function startAdvice(

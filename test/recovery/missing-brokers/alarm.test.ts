@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type AlarmCode, alarmSubject } from '../../../src/recovery/missing-brokers/alarm.js'
+import { type AlarmCode, alarmSubject } from '../../../src/incident/detectors/alarm.js'
 
 test('an alarm about a broker is named after it', () => {
   expect(alarmSubject({ code: 'emptyLogLeads', broker: 6 })).toBe('broker 6')

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import { alarmsAmong, touchesAlone } from '../../../src/recovery/missing-brokers/alarms.js'
+import { alarmsAmong, touchesAlone } from '../../../src/incident/detectors/alarms.js'
 import {
   brokerAlarmLine,
   brokerAlarmsAmong,
   costText,
   touchFindings,
   unreadLeadersAmong,
-} from '../../../src/recovery/missing-brokers/broker-alarms.js'
-import type { EmptyLeader } from '../../../src/recovery/missing-brokers/led-by-emptied.js'
-import { costOfStopping } from '../../../src/recovery/missing-brokers/stopping-cost.js'
+} from '../../../src/incident/detectors/broker-alarms.js'
+import type { EmptyLeader } from '../../../src/incident/detectors/led-by-emptied.js'
+import { costOfStopping } from '../../../src/incident/detectors/stopping-cost.js'
+import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import { notRead, scenarioCase, scenarioNames } from '../scenario-evidence.js'
 
 const EMPTIED_LEADER = 'last-known-leader-alive-but-emptied'

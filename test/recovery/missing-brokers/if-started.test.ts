@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { outcomesOfStarts } from '../../../src/recovery/missing-brokers/if-started.js'
+import { outcomesOfStarts } from '../../../src/incident/detectors/if-started.js'
 import { scenarioCase, scenarioNames } from '../scenario-evidence.js'
 
 it('a start that may wipe others says which replicas, and what to do before', () => {

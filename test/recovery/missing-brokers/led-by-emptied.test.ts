@@ -1,15 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import type { BrokerState, PartitionState } from '../../../src/cluster/snapshot.js'
-import type { RecordsOnDisk } from '../../../src/recovery/missing-brokers/emptied-or-unwritten.js'
-import { ledFindings } from '../../../src/recovery/missing-brokers/led-by-emptied.js'
-import {
-  isSuspect,
-  leaderStart,
-  leadersToAsk,
-  recordsOnDisks,
-} from '../../../src/recovery/missing-brokers/led-to-read.js'
-import type { SeenEmpty } from '../../../src/recovery/missing-brokers/seen-empty.js'
+import type { RecordsOnDisk } from '../../../src/incident/detectors/emptied-or-unwritten.js'
+import { ledFindings } from '../../../src/incident/detectors/led-by-emptied.js'
+import { isSuspect, leaderStart, leadersToAsk, recordsOnDisks } from '../../../src/incident/detectors/led-to-read.js'
+import type { SeenEmpty } from '../../../src/incident/detectors/seen-empty.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 
 const brokers = new Map<number, BrokerState>([
   [1, 'up'],

@@ -1,16 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import type { BrokerState, PartitionState } from '../../../src/cluster/snapshot.js'
-import { lastLeader } from '../../../src/cluster/snapshot.js'
+import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
+import { lastLeader } from '../../../src/kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import {
   effectOfReturn,
   effectOfTouch,
   isHarmful,
   type StopKind,
   stateAfterReturn,
-} from '../../../src/recovery/missing-brokers/return-effect.js'
-import type { PlanningContext } from '../../../src/recovery/planning/planning-context.js'
+} from '../../../src/kafka/replication/return-effect.js'
 import { offlinePartitions } from '../evidences.js'
 import { notRead, planningContext, replicaLog, scenarioCase } from '../scenario-evidence.js'
 

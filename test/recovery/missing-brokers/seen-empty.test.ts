@@ -2,22 +2,22 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { PartitionEvidence, ReplicaLog } from '../../../src/cluster/replica-log.js'
-import type { PartitionState, TopicConfig } from '../../../src/cluster/snapshot.js'
-import type { Alarm } from '../../../src/recovery/missing-brokers/alarm.js'
-import type { Declaration } from '../../../src/recovery/missing-brokers/declarations.js'
-import { type LogsOfReading, NO_LOGS } from '../../../src/recovery/missing-brokers/held-logs.js'
-import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/recovery/missing-brokers/node-seen-empty-storage.js'
+import type { Alarm } from '../../../src/incident/detectors/alarm.js'
+import type { Declaration } from '../../../src/incident/detectors/declarations.js'
+import { type LogsOfReading, NO_LOGS } from '../../../src/incident/detectors/held-logs.js'
+import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/incident/detectors/node-seen-empty-storage.js'
 import {
   acknowledgeWiped,
   NOTHING_REMEMBERED,
   type Remembered,
   recall,
   remember,
-} from '../../../src/recovery/missing-brokers/remembered.js'
-import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../../../src/recovery/missing-brokers/seen-empty.js'
-import { seenEmptyNow } from '../../../src/recovery/missing-brokers/seen-empty-now.js'
-import { seenPartition } from '../../../src/recovery/missing-brokers/seen-partition.js'
+} from '../../../src/incident/detectors/remembered.js'
+import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
+import { seenEmptyNow } from '../../../src/incident/detectors/seen-empty-now.js'
+import { seenPartition } from '../../../src/incident/detectors/seen-partition.js'
+import type { PartitionEvidence, ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
+import type { PartitionState, TopicConfig } from '../../../src/kafka/cluster/snapshot.js'
 import { memoryStore } from '../../memory-store.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'
 

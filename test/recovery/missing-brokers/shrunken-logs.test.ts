@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { acknowledgeWiped, NOTHING_REMEMBERED } from '../../../src/recovery/missing-brokers/remembered.js'
-import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
+import { acknowledgeWiped, NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import type { Situation } from '../../../src/incident/detectors/situation.js'
 import { readSituation } from '../../../src/recovery/use-cases/read-situation.js'
 import { memoryStore } from '../../memory-store.js'
 import { WatchedNight } from '../live/watched-night.js'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
-import type { PartitionState } from '../../../src/cluster/snapshot.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { notRead, planningContext, replicaLog, scenarioCase } from '../scenario-evidence.js'
 import { startAdvice } from './advice-of.js'
 

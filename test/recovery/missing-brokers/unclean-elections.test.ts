@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import type { BrokerState, PartitionState } from '../../../src/cluster/snapshot.js'
-import { alarmedBrokers, forbidsStarts } from '../../../src/recovery/missing-brokers/alarm.js'
-import { alarmsAmong, touchesAlone } from '../../../src/recovery/missing-brokers/alarms.js'
-import { touchFindings } from '../../../src/recovery/missing-brokers/broker-alarms.js'
-import { outcomeOfStart } from '../../../src/recovery/missing-brokers/if-started.js'
-import { startFindings } from '../../../src/recovery/missing-brokers/start-advice.js'
+import { alarmedBrokers, forbidsStarts } from '../../../src/incident/detectors/alarm.js'
+import { alarmsAmong, touchesAlone } from '../../../src/incident/detectors/alarms.js'
+import { touchFindings } from '../../../src/incident/detectors/broker-alarms.js'
+import { outcomeOfStart } from '../../../src/incident/detectors/if-started.js'
+import { startFindings } from '../../../src/incident/detectors/start-advice.js'
 import {
   uncleanByController,
   uncleanTopicsLines,
   uncleanUnknown,
-} from '../../../src/recovery/missing-brokers/unclean-elections.js'
-import type { PlanningContext } from '../../../src/recovery/planning/planning-context.js'
+} from '../../../src/incident/detectors/unclean-elections.js'
+import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
 import { PlayedNight } from './played-night.js'
 

@@ -1,22 +1,23 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { plainText } from '../../../src/cli/process/lines.js'
-import { unreadDisksText } from '../../../src/cli/text/advice-text.js'
-import { partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
-import type { PartitionOutcome, RecoveryReport } from '../../../src/recovery/apply/outcome.js'
-import { leaderLogIn } from '../../../src/recovery/apply/partition-outcome.js'
-import { reportOf } from '../../../src/recovery/apply/report.js'
-import { situationContext } from '../../../src/recovery/missing-brokers/situation.js'
+import type { Plan, PlannedPartition } from '../../../src/assessment/plan/plan.js'
+import { isPlanned } from '../../../src/assessment/plan/plan.js'
+import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
+import type { PartitionOutcome, RecoveryReport } from '../../../src/election/apply/outcome.js'
+import { leaderLogIn } from '../../../src/election/apply/partition-outcome.js'
+import { reportOf } from '../../../src/election/apply/report.js'
+import { situationContext } from '../../../src/incident/detectors/situation.js'
 import {
   applyNotingDisks,
   forgetSaved,
   keepUnreadDisks,
   noteDisksOfRunbook,
-} from '../../../src/recovery/missing-brokers/unread-disks-memory.js'
-import type { PlannedPartition, RecoveryPlan } from '../../../src/recovery/planning/plan.js'
-import { isPlanned, planPartition } from '../../../src/recovery/planning/plan-partition.js'
+} from '../../../src/incident/detectors/unread-disks-memory.js'
+import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import type { ReplicaLog } from '../../../src/simulator/model/replica-log.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
+import { unreadDisksText } from '../../../src/views/text/advice-text.js'
+import { plainText } from '../../../src/views/text/lines.js'
 import { notRead, planningContext } from '../scenario-evidence.js'
 import { PlayedNight } from './played-night.js'
 
@@ -46,7 +47,7 @@ async function played(night: PlayedNight, events: readonly ScenarioEvent[]): Pro
   return night
 }
 
-function planOf(night: PlayedNight): RecoveryPlan {
+function planOf(night: PlayedNight): Plan {
   const snapshot = night.snapshot()
   const { brokers, topicConfigs } = situationContext(snapshot)
   const context = planningContext(brokers, { topicConfigs, accepted: ACCEPTED, elections: 'designated' })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { BrokerCapabilities, Capabilities } from '../../../src/cluster/cluster.js'
-import { electionsBy, whyNotDesignated } from '../../../src/recovery/planning/election-method.js'
+import { electionsBy, whyNotDesignated } from '../../../src/assessment/plan/election-method.js'
+import type { BrokerCapabilities, Capabilities } from '../../../src/kafka/cluster/cluster.js'
 
 const broker = (id: number, more: Partial<BrokerCapabilities> = {}): BrokerCapabilities => ({
   id,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { leadershipOf, NO_PLACEMENT, type Spread } from '../../../src/recovery/planning/equal-logs.js'
-import { makePlan } from '../../../src/recovery/planning/make-plan.js'
-import type { Placement, PlannedPartition, RecoveryPlan } from '../../../src/recovery/planning/plan.js'
-import { planPartition } from '../../../src/recovery/planning/plan-partition.js'
-import { changedSince } from '../../../src/recovery/planning/stale.js'
+import { leadershipOf, NO_PLACEMENT, type Spread } from '../../../src/assessment/plan/equal-logs.js'
+import { makePlan } from '../../../src/assessment/plan/make-plan.js'
+import type { Placement, Plan, PlannedPartition } from '../../../src/assessment/plan/plan.js'
+import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
+import { changedSince } from '../../../src/assessment/plan/stale.js'
 import { FakeCluster } from '../apply/fake-cluster.js'
 import { offlinePartition } from '../apply/recovery-bench.js'
 import { VirtualClock } from '../apply/virtual-clock.js'
@@ -27,7 +27,7 @@ function evidencesOf(assignments: readonly (readonly number[])[], shorter: numbe
   return partitions.map((partition) => cluster.evidenceOf({ ...partition, offlineReplicas: [DOWN] } as never))
 }
 
-function planned(evidences: ReturnType<typeof evidencesOf>, spread?: Partial<Spread>): RecoveryPlan {
+function planned(evidences: ReturnType<typeof evidencesOf>, spread?: Partial<Spread>): Plan {
   const base = { leaders: new Map(), racks: new Map(), placement: NO_PLACEMENT }
   return makePlan({
     clusterId: 'fake',
@@ -40,9 +40,9 @@ function planned(evidences: ReturnType<typeof evidencesOf>, spread?: Partial<Spr
   })
 }
 
-const leadersOf = ({ partitions }: RecoveryPlan) => partitions.map(({ designatedLeader }) => designatedLeader)
+const leadersOf = ({ partitions }: Plan) => partitions.map(({ designatedLeader }) => designatedLeader)
 
-function largestShare(plan: RecoveryPlan): number {
+function largestShare(plan: Plan): number {
   const leaders = leadersOf(plan)
   return Math.max(...[2, 3, 4, 5, 6].map((id) => leaders.filter((one) => one === id).length)) / leaders.length
 }

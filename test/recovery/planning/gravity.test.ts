@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
-import { acknowledgementsOf } from '../../../src/recovery/confirm/election-policy.js'
-import { GRAVEST_WARNINGS, leadsEmpty, worstFirst } from '../../../src/recovery/planning/gravity.js'
-import type { PlannedPartition } from '../../../src/recovery/planning/plan.js'
-import { isPlanned, planPartition } from '../../../src/recovery/planning/plan-partition.js'
+import { acknowledgementsOf } from '../../../src/assessment/plan/election-policy.js'
+import { GRAVEST_WARNINGS, leadsEmpty, worstFirst } from '../../../src/assessment/plan/gravity.js'
+import type { PlannedPartition } from '../../../src/assessment/plan/plan.js'
+import { isPlanned } from '../../../src/assessment/plan/plan.js'
+import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
 import { planningContext, replicaLog } from '../scenario-evidence.js'
 
 const CONTEXT = planningContext(

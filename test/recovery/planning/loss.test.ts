@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { ReplicaLog } from '../../../src/cluster/replica-log.js'
-import { committedLossAtLeast, distinctOffsets, lossOf, lossUnder } from '../../../src/recovery/planning/loss.js'
-import type { LostRange } from '../../../src/recovery/planning/plan.js'
-import { agreement } from '../../../src/recovery/planning/truncation.js'
+import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
+import { committedLossAtLeast, distinctOffsets, lossOf, lossUnder } from '../../../src/kafka/replication/loss.js'
+import type { LostRange } from '../../../src/kafka/replication/ranges.js'
+import { agreement } from '../../../src/kafka/replication/truncation.js'
 import { runs } from '../../runs.js'
 import { histories, REPLICAS } from '../histories.js'
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { nextWithoutCandidate } from '../../../src/recovery/planning/no-candidate.js'
+import { nextWithoutCandidate } from '../../../src/assessment/plan/no-candidate.js'
 import { notRead } from '../scenario-evidence.js'
 
 const evidence = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { predictedWinner } from '../../../src/recovery/planning/predicted-winner.js'
+import { predictedWinner } from '../../../src/kafka/replication/predicted-winner.js'
 
 const alive =
   (...brokers: number[]) =>

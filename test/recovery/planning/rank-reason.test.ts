@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { ReplicaRead } from '../../../src/cluster/replica-log.js'
-import { comparePartition } from '../../../src/recovery/comparison/comparison.js'
-import type { Strategy } from '../../../src/recovery/planning/plan.js'
+import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
+import type { ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import type { Strategy } from '../../../src/kafka/replication/planning-context.js'
 import { planningContext, replicaLog } from '../scenario-evidence.js'
 
 // Why one log ranks before another is reported from what decided, in one sentence.

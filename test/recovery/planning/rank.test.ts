@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { PartitionEvidence, ReplicaRead } from '../../../src/cluster/replica-log.js'
-import type { PartitionState } from '../../../src/cluster/snapshot.js'
-import { rankReplicas } from '../../../src/recovery/planning/rank.js'
+import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
+import { rankReplicas } from '../../../src/kafka/replication/rank.js'
 import { offlinePartitions, withOrder } from '../evidences.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
 

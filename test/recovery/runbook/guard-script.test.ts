@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { guardScript } from '../../../src/recovery/runbook/guard-script.js'
+import { guardScript } from '../../../src/election/runbook/guard-script.js'
 
 // With stand-ins for Kafka's tools; the real ones run it in kafka/automated-recovery and kafka/simulator-tools.
 

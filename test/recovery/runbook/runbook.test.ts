@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { parseReportFile } from '../../../src/recovery/files/report-file.js'
-import type { RecoveryPlan } from '../../../src/recovery/planning/plan.js'
-import { runbookFiles } from '../../../src/recovery/runbook/runbook.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import { parseReportFile } from '../../../src/election/files/report-file.js'
+import { runbookFiles } from '../../../src/election/runbook/runbook.js'
 import { FakeCluster } from '../apply/fake-cluster.js'
 import { offlinePartition, planOf } from '../apply/recovery-bench.js'
 import { VirtualClock } from '../apply/virtual-clock.js'
@@ -48,7 +48,7 @@ describe('a runbook', () => {
   it('says what ? stands for, every warning, and how to save records before and after the election', async () => {
     const files = await written(1)
     const script = files.get('runbook.sh') ?? ''
-    const plan = JSON.parse(files.get('plan.json') ?? '') as Pick<RecoveryPlan, 'partitions'>
+    const plan = JSON.parse(files.get('plan.json') ?? '') as Pick<Plan, 'partitions'>
     expect(script).toContain('\n  t-0: broker 3, loses 0 + ? offsets.')
     expect(script).toContain('\n    ? is what broker 1 may hold: not read')
     expect(plan.partitions[0]?.warnings.map(({ code }) => code)).toContain('betterMissing')

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
-import type { Cluster } from '../../../src/cluster/cluster.js'
-import { connectCluster } from '../../../src/cluster/connect.js'
-import type { ReplicaRead } from '../../../src/cluster/replica-log.js'
-import type { RecoveryPlan } from '../../../src/recovery/planning/plan.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
+import { connectCluster } from '../../../src/kafka/cluster/connect.js'
+import type { ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
@@ -40,7 +40,7 @@ function essence(read: ReplicaRead) {
   return { broker, logStartOffset, logEndOffset, lastWrittenEpoch, epochs }
 }
 
-const planOf = async (cluster: Cluster): Promise<RecoveryPlan> => {
+const planOf = async (cluster: Cluster): Promise<Plan> => {
   const { plan } = await planRecovery(
     cluster,
     { kind: 'allOffline' },
@@ -49,7 +49,7 @@ const planOf = async (cluster: Cluster): Promise<RecoveryPlan> => {
   return plan
 }
 
-function expectOutcome(plan: RecoveryPlan, wanted: Expected): void {
+function expectOutcome(plan: Plan, wanted: Expected): void {
   const same = (one: { topic: string; partition: number }) =>
     one.topic === wanted.topic && one.partition === wanted.partition
   const planned = plan.partitions.find(same)
@@ -64,7 +64,7 @@ function expectOutcome(plan: RecoveryPlan, wanted: Expected): void {
   expect(planned?.loss).toMatchObject({ known: lossKnown, atLeast: lossAtLeast })
 }
 
-function expectEvidence(plan: RecoveryPlan, { evidences }: ScenarioCase): void {
+function expectEvidence(plan: Plan, { evidences }: ScenarioCase): void {
   for (const { evidence } of [...plan.partitions, ...plan.skipped]) {
     if (evidence === null) continue
     const { topic, partition } = evidence.state

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { Cluster, LastRecordTime } from '../../../src/cluster/cluster.js'
-import { connectCluster } from '../../../src/cluster/connect.js'
+import type { Cluster, LastRecordTime } from '../../../src/kafka/cluster/cluster.js'
+import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { lastRecordTimes, recordTimeKey, whyNotToRead } from '../../../src/recovery/use-cases/last-record-time.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
-import { partitionName } from '../../../src/cluster/snapshot.js'
-import { watchCluster } from '../../../src/cluster/watcher.js'
+import { alarmRefusals } from '../../../src/assessment/plan/election-policy.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import { type Alarm, anyStartHarms } from '../../../src/incident/detectors/alarm.js'
+import type { Situation } from '../../../src/incident/detectors/situation.js'
+import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
 import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
-import { alarmRefusals } from '../../../src/recovery/confirm/election-policy.js'
 import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
-import { type Alarm, anyStartHarms } from '../../../src/recovery/missing-brokers/alarm.js'
-import type { Situation } from '../../../src/recovery/missing-brokers/situation.js'
-import type { RecoveryPlan } from '../../../src/recovery/planning/plan.js'
 import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
 import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
@@ -64,7 +64,7 @@ async function byConsole(servers: string): Promise<Diagnosis> {
   })
 }
 
-const planned = ({ partitions, skipped }: RecoveryPlan) => ({
+const planned = ({ partitions, skipped }: Plan) => ({
   planned: partitions.map((one) => ({
     name: partitionName(one),
     leader: one.designatedLeader,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ClusterSnapshot, LogDir, PartitionState } from '../../../src/cluster/snapshot.js'
+import type { ClusterSnapshot, LogDir, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { offlineBecauseOf } from '../../../src/recovery/use-cases/offline-log-dirs.js'
 import { selectPartitions } from '../../../src/recovery/use-cases/select-partitions.js'
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { connectCluster } from '../../../src/cluster/connect.js'
+import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { type PlannedRecovery, planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { type Answer, holdForBetter, untilBetterAnswers } from '../../../src/recovery/use-cases/wait-for-better.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario/scenario-schema.js'

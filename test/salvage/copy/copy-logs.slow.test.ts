@@ -14,7 +14,7 @@ import {
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { AT } from '../../../src/records/layout.js'
+import { AT } from '../../../src/kafka/records/layout.js'
 import { checkCopy, copyLogs } from '../../../src/salvage/copy/copy-logs.js'
 import type { CopyRequest } from '../../../src/salvage/copy/request.js'
 import { systemCalls } from '../../../src/salvage/copy/system-calls.js'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { AT } from '../../../src/records/layout.js'
+import { AT } from '../../../src/kafka/records/layout.js'
 import { runs } from '../../runs.js'
 import { batch } from '../made-salvage.js'
 import { checkpoint, type DiskFiles, electedAt, fileAt, madeDisk, offsets, takeDisks } from './made-disk.js'

@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { AT } from '../../../src/records/layout.js'
+import { AT } from '../../../src/kafka/records/layout.js'
 import { batch, record } from '../made-salvage.js'
 import { salvageFolder } from '../take/salvage-bench.js'
 import { checkpoint, type DiskFiles, electedAt, fileAt, madeDisk, offsets, takeDisks } from './made-disk.js'

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { ElectedPartition } from '../../../src/recovery/files/report-file.js'
+import type { ElectedPartition } from '../../../src/election/files/report-file.js'
 import { lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { checkReplicas } from '../../../src/salvage/log-dir/saved-replicas.js'

@@ -1,11 +1,11 @@
-import type { PartitionsRead } from '../../../src/cluster/cluster.js'
-import type { ClusterRecords, FetchedRecords, ProduceAnswer, TopicLimits } from '../../../src/cluster/records.js'
-import type { EpochStart, PartitionEvidence } from '../../../src/cluster/replica-log.js'
-import { type PartitionState, partitionName, type TopicPartition } from '../../../src/cluster/snapshot.js'
+import type { PartitionsRead } from '../../../src/kafka/cluster/cluster.js'
+import type { ClusterRecords, FetchedRecords, ProduceAnswer, TopicLimits } from '../../../src/kafka/cluster/records.js'
+import type { EpochStart, PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
+import type { KafkaRecord, RecordBatch } from '../../../src/kafka/records/batch.js'
+import { batchesIn, isIntact } from '../../../src/kafka/records/read-batches.js'
+import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import type { Clock } from '../../../src/lib/clock.js'
-import type { KafkaRecord, RecordBatch } from '../../../src/records/batch.js'
-import { batchesIn, isIntact } from '../../../src/records/read-batches.js'
-import { recordsOf } from '../../../src/records/read-records.js'
 import type { ClusterToProduce } from '../../../src/salvage/produce/target.js'
 
 const LEADER = 1

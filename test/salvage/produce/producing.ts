@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { expect } from 'vitest'
-import type { ProcessTable } from '../../../src/recovery/journal/process-table.js'
+import type { ProcessTable } from '../../../src/lib/files/process-table.js'
 import type { KnownSalvages } from '../../../src/salvage/produce/history-folders.js'
 import { type ProduceReport, produceSaved } from '../../../src/salvage/produce/produce.js'
 import { type ProduceChoice, planProduce } from '../../../src/salvage/produce/produce-plan.js'

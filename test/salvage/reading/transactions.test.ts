@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { batchesIn } from '../../../src/records/read-batches.js'
+import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import { Transactions } from '../../../src/salvage/reading/transactions.js'
 import { batch, marker } from '../made-salvage.js'
 

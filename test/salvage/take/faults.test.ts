@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { FetchedRecords } from '../../../src/cluster/records.js'
+import type { FetchedRecords } from '../../../src/kafka/cluster/records.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import type { SimulatedLog } from '../../recovery/record-by-record.js'
 import { contentOf, PlayedCluster } from './played-cluster.js'

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { systemProcesses } from '../../../src/recovery/journal/process-table.js'
+import { systemProcesses } from '../../../src/lib/files/process-table.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import { openSalvage } from '../../../src/salvage/reading/open-salvage.js'
 import { nothingSaved, savedPartitions } from '../../../src/salvage/reading/saved-partition.js'

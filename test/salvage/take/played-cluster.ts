@@ -1,11 +1,11 @@
-import type { LogDirsRead } from '../../../src/cluster/answers.js'
-import type { PartitionsRead } from '../../../src/cluster/cluster.js'
-import type { ClusterRecords, FetchedRecords, FetchLimits, WantedRecords } from '../../../src/cluster/records.js'
-import type { PartitionEvidence } from '../../../src/cluster/replica-log.js'
-import type { PartitionState, TopicConfig, TopicPartition } from '../../../src/cluster/snapshot.js'
-import { encodeBatch } from '../../../src/records/encode-batch.js'
-import { lossUnder } from '../../../src/recovery/planning/loss.js'
-import type { PlannedPartition, RecoveryPlan } from '../../../src/recovery/planning/plan.js'
+import type { Plan, PlannedPartition } from '../../../src/assessment/plan/plan.js'
+import type { LogDirsRead } from '../../../src/kafka/cluster/answers.js'
+import type { PartitionsRead } from '../../../src/kafka/cluster/cluster.js'
+import type { ClusterRecords, FetchedRecords, FetchLimits, WantedRecords } from '../../../src/kafka/cluster/records.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
+import type { PartitionState, TopicConfig, TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
+import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
+import { lossUnder } from '../../../src/kafka/replication/loss.js'
 import type { ClusterToSave } from '../../../src/salvage/take/take.js'
 import { logEnd, type SimulatedLog, type SimulatedRecord, toldLog } from '../../recovery/record-by-record.js'
 
@@ -109,7 +109,7 @@ export class PlayedCluster implements ClusterToSave {
   }
 
   /** A plan that elects `leaders[N]` for partition N. */
-  plan(leaders: readonly number[], planId = 'plan-1'): RecoveryPlan {
+  plan(leaders: readonly number[], planId = 'plan-1'): Plan {
     return {
       planId,
       clusterId: this.clusterId,

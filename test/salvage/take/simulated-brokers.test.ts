@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { type ConnectedCluster, connectCluster } from '../../../src/cluster/connect.js'
+import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import type { RunningSimulator } from '../../../src/simulator/simulator.js'
 import { log, scenarioOf, start } from '../../simulator/client.js'

@@ -1,6 +1,6 @@
 import { StringDecoder } from 'node:string_decoder'
-import { graphemes } from '../../../text/display-width.js'
-import type { Background } from '../../../text/terminal-colours.js'
+import { graphemes } from '../../../lib/text/display-width.js'
+import type { Background } from '../../../lib/text/terminal-colours.js'
 import type { InputEvent, KeyEvent } from './key-event.js'
 import { csiKey, ss3Key } from './sequences.js'
 

@@ -1,4 +1,4 @@
-import { cutMiddle } from '../../../text/cut-middle.js'
+import { cutMiddle } from '../../../lib/text/cut-middle.js'
 import { type Align, pad, sized } from './cut.js'
 import type { Span } from './line.js'
 

@@ -1,5 +1,5 @@
-import { displayWidth } from '../../../text/display-width.js'
-import { terminalText } from '../../../text/terminal-text.js'
+import { displayWidth } from '../../../lib/text/display-width.js'
+import { terminalText } from '../../../lib/text/terminal-text.js'
 import type { Theme, Token } from '../terminal/theme.js'
 import { cutEnd } from './cut.js'
 

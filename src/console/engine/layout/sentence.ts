@@ -1,5 +1,5 @@
-import { displayWidth } from '../../../text/display-width.js'
-import { capitalized } from '../../../text/wording.js'
+import { displayWidth } from '../../../lib/text/display-width.js'
+import { capitalized } from '../../../lib/text/wording.js'
 import type { Token } from '../terminal/theme.js'
 import { cutEnd } from './cut.js'
 import { type Line, lineWidth, type Span, span, spansOf, withRight } from './line.js'

@@ -1,5 +1,5 @@
 import { createContext, useContext } from 'react'
-import { displayWidth } from '../../../text/display-width.js'
+import { displayWidth } from '../../../lib/text/display-width.js'
 
 /**
  * Keeps whole lines out of Ink's hands. Ink 6.8 takes each line apart into cells and styles and puts it together again, 19 ms for a frame of 200x60

@@ -1,4 +1,4 @@
-import { displayWidth } from '../../../text/display-width.js'
+import { displayWidth } from '../../../lib/text/display-width.js'
 import { SEQUENCES, scrollRows, toCell, toRow } from '../terminal/sequences.js'
 import { changedPart } from './changed-part.js'
 import { findScroll, type Scroll, scrolled } from './scroll.js'

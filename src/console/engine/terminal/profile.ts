@@ -1,4 +1,4 @@
-import { wantsColour } from '../../../text/terminal-colours.js'
+import { wantsColour } from '../../../lib/text/terminal-colours.js'
 
 /** What the terminal can show. Theme, glyphs and the painter derive from it; nothing else looks at the environment. */
 export interface TerminalProfile {

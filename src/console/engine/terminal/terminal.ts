@@ -1,6 +1,6 @@
 import type { ReadStream, WriteStream } from 'node:tty'
-import type { Background } from '../../../text/terminal-colours.js'
-import { terminalText } from '../../../text/terminal-text.js'
+import type { Background } from '../../../lib/text/terminal-colours.js'
+import { terminalText } from '../../../lib/text/terminal-text.js'
 import { createKeyDecoder } from '../keys/decode.js'
 import type { InputEvent } from '../keys/key-event.js'
 import { pastedKeys } from '../keys/pasted-keys.js'

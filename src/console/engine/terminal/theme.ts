@@ -1,5 +1,11 @@
-import type { ProfileColour } from '../../../config/profile-schema.js'
-import { type Background, type Colour, colourSequences, PALETTES, type Sgr } from '../../../text/terminal-colours.js'
+import type { ProfileColour } from '../../../kafka/config/profile-schema.js'
+import {
+  type Background,
+  type Colour,
+  colourSequences,
+  PALETTES,
+  type Sgr,
+} from '../../../lib/text/terminal-colours.js'
 import { glyphsFor } from './glyphs.js'
 import type { TerminalProfile } from './profile.js'
 

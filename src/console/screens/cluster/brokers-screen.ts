@@ -1,7 +1,7 @@
-import { type Broker, controllerRole, type LogDir, SHOWN_WITH_BROKERS } from '../../../cluster/snapshot.js'
+import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../incident/detectors/replaced-disks.js'
+import { type Broker, controllerRole, type LogDir, SHOWN_WITH_BROKERS } from '../../../kafka/cluster/snapshot.js'
 import { countUp } from '../../../lib/groups.js'
 import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
-import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../recovery/missing-brokers/replaced-disks.js'
 
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'

@@ -1,5 +1,5 @@
-import { leaderText, type PartitionState, partitionName, type TopicPartition } from '../../../cluster/snapshot.js'
-import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
+import { leaderText, type PartitionState, partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { span } from '../../engine/layout/line.js'

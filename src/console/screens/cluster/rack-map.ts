@@ -1,4 +1,4 @@
-import type { BrokerState } from '../../../cluster/snapshot.js'
+import type { BrokerState } from '../../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../../lib/groups.js'
 import { type Line, span } from '../../engine/layout/line.js'
 import { factLines } from '../../engine/layout/sentence.js'

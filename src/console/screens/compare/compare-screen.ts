@@ -1,5 +1,5 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import { chooseLeader, forget, takeOut } from '../../../recovery/drafts/draft.js'
+import { chooseLeader, forget, takeOut } from '../../../assessment/drafts/draft.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { lookFor } from '../../components/look.js'

@@ -1,9 +1,10 @@
-import type { PartitionHistory } from '../../../cluster/controllers/facts.js'
-import type { PartitionState, TopicPartition } from '../../../cluster/snapshot.js'
-import { type Comparison, comparePartition } from '../../../recovery/comparison/comparison.js'
-import { historyOf } from '../../../recovery/comparison/replica-history.js'
+import { type Comparison, comparePartition } from '../../../assessment/comparison/comparison.js'
+import { historyOf } from '../../../assessment/comparison/replica-history.js'
+import type { PartitionHistory } from '../../../kafka/cluster/controllers/facts.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
+import type { PartitionState, TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import { type Diagnosis, findPartition } from '../../../recovery/diagnosis/diagnosis.js'
+import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
 /** What is known of the partition that is compared. */

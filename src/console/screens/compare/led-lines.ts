@@ -1,5 +1,10 @@
-import { type ClusterSnapshot, leaderText, type PartitionState, partitionName } from '../../../cluster/snapshot.js'
-import { isUnderMinIsr } from '../../../recovery/diagnosis/in-sync.js'
+import {
+  type ClusterSnapshot,
+  leaderText,
+  type PartitionState,
+  partitionName,
+} from '../../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr } from '../../../kafka/replication/in-sync.js'
 import type { Line } from '../../engine/layout/line.js'
 import { sentenceLines } from '../../engine/layout/sentence.js'
 import { missingText } from '../listing/led-columns.js'

@@ -1,7 +1,7 @@
-import type { Comparison } from '../../../recovery/comparison/comparison.js'
-import { replacedDiskText } from '../../../recovery/comparison/replica-history.js'
-import { NOT_WHOLE } from '../../../recovery/planning/loss.js'
-import { brokerList, capitalized, utcText } from '../../../text/wording.js'
+import type { Comparison } from '../../../assessment/comparison/comparison.js'
+import { replacedDiskText } from '../../../assessment/comparison/replica-history.js'
+import { NOT_WHOLE } from '../../../kafka/replication/loss.js'
+import { brokerList, capitalized, utcText } from '../../../lib/text/wording.js'
 import type { Line } from '../../engine/layout/line.js'
 import { sentenceLines } from '../../engine/layout/sentence.js'
 

@@ -1,5 +1,5 @@
-import type { Comparison } from '../../../recovery/comparison/comparison.js'
-import { columnScale, cutsOf, scaleSegments } from '../../../recovery/comparison/ruler.js'
+import type { Comparison } from '../../../assessment/comparison/comparison.js'
+import { columnScale, cutsOf, scaleSegments } from '../../../assessment/comparison/ruler.js'
 import type { Look } from '../../components/look.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { pad } from '../../engine/layout/cut.js'

@@ -1,6 +1,6 @@
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../cluster/snapshot.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr, type LedStanding, ledStanding } from '../../../kafka/replication/in-sync.js'
 import { groupBy } from '../../../lib/groups.js'
-import { isUnderMinIsr, type LedStanding, ledStanding } from '../../../recovery/diagnosis/in-sync.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'

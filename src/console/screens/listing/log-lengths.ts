@@ -1,4 +1,4 @@
-import { diskLog } from '../../../cluster/replica-log.js'
+import { diskLog } from '../../../kafka/cluster/replica-log.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import { levelCell } from '../../components/levels.js'
 import type { Look } from '../../components/look.js'

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../../../cluster/snapshot.js'
+import type { TopicPartition } from '../../../kafka/cluster/snapshot.js'
 
 /**
  * Whether a partition's name has `needle` (lower case) in it. Each topic's name is looked at once, as its partitions follow each other: 200,000 are

@@ -1,4 +1,4 @@
-import type { Alarm } from '../../../recovery/missing-brokers/alarm.js'
+import type { Alarm } from '../../../incident/detectors/alarm.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 

@@ -1,18 +1,18 @@
-import { partitionName } from '../../../cluster/snapshot.js'
+import type { DraftChoice } from '../../../assessment/drafts/draft.js'
+import { plannedByHand } from '../../../assessment/drafts/loss-with-choices.js'
+import { betterMissingBrokers } from '../../../assessment/plan/better-missing.js'
+import { codeWords } from '../../../assessment/plan/code-words.js'
+import type { PlannedPartition } from '../../../assessment/plan/plan.js'
+import { isPlanned } from '../../../assessment/plan/plan.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { brokerList, lossText as shownLossText } from '../../../lib/text/wording.js'
 import type { LossSum } from '../../../recovery/diagnosis/decision-groups.js'
-import { betterMissingBrokers } from '../../../recovery/diagnosis/decision-groups.js'
 import { decisionRow, type ReplicaStanding } from '../../../recovery/diagnosis/decision-row.js'
 import {
   type DiagnosedPartition,
   type OfflineSince,
   waitsFor,
 } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import type { DraftChoice } from '../../../recovery/drafts/draft.js'
-import { plannedByHand } from '../../../recovery/drafts/loss-with-choices.js'
-import { codeWords } from '../../../recovery/planning/code-words.js'
-import type { PlannedPartition } from '../../../recovery/planning/plan.js'
-import { isPlanned } from '../../../recovery/planning/plan-partition.js'
-import { brokerList, lossText as shownLossText } from '../../../text/wording.js'
 import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
 
 /** The texts of one row of a list of partitions. */

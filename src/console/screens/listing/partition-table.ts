@@ -1,6 +1,6 @@
-import { partitionName } from '../../../cluster/snapshot.js'
+import type { Draft } from '../../../assessment/drafts/draft.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { DiagnosedPartition, GroupId } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import type { Draft } from '../../../recovery/drafts/draft.js'
 import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
 import { listLines } from '../../components/list.js'
 import type { Look } from '../../components/look.js'

@@ -1,4 +1,4 @@
-import { partitionName } from '../../../cluster/snapshot.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 
 import type { ConsoleControl } from '../../app/screen.js'

@@ -1,4 +1,5 @@
-import type { PartitionState } from '../../../cluster/snapshot.js'
+import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
+import { brokerList, counted } from '../../../lib/text/wording.js'
 import { bestRead } from '../../../recovery/diagnosis/decision-groups.js'
 import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import {
@@ -8,7 +9,6 @@ import {
   type WantedTimes,
   whyNotToRead,
 } from '../../../recovery/use-cases/last-record-time.js'
-import { brokerList, counted } from '../../../text/wording.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { clockText } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'

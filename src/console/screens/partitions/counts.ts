@@ -1,5 +1,5 @@
-import type { ClusterSnapshot, Quorum } from '../../../cluster/snapshot.js'
-import { type ReplicationCounts, replicationCounts } from '../../../recovery/diagnosis/in-sync.js'
+import type { ClusterSnapshot, Quorum } from '../../../kafka/cluster/snapshot.js'
+import { type ReplicationCounts, replicationCounts } from '../../../kafka/replication/in-sync.js'
 
 /** Once for each snapshot: frames come more often. */
 const counted = new WeakMap<ClusterSnapshot, ReplicationCounts>()

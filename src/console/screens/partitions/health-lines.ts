@@ -1,6 +1,6 @@
-import { type ClusterSnapshot, partitionName } from '../../../cluster/snapshot.js'
+import { type ClusterSnapshot, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { counted } from '../../../lib/text/wording.js'
 import type { Overview } from '../../../recovery/diagnosis/overview.js'
-import { counted } from '../../../text/wording.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { pad } from '../../engine/layout/cut.js'
 import { type Line, span } from '../../engine/layout/line.js'

@@ -1,4 +1,4 @@
-import type { PartitionState } from '../../../cluster/snapshot.js'
+import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
 import { type ListColumn, rowsScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'

@@ -1,4 +1,4 @@
-import type { PartitionState } from '../../../cluster/snapshot.js'
+import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
 import type { AppView } from '../../app/screen.js'
 import { listLines } from '../../components/list.js'
 import { ruleLine } from '../../components/section.js'

@@ -1,4 +1,4 @@
-import type { TopicRollUp } from '../../../recovery/drafts/topic-roll-up.js'
+import type { TopicRollUp } from '../../../assessment/drafts/topic-roll-up.js'
 import { type ListColumn, rowsScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'

@@ -1,6 +1,6 @@
-import type { PartitionState } from '../../../cluster/snapshot.js'
+import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
+import { brokerList } from '../../../lib/text/wording.js'
 import { type AfterElection, afterElection } from '../../../recovery/diagnosis/after-election.js'
-import { brokerList } from '../../../text/wording.js'
 import type { AppView } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'

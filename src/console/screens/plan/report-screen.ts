@@ -1,5 +1,4 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import type { OutcomeResult, PartitionOutcome, RecoveryReport } from '../../../recovery/apply/outcome.js'
+import type { OutcomeResult, PartitionOutcome, RecoveryReport } from '../../../election/apply/outcome.js'
 import {
   countedResults,
   incompleteIn,
@@ -8,13 +7,13 @@ import {
   lossVerdict,
   outcomeLossText,
   RESULT_WORDS,
-} from '../../../recovery/apply/report.js'
-import { restoredByToolText } from '../../../recovery/apply/restore-guard.js'
-import { someNames } from '../../../recovery/missing-brokers/alarm-lines.js'
-import { diskLogOn } from '../../../recovery/planning/loss.js'
+} from '../../../election/apply/report.js'
+import { restoredByToolText } from '../../../election/apply/restore-guard.js'
+import { partitionName, someNames } from '../../../kafka/cluster/snapshot.js'
+import { diskLogOn } from '../../../kafka/replication/loss.js'
+import { commandText } from '../../../lib/text/command-text.js'
+import { capitalized } from '../../../lib/text/wording.js'
 import { salvageTotals, savedText } from '../../../salvage/report.js'
-import { commandText } from '../../../text/command-text.js'
-import { capitalized } from '../../../text/wording.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { partitionsPosition } from '../../components/partitions-position.js'

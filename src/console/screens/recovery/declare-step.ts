@@ -1,9 +1,9 @@
-import { declare } from '../../../guide/declare.js'
-import { copyAdvice } from '../../../guide/name-copy-target.js'
-import type { Guide } from '../../../guide/read-guide.js'
-import { type Answerer, askStatement, mountAdvice, typedPaths, typedState } from '../../../guide/statement.js'
-import type { Action, Step } from '../../../recovery/advice/step.js'
-import { ANSWERS } from '../../../recovery/advice/text.js'
+import type { Assessment } from '../../../assessment/assessment.js'
+import type { Action, Step } from '../../../assessment/steps/step.js'
+import { ANSWERS } from '../../../assessment/steps/text.js'
+import { declare } from '../../../recovery/guide/declare.js'
+import { copyAdvice } from '../../../recovery/guide/name-copy-target.js'
+import { type Answerer, askStatement, mountAdvice, typedPaths, typedState } from '../../../recovery/guide/statement.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { Sentence } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -17,7 +17,7 @@ type Declare = Action & { readonly kind: 'declare' }
 export async function declareStep(
   control: Control,
   services: ConsoleServices,
-  { step, action, guide }: { readonly step: Step; readonly action: Declare; readonly guide: Guide },
+  { step, action, guide }: { readonly step: Step; readonly action: Declare; readonly guide: Assessment },
 ): Promise<void> {
   const truth = services.stepTools.demo?.answerer(step, action, guide)
   const mounting = { title: step.title, text: 'The demo is mounting the disk.' }
@@ -37,7 +37,7 @@ const HOW_TO_CHECK =
 const IN_DEMO = 'The demo has filled in the true answer. It also mounts any disk that can be read.'
 
 /** `demo`: its answer stands in the line. On a real cluster nothing does, so that Enter alone declares no state. */
-function dialogs(control: Control, step: Step, guide: Guide, demo: Answerer | null): Answerer {
+function dialogs(control: Control, step: Step, guide: Assessment, demo: Answerer | null): Answerer {
   const { title, reason, broker } = step
   const heading: Sentence[] = [{ sentence: title, token: 'title' }, { sentence: reason }]
   const paths = async (label: string, hint: string, initial = ''): Promise<string[] | null> => {

@@ -1,3 +1,9 @@
+import type { Assessment } from '../../../assessment/assessment.js'
+import { COMMAND_TIME_LIMIT_MS } from '../../../assessment/repair/repair-commands.js'
+import { isFetch } from '../../../assessment/steps/inspect-rules.js'
+import { type Step, takesDown } from '../../../assessment/steps/step.js'
+import { systemClock } from '../../../lib/clock.js'
+import { counted, readOnlyText } from '../../../lib/text/wording.js'
 import {
   isLocal,
   performStep,
@@ -6,18 +12,13 @@ import {
   skipStep,
   stillAdvised,
   writesToCluster,
-} from '../../../guide/perform.js'
-import { previewOfReplay } from '../../../guide/perform-produce.js'
-import type { Guide, LiveGuide } from '../../../guide/read-guide.js'
-import { systemClock } from '../../../lib/clock.js'
-import { isFetch } from '../../../recovery/advice/inspect-rules.js'
-import { type Step, takesDown } from '../../../recovery/advice/step.js'
-import { COMMAND_TIME_LIMIT_MS } from '../../../repair/repair-commands.js'
-import { fetchInspection } from '../../../repair/use-cases/fetch-inspection.js'
-import { awaitedCommand, commandPhrase, runHostStep } from '../../../repair/use-cases/run-host-step.js'
+} from '../../../recovery/guide/perform.js'
+import { previewOfReplay } from '../../../recovery/guide/perform-produce.js'
+import type { LiveGuide } from '../../../recovery/guide/read-guide.js'
+import { fetchInspection } from '../../../recovery/repair/fetch-inspection.js'
+import { awaitedCommand, commandPhrase, runHostStep } from '../../../recovery/repair/run-host-step.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
 import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
-import { counted, readOnlyText } from '../../../text/wording.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
 import { choicesAgainst } from '../../model/hand-choices.js'
@@ -34,9 +35,9 @@ type Control = ConsoleControl<ConsoleData>
 /** A step with the reading that it was advised from. */
 export interface Advised {
   readonly step: Step
-  readonly guide: Guide | LiveGuide
+  readonly guide: Assessment | LiveGuide
   /** Makes of a fresh reading the steps that `guide` has. Absent: they are the reading's own. */
-  readonly readvise?: (fresh: Guide | LiveGuide) => Promise<Guide | LiveGuide>
+  readonly readvise?: (fresh: Assessment | LiveGuide) => Promise<Assessment | LiveGuide>
 }
 
 /** Lines of a command's output that are kept. */

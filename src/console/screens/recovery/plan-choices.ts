@@ -1,5 +1,5 @@
-import type { Step } from '../../../recovery/advice/step.js'
-import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
+import type { Step } from '../../../assessment/steps/step.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { choicesAgainst } from '../../model/hand-choices.js'

@@ -1,5 +1,5 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import { type DraftEntry, forget } from '../../../recovery/drafts/draft.js'
+import { type DraftEntry, forget } from '../../../assessment/drafts/draft.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
 import type { Action } from '../../engine/keys/registry.js'

@@ -1,5 +1,5 @@
-import type { Step } from '../../../recovery/advice/step.js'
-import { errorText } from '../../../text/error-text.js'
+import type { Step } from '../../../assessment/steps/step.js'
+import { errorText } from '../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'

@@ -1,8 +1,8 @@
-import { reportedLog } from '../../../cluster/replica-log.js'
+import type { RepairTarget } from '../../../assessment/repair/reading.js'
+import type { Alarm } from '../../../incident/detectors/alarm.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
+import { reportedLog } from '../../../kafka/cluster/replica-log.js'
 import { countUp } from '../../../lib/groups.js'
-import { findPartition } from '../../../recovery/diagnosis/diagnosis.js'
-import type { Alarm } from '../../../recovery/missing-brokers/alarm.js'
-import type { RepairTarget } from '../../../repair/reading.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
 /**

@@ -1,5 +1,5 @@
-import { REPAIR_METHODS, type RepairMethod } from '../../../repair/repair-step.js'
-import { stepsOf } from '../../../repair/use-cases/read-repair-steps.js'
+import { REPAIR_METHODS, type RepairMethod } from '../../../assessment/repair/repair-step.js'
+import { stepsOf } from '../../../recovery/repair/read-repair-steps.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { clockText } from '../../engine/layout/amounts.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'

@@ -1,5 +1,5 @@
-import { endText, succeeded } from '../../../repair/run-command.js'
-import { commandText } from '../../../text/command-text.js'
+import { commandText } from '../../../lib/text/command-text.js'
+import { endText, succeeded } from '../../../recovery/repair/run-command.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { ruleLine } from '../../components/section.js'

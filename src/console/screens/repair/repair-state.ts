@@ -1,5 +1,5 @@
-import type { RepairTarget } from '../../../repair/reading.js'
-import { startedLast } from '../../../repair/use-cases/read-repair-steps.js'
+import type { RepairTarget } from '../../../assessment/repair/reading.js'
+import { startedLast } from '../../../recovery/repair/read-repair-steps.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 

@@ -1,6 +1,11 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import { type ReplicaProgress, type ReturnProgress, shareCaughtUp, writtenOffIn } from '../../../repair/progress.js'
-import { REPLICA_WORDS, returnedText } from '../../../repair/repair-lines.js'
+import {
+  type ReplicaProgress,
+  type ReturnProgress,
+  shareCaughtUp,
+  writtenOffIn,
+} from '../../../assessment/repair/progress.js'
+import { REPLICA_WORDS, returnedText } from '../../../assessment/repair/repair-lines.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { type CellRoom, type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'

@@ -1,9 +1,13 @@
-import type { Repair } from '../../../repair/reading.js'
-import { COMMAND_TIME_LIMIT_MS, fillCommand, type RepairCommandName } from '../../../repair/repair-commands.js'
-import { endText, succeeded } from '../../../repair/run-command.js'
-import { runCondition, runConfirmation, runRefusal } from '../../../repair/run-refusal.js'
-import { runRepairCommand } from '../../../repair/use-cases/run-repair-command.js'
-import { commandText } from '../../../text/command-text.js'
+import type { Repair } from '../../../assessment/repair/reading.js'
+import {
+  COMMAND_TIME_LIMIT_MS,
+  fillCommand,
+  type RepairCommandName,
+} from '../../../assessment/repair/repair-commands.js'
+import { runCondition, runConfirmation, runRefusal } from '../../../assessment/repair/run-refusal.js'
+import { commandText } from '../../../lib/text/command-text.js'
+import { endText, succeeded } from '../../../recovery/repair/run-command.js'
+import { runRepairCommand } from '../../../recovery/repair/run-repair-command.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { Sentence } from '../../engine/layout/sentence.js'
 import { type CommandRun, withLines } from '../../model/command-run.js'

@@ -1,5 +1,5 @@
-import type { RepairStep } from '../../../repair/repair-step.js'
-import { stepsOf } from '../../../repair/use-cases/read-repair-steps.js'
+import type { RepairStep } from '../../../assessment/repair/repair-step.js'
+import { stepsOf } from '../../../recovery/repair/read-repair-steps.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import { changeRepair, wasStarted } from './repair-state.js'

@@ -1,5 +1,5 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import type { RepairLine } from '../../../repair/repair-line.js'
+import type { RepairLine } from '../../../assessment/repair/repair-line.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { type Line, span } from '../../engine/layout/line.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'

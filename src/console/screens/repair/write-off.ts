@@ -1,5 +1,5 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import { type GateHold, writeOffCosts } from '../../../repair/gate.js'
+import { type GateHold, writeOffCosts } from '../../../assessment/repair/gate.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { type Line, span } from '../../engine/layout/line.js'
 import type { Sentence } from '../../engine/layout/sentence.js'

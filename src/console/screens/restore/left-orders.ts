@@ -1,5 +1,5 @@
-import { findRestorable, unfinishedOn } from '../../../recovery/journal/found.js'
-import { errorText } from '../../../text/error-text.js'
+import { findRestorable, unfinishedOn } from '../../../election/journal/found.js'
+import { errorText } from '../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'

@@ -1,5 +1,5 @@
-import { partitionName } from '../../../cluster/snapshot.js'
-import { count, counted } from '../../../text/wording.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { count, counted } from '../../../lib/text/wording.js'
 import { ListPanel } from '../../app/list-panel.js'
 import { type ListColumn, type ListLook, lastOf } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'

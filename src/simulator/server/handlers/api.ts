@@ -1,4 +1,4 @@
-import type { AnyRpc, RequestOf, ResponseInput, Rpc } from '../../../protocol/schema/rpc.js'
+import type { AnyRpc, RequestOf, ResponseInput, Rpc } from '../../../kafka/protocol/schema/rpc.js'
 import type { Controller } from '../../controller/controller.js'
 import type { ClusterOperation, TopicOperation } from '../../model/authorizer.js'
 import type { SimulatedBroker } from '../../model/broker.js'

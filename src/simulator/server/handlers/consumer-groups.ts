@@ -1,8 +1,8 @@
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { ListGroups } from '../../../kafka/protocol/rpc/list-groups.js'
+import { MANY_GROUPS_FROM, OffsetFetch } from '../../../kafka/protocol/rpc/offset-fetch.js'
+import type { RequestOf } from '../../../kafka/protocol/schema/rpc.js'
 import { groupBy } from '../../../lib/groups.js'
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { ListGroups } from '../../../protocol/rpc/list-groups.js'
-import { MANY_GROUPS_FROM, OffsetFetch } from '../../../protocol/rpc/offset-fetch.js'
-import type { RequestOf } from '../../../protocol/schema/rpc.js'
 import { api, type RequestContext } from './api.js'
 import { coordinates } from './coordinator.js'
 

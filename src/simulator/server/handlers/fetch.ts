@@ -1,5 +1,5 @@
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../../../protocol/rpc/fetch.js'
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../../../kafka/protocol/rpc/fetch.js'
 import { endOfEpoch } from '../../model/replica-log.js'
 import { storedBatches } from '../../model/stored-batches.js'
 import { api, type RequestContext } from './api.js'

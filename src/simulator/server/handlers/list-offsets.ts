@@ -1,5 +1,5 @@
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { DEBUGGING_REPLICA_ID, ListOffsets } from '../../../protocol/rpc/list-offsets.js'
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { DEBUGGING_REPLICA_ID, ListOffsets } from '../../../kafka/protocol/rpc/list-offsets.js'
 import { type EpochSpan, epochOfLogStart, epochSpans } from '../../model/replica-log.js'
 import { api, type RequestContext } from './api.js'
 import { epochError, type LocalReplica, localReplica } from './local-replica.js'

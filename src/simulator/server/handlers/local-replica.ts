@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../../protocol/error-codes.js'
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import type { SimulatedPartition } from '../../model/partition.js'
 import type { ReplicaLog } from '../../model/replica-log.js'
 import type { RequestContext } from './api.js'

@@ -1,6 +1,6 @@
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { DescribeLogDirs } from '../../../kafka/protocol/rpc/describe-log-dirs.js'
 import { addTo, countUp } from '../../../lib/groups.js'
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { DescribeLogDirs } from '../../../protocol/rpc/describe-log-dirs.js'
 import { api } from './api.js'
 
 const TOTAL_BYTES = 2n ** 40n

@@ -1,5 +1,5 @@
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { GetReplicaLogInfo } from '../../../protocol/rpc/get-replica-log-info.js'
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { GetReplicaLogInfo } from '../../../kafka/protocol/rpc/get-replica-log-info.js'
 import { KIP_1275_REQUEST_LIMIT } from '../../controller/elections.js'
 import { api } from './api.js'
 import { localReplica } from './local-replica.js'

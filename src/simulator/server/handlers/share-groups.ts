@@ -1,8 +1,8 @@
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { DescribeShareGroupOffsets } from '../../../kafka/protocol/rpc/describe-share-group-offsets.js'
+import type { RequestOf, ResponseInput } from '../../../kafka/protocol/schema/rpc.js'
+import { ZERO_UUID } from '../../../kafka/protocol/schema/types.js'
 import { groupBy } from '../../../lib/groups.js'
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { DescribeShareGroupOffsets } from '../../../protocol/rpc/describe-share-group-offsets.js'
-import type { RequestOf, ResponseInput } from '../../../protocol/schema/rpc.js'
-import { ZERO_UUID } from '../../../protocol/schema/types.js'
 import { api, type RequestContext } from './api.js'
 import { coordinates } from './coordinator.js'
 

@@ -1,4 +1,4 @@
-import { AT } from '../../../records/layout.js'
+import { AT } from '../../../kafka/records/layout.js'
 import type { ScenarioFault } from '../../scenario/scenario-schema.js'
 
 /** The batches of one answer as a fault demands them. */

@@ -1,6 +1,6 @@
-import { ErrorCode } from '../../../protocol/error-codes.js'
-import { DescribeTopicPartitions } from '../../../protocol/rpc/describe-topic-partitions.js'
-import { ZERO_UUID } from '../../../protocol/schema/types.js'
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
+import { DescribeTopicPartitions } from '../../../kafka/protocol/rpc/describe-topic-partitions.js'
+import { ZERO_UUID } from '../../../kafka/protocol/schema/types.js'
 import { api } from './api.js'
 import { describePartition, isInternal, NO_OPERATIONS_REPORTED, visibleTopics } from './metadata.js'
 

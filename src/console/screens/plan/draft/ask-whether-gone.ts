@@ -1,5 +1,6 @@
-import { partitionName } from '../../../../cluster/snapshot.js'
-import { betterMissingBrokers, lostLogs } from '../../../../recovery/diagnosis/decision-groups.js'
+import { betterMissingBrokers } from '../../../../assessment/plan/better-missing.js'
+import { partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { lostLogs } from '../../../../recovery/diagnosis/decision-groups.js'
 import type { DiagnosedPartition } from '../../../../recovery/diagnosis/diagnosed-partition.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'

@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { partitionName } from '../../../../cluster/snapshot.js'
-import { findPartition } from '../../../../recovery/diagnosis/diagnosis.js'
-import { chooseLeader, type Draft, takeOut } from '../../../../recovery/drafts/draft.js'
-import { readRegularFile } from '../../../../recovery/files/input-file.js'
-import { type NamedPartition, parsePartitionFile } from '../../../../recovery/files/partition-file.js'
-import { designatedLeadersText } from '../../../../recovery/files/plan-json.js'
-import type { PlannedPartition, RecoveryPlan } from '../../../../recovery/planning/plan.js'
-import type { PlanningContext } from '../../../../recovery/planning/planning-context.js'
-import { errorText } from '../../../../text/error-text.js'
+import { chooseLeader, type Draft, takeOut } from '../../../../assessment/drafts/draft.js'
+import type { Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
+import { type NamedPartition, parsePartitionFile } from '../../../../election/files/partition-file.js'
+import { designatedLeadersText } from '../../../../election/files/plan-json.js'
+import { findPartition } from '../../../../kafka/cluster/partition-map.js'
+import { partitionName } from '../../../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../../../kafka/replication/planning-context.js'
+import { readRegularFile } from '../../../../lib/files/input-file.js'
+import { errorText } from '../../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { type Line, span } from '../../../engine/layout/line.js'
 import type { Sentence } from '../../../engine/layout/sentence.js'
@@ -111,7 +111,7 @@ export interface PlanEdit {
 
 /** The difference, laid into the draft. Pure. */
 export function planEdit(
-  before: RecoveryPlan,
+  before: Plan,
   edited: readonly NamedPartition[],
   draft: Draft,
   context: PlanningContext,
@@ -145,7 +145,7 @@ export function planEdit(
 async function offerDifference(
   control: Control,
   planId: string,
-  before: RecoveryPlan,
+  before: Plan,
   edited: readonly NamedPartition[],
 ): Promise<void> {
   const { draft, diagnosis, plan } = control.data

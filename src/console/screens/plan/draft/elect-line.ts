@@ -1,4 +1,4 @@
-import type { PlannedPartition } from '../../../../recovery/planning/plan.js'
+import type { PlannedPartition } from '../../../../assessment/plan/plan.js'
 import { savingWords } from '../../../../salvage/take/saving-words.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 

@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path'
-import { homeFolder } from '../../../../folders/home-folder.js'
-import { checkNewFile, writeNewFile } from '../../../../recovery/files/new-file.js'
-import { planFileText } from '../../../../recovery/files/plan-json.js'
-import type { RecoveryPlan } from '../../../../recovery/planning/plan.js'
-import { errorText } from '../../../../text/error-text.js'
+import type { Plan } from '../../../../assessment/plan/plan.js'
+import { planFileText } from '../../../../election/files/plan-json.js'
+import { homeFolder } from '../../../../lib/files/home-folder.js'
+import { checkNewFile, writeNewFile } from '../../../../lib/files/new-file.js'
+import { errorText } from '../../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { leadersIn, planToElect } from '../../../model/opened-plan.js'
@@ -43,7 +43,7 @@ export async function exportPlan(control: ConsoleControl<ConsoleData>, given: st
   control.notice(`Written, mode 0600: ${absolute}   y copies the command that applies the plan`, 'ok')
 }
 
-function isEmpty({ partitions, skipped }: RecoveryPlan): boolean {
+function isEmpty({ partitions, skipped }: Plan): boolean {
   return partitions.length + skipped.length === 0
 }
 

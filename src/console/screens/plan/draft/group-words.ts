@@ -1,7 +1,7 @@
+import { codeWords } from '../../../../assessment/plan/code-words.js'
+import type { AcceptableCode } from '../../../../kafka/replication/planning-context.js'
 import type { DecisionGroup } from '../../../../recovery/diagnosis/decision-groups.js'
 import { type GroupId, waitsFor } from '../../../../recovery/diagnosis/diagnosed-partition.js'
-import { codeWords } from '../../../../recovery/planning/code-words.js'
-import type { AcceptableCode } from '../../../../recovery/planning/plan.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
 
 /** A group's letter, or what stands for it in the first column. */

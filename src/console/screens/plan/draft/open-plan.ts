@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import type { Cluster } from '../../../../cluster/cluster.js'
-import { errorText } from '../../../../text/error-text.js'
+import type { Cluster } from '../../../../kafka/cluster/cluster.js'
+import { errorText } from '../../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { OpenedPlan, PlanScope } from '../../../model/opened-plan.js'

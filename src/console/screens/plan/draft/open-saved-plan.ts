@@ -1,12 +1,13 @@
 import { randomUUID } from 'node:crypto'
-import { byTopicPartition, partitionName, type TopicPartition } from '../../../../cluster/snapshot.js'
-import { type Diagnosis, findPartition } from '../../../../recovery/diagnosis/diagnosis.js'
-import { chooseLeader, type Draft, type DraftEntry, emptyDraft } from '../../../../recovery/drafts/draft.js'
-import { type ElectFile, parseElectFile } from '../../../../recovery/files/elect-file.js'
-import { readRegularFile } from '../../../../recovery/files/input-file.js'
-import type { PlannedPartition, RecoveryPlan } from '../../../../recovery/planning/plan.js'
+import { chooseLeader, type Draft, type DraftEntry, emptyDraft } from '../../../../assessment/drafts/draft.js'
+import type { Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
+import { type ElectFile, parseElectFile } from '../../../../election/files/elect-file.js'
+import { findPartition } from '../../../../kafka/cluster/partition-map.js'
+import { byTopicPartition, partitionName, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
+import { readRegularFile } from '../../../../lib/files/input-file.js'
+import { errorText } from '../../../../lib/text/error-text.js'
+import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
 import { choiceOf } from '../../../../recovery/use-cases/plan-from-file.js'
-import { errorText } from '../../../../text/error-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { leadersIn, type OpenedPlan, type PlanNow, type SeenPlan } from '../../../model/opened-plan.js'
@@ -106,7 +107,7 @@ function plainChoices(
 }
 
 /** Its rows are what is compared with; the plan itself is made from the next diagnosis. */
-function nothingMadeYet(plan: RecoveryPlan, seen: ReadonlyMap<string, SeenPlan>): PlanNow {
+function nothingMadeYet(plan: Plan, seen: ReadonlyMap<string, SeenPlan>): PlanNow {
   return {
     selection: { plan, takenOut: [], notRead: [], gone: [] },
     changed: new Map(),

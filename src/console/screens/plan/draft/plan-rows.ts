@@ -1,15 +1,11 @@
-import { type PartitionLeader, partitionName } from '../../../../cluster/snapshot.js'
-import { type PreviewedRequest, previewRequests, requestLines } from '../../../../recovery/apply/requests-preview.js'
+import { codeWords, partitionsNeedDecision } from '../../../../assessment/plan/code-words.js'
+import { worstFirst } from '../../../../assessment/plan/gravity.js'
+import { totalLossLines } from '../../../../assessment/plan/loss-summary.js'
+import type { PlannedPartition, SkippedPartition } from '../../../../assessment/plan/plan.js'
+import { type PreviewedRequest, previewRequests, requestLines } from '../../../../election/apply/requests-preview.js'
+import { type PartitionLeader, partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES, type AcceptableCode } from '../../../../kafka/replication/planning-context.js'
 import { isInternal } from '../../../../recovery/diagnosis/decision-groups.js'
-import { codeWords, partitionsNeedDecision } from '../../../../recovery/planning/code-words.js'
-import { worstFirst } from '../../../../recovery/planning/gravity.js'
-import { totalLossLines } from '../../../../recovery/planning/loss-summary.js'
-import {
-  ACCEPTABLE_CODES,
-  type AcceptableCode,
-  type PlannedPartition,
-  type SkippedPartition,
-} from '../../../../recovery/planning/plan.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
 import { type Line, plainText, span } from '../../../engine/layout/line.js'
 import { wrapSentence } from '../../../engine/layout/wrap.js'

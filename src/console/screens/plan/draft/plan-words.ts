@@ -1,11 +1,11 @@
+import { codeWords } from '../../../../assessment/plan/code-words.js'
+import type { Plan, SkippedPartition } from '../../../../assessment/plan/plan.js'
 import { countUp } from '../../../../lib/groups.js'
 import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
-import { codeWords } from '../../../../recovery/planning/code-words.js'
-import type { RecoveryPlan, SkippedPartition } from '../../../../recovery/planning/plan.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
 
-export { summedLoss as lossOf } from '../../../../recovery/planning/loss-summary.js'
-export { lossText as lostText } from '../../../../text/wording.js'
+export { summedLoss as lossOf } from '../../../../assessment/plan/loss-summary.js'
+export { lossText as lostText } from '../../../../lib/text/wording.js'
 
 /** "1 partition", "1,200 partitions". */
 export function partitionsText(number: number): string {
@@ -24,7 +24,7 @@ export function codesText(skipped: readonly Pick<SkippedPartition, 'code'>[]): s
 
 /** When all logs that the plan rests on were last seen as it has them; null: it plans nothing. */
 export function evidenceTime(
-  { partitions }: Pick<RecoveryPlan, 'partitions'>,
+  { partitions }: Pick<Plan, 'partitions'>,
   diagnosis: Pick<Diagnosis, 'confirmedAt'> | null,
 ): Date | null {
   let oldest: Date | null = null

@@ -1,6 +1,7 @@
-import { readingDanger } from '../../../../cluster/failed-directories.js'
-import type { ClusterSnapshot } from '../../../../cluster/snapshot.js'
-import type { PlannedPartition } from '../../../../recovery/planning/plan.js'
+import type { PlannedPartition } from '../../../../assessment/plan/plan.js'
+import { readingDanger } from '../../../../kafka/cluster/failed-directories.js'
+import type { ClusterSnapshot } from '../../../../kafka/cluster/snapshot.js'
+import { count, offsetsText } from '../../../../lib/text/wording.js'
 import {
   cutBrokers,
   cutsRecords,
@@ -8,7 +9,6 @@ import {
   expectedSalvage,
 } from '../../../../salvage/take/expected-salvage.js'
 import { cutText, notReadTexts, onlyOnDisksLines, willBeCutText } from '../../../../salvage/take/saving-words.js'
-import { count, offsetsText } from '../../../../text/wording.js'
 import { bytesText } from '../../../engine/layout/amounts.js'
 import { type Span, span } from '../../../engine/layout/line.js'
 import type { Sentence } from '../../../engine/layout/sentence.js'

@@ -1,5 +1,3 @@
-import { groupByTopic, INTERNAL_TOPICS, partitionName } from '../../../../cluster/snapshot.js'
-import { internalLossWarning } from '../../../../cluster/system-topics.js'
 import {
   acceptText,
   acknowledgementReason,
@@ -8,10 +6,12 @@ import {
   holdersOfMore,
   type IsAccepted,
   missingAcknowledgements,
-} from '../../../../recovery/confirm/election-policy.js'
+} from '../../../../assessment/plan/election-policy.js'
+import type { AcknowledgedCode, Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
+import { groupByTopic, INTERNAL_TOPICS, partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { internalLossWarning } from '../../../../kafka/cluster/system-topics.js'
 import { type LostLogs, lostLogs } from '../../../../recovery/diagnosis/decision-groups.js'
 import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
-import type { AcknowledgedCode, PlannedPartition, RecoveryPlan } from '../../../../recovery/planning/plan.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { OpenedPlan, PlanScope } from '../../../model/opened-plan.js'
 
@@ -29,7 +29,7 @@ export interface Acknowledgement {
 export function termsIn(
   { diagnosis }: Pick<ConsoleData, 'diagnosis'>,
   scope: PlanScope,
-  plan: Pick<RecoveryPlan, 'partitions'>,
+  plan: Pick<Plan, 'partitions'>,
 ): ElectionTerms {
   if (diagnosis === null) return { refused: [], wanted: [] }
   return electionTerms(plan, { alarms: diagnosis.alarms, lost: lostIn(diagnosis, scope), tool: 'kafka-recovery' })

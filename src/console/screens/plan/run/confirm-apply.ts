@@ -1,10 +1,10 @@
-import { previewRequests } from '../../../../recovery/apply/requests-preview.js'
-import { electText, refusedText } from '../../../../recovery/confirm/election-policy.js'
-import { electionRefusal } from '../../../../recovery/confirm/election-refusal.js'
-import { codeWords, needDecision } from '../../../../recovery/planning/code-words.js'
-import { totalLossLines } from '../../../../recovery/planning/loss-summary.js'
-import type { AcknowledgedCode, PlannedPartition, RecoveryPlan } from '../../../../recovery/planning/plan.js'
-import { onlyOnDisks } from '../../../../recovery/planning/served-loss.js'
+import { codeWords, needDecision } from '../../../../assessment/plan/code-words.js'
+import { electText, refusedText } from '../../../../assessment/plan/election-policy.js'
+import { electionRefusal } from '../../../../assessment/plan/election-refusal.js'
+import { totalLossLines } from '../../../../assessment/plan/loss-summary.js'
+import type { AcknowledgedCode, Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
+import { onlyOnDisks } from '../../../../assessment/plan/served-loss.js'
+import { previewRequests } from '../../../../election/apply/requests-preview.js'
 import { cutsRecords } from '../../../../salvage/take/expected-salvage.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
@@ -123,7 +123,7 @@ export function refusalOf(
   { method }: ConsoleServices,
   { scope }: Pick<OpenedPlan, 'scope'>,
   target: OpenedPlan['target'],
-  plan: RecoveryPlan,
+  plan: Plan,
 ): string | null {
   const { diagnosis, watched, place, unfinished } = data
   if (watched.snapshot === null || diagnosis === null) return 'the cluster has not been read yet'

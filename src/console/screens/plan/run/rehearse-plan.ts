@@ -1,4 +1,4 @@
-import { errorText } from '../../../../text/error-text.js'
+import { errorText } from '../../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { RehearsalState } from '../../../model/rehearsal-state.js'
@@ -31,7 +31,7 @@ export async function rehearsePlan(control: ConsoleControl<ConsoleData>, service
     const target = await askTarget(services.cluster)
     if ('problem' in target) return show({ kind: 'failed', text: target.problem })
     // Only here: a console that rehearses nothing loads no simulator.
-    const { rehearse } = await import('../../../../rehearsal/rehearse.js')
+    const { rehearse } = await import('../../../../election/rehearsal/rehearse.js')
     const election = { context: diagnosis.context, mode: target.capabilities.mode }
     const rehearsal = await rehearse(services.cluster, plan, {
       ...election,

@@ -1,15 +1,15 @@
-import { partitionName } from '../../../../cluster/snapshot.js'
 import {
   acceptText,
   acknowledgementReason,
   electText,
   type WantedAcknowledgement,
-} from '../../../../recovery/confirm/election-policy.js'
-import type { RecoveryPlan } from '../../../../recovery/planning/plan.js'
+} from '../../../../assessment/plan/election-policy.js'
+import type { Plan } from '../../../../assessment/plan/plan.js'
+import { partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { errorText } from '../../../../lib/text/error-text.js'
+import { capitalized } from '../../../../lib/text/wording.js'
 import type { SalvageReport } from '../../../../salvage/events.js'
 import { saveBeforeElection } from '../../../../salvage/save-before-election.js'
-import { errorText } from '../../../../text/error-text.js'
-import { capitalized } from '../../../../text/wording.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { type ConsoleData, confirmedIn } from '../../../model/console-data.js'
 import { electionBegun } from '../../../model/run-progress.js'
@@ -21,7 +21,7 @@ type Control = ConsoleControl<ConsoleData>
 
 export interface Saved {
   /** Without what could not be saved whole, unless that was accepted. */
-  readonly plan: RecoveryPlan
+  readonly plan: Plan
   /** Null: nothing was to be elected any more. */
   readonly report: SalvageReport | null
 }
@@ -33,7 +33,7 @@ class NotElected extends Error {}
 export async function saveFirst(
   control: Control,
   services: SavingServices,
-  plan: RecoveryPlan,
+  plan: Plan,
   { folder, lookAgain }: { readonly folder: string; readonly lookAgain: RunOrder['lookAgain'] },
   stop: AbortSignal,
 ): Promise<Saved | null> {
@@ -68,7 +68,7 @@ export async function saveFirst(
 /** Whether these are elected, too. Without them the others are, if that is typed. @throws NotElected */
 async function askAboutIncomplete(
   control: Control,
-  plan: RecoveryPlan,
+  plan: Plan,
   { code, partitions }: WantedAcknowledgement,
   stop: AbortSignal,
 ): Promise<boolean> {

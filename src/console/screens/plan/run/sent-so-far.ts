@@ -1,4 +1,4 @@
-import { counted } from '../../../../text/wording.js'
+import { counted } from '../../../../lib/text/wording.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { isSaving, phaseText } from '../../../model/run-progress.js'

@@ -1,11 +1,11 @@
-import { recordSalvage } from '../../../../guide/record-salvage.js'
+import type { Plan } from '../../../../assessment/plan/plan.js'
 import { systemClock } from '../../../../lib/clock.js'
-import type { RecoveryPlan } from '../../../../recovery/planning/plan.js'
+import { errorText } from '../../../../lib/text/error-text.js'
+import { brokerList, capitalized } from '../../../../lib/text/wording.js'
+import { recordSalvage } from '../../../../recovery/guide/record-salvage.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../../salvage/default-limits.js'
 import type { SalvageReport } from '../../../../salvage/events.js'
 import { takeSalvage } from '../../../../salvage/take/take-salvage.js'
-import { errorText } from '../../../../text/error-text.js'
-import { brokerList, capitalized } from '../../../../text/wording.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { afterSalvage, afterSalvageEvent, type RunUnderWay } from '../../../model/run-progress.js'
@@ -22,7 +22,7 @@ export type SavingServices = Pick<ConsoleServices, 'cluster' | 'journals' | 'gui
 export async function takeOnScreen(
   control: Control,
   services: SavingServices,
-  plan: RecoveryPlan,
+  plan: Plan,
   folder: string,
   stop: AbortSignal,
 ): Promise<SalvageReport> {
@@ -68,7 +68,7 @@ export async function askTyped(
 async function take(
   control: Control,
   { cluster, journals, guidePorts, requestTimeoutMs }: SavingServices,
-  plan: RecoveryPlan,
+  plan: Plan,
   folder: string,
   stop: AbortSignal,
   acceptedBrokers: readonly number[],

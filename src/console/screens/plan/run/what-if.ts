@@ -1,7 +1,7 @@
-import { isDone } from '../../../../recovery/apply/report.js'
-import type { Change } from '../../../../rehearsal/what-if/change.js'
-import { whyNotPossible } from '../../../../rehearsal/what-if/change-text.js'
-import { errorText } from '../../../../text/error-text.js'
+import { isDone } from '../../../../election/apply/report.js'
+import type { Change } from '../../../../election/rehearsal/what-if/change.js'
+import { whyNotPossible } from '../../../../election/rehearsal/what-if/change-text.js'
+import { errorText } from '../../../../lib/text/error-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { WhatIfState } from '../../../model/rehearsal-state.js'
@@ -33,7 +33,7 @@ export async function openWhatIf(control: Control, services: ConsoleServices): P
   control.update((data) => ({ ...data, whatIf: begun }), 'now')
   const change = changerOf(control, begun)
   try {
-    const { captureCluster } = await import('../../../../rehearsal/capture/capture-cluster.js')
+    const { captureCluster } = await import('../../../../election/rehearsal/capture/capture-cluster.js')
     const { scenario } = await captureCluster(services.cluster, {
       durationMs: services.recoveryDurationMs,
       onProgress: (reading) => change({ reading }, 'soon'),
@@ -53,7 +53,7 @@ export async function tryChange(control: Control, tried: Change): Promise<void> 
   change({ trying: tried, problem: null })
   openChanged(control, results.length + 1)
   try {
-    const { rehearseOn } = await import('../../../../rehearsal/rehearse.js')
+    const { rehearseOn } = await import('../../../../election/rehearsal/rehearse.js')
     const { report, changes } = await rehearseOn(scenario, of.plan, {
       ...whatIf.of.result.election,
       electionAttempts: ELECTION_ATTEMPTS,

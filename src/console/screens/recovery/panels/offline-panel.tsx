@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react'
-import { partitionName } from '../../../../cluster/snapshot.js'
-import { count } from '../../../../text/wording.js'
+import { partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { count } from '../../../../lib/text/wording.js'
 import { windowTop } from '../../../components/list.js'
 import { Panel, panelColumns, panelRows } from '../../../components/panel.js'
 import { type ColumnSpec, columnWidths, rowSpans, titleSpans } from '../../../engine/layout/columns.js'

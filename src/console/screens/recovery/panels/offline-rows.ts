@@ -1,6 +1,6 @@
-import { partitionName } from '../../../../cluster/snapshot.js'
+import { findPartition } from '../../../../kafka/cluster/partition-map.js'
+import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import type { DiagnosedPartition } from '../../../../recovery/diagnosis/diagnosed-partition.js'
-import { findPartition } from '../../../../recovery/diagnosis/diagnosis.js'
 import { lastOf } from '../../../app/list-screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { type NumberedStep, neededStep } from '../../../model/recovering-steps.js'

@@ -1,5 +1,5 @@
-import type { Step } from '../../../../recovery/advice/step.js'
-import type { StepSummary } from '../../../../recovery/incident/record.js'
+import type { Step } from '../../../../assessment/steps/step.js'
+import type { StepSummary } from '../../../../incident/record.js'
 import { lastOf } from '../../../app/list-screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { Rows } from '../../../state/rows.js'

@@ -1,0 +1,258 @@
+import { outcomesOfStarts, type StartOutcome } from '../../incident/detectors/if-started.js'
+import type { PartitionHistory, ReplicaHistory } from '../../kafka/cluster/controllers/facts.js'
+import {
+  diskLog,
+  knownLog,
+  type LastWrittenEpoch,
+  type LogOnDisk,
+  type PartitionEvidence,
+  type ReplicaLog,
+  type ReplicaRead,
+} from '../../kafka/cluster/replica-log.js'
+import type { Broker, BrokerState, PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
+import { lastLeader } from '../../kafka/cluster/snapshot.js'
+import type { Loss } from '../../kafka/replication/loss.js'
+import { diskLogsOf, lossIfElected } from '../../kafka/replication/loss.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import { acceptableAsLeader, type PredictedWinner, predictedWinner } from '../../kafka/replication/predicted-winner.js'
+import { isEmptyLog, type Ranking, rankReplicas } from '../../kafka/replication/rank.js'
+import { rankReason } from '../../kafka/replication/rank-reason.js'
+import { missingWithMore } from '../plan/better-missing.js'
+import type { DecidedPartition } from '../plan/plan.js'
+import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
+import { historyOn } from './replica-history.js'
+import { type EpochSegment, epochSegments, type Parting, partingOf } from './ruler.js'
+
+/** How a replica stands to the first by rank. */
+export type VersusBest =
+  | { readonly kind: 'best' }
+  /** Its log ends that many offsets after (or before, if negative) the best one's. */
+  | { readonly kind: 'offsets'; readonly difference: number }
+  /** Its whole log is unknown, and it may hold more (missingWithMore). */
+  | { readonly kind: 'mayHaveMore' }
+  | { readonly kind: 'unknown' }
+
+/** One replica of a partition, beside the others. */
+export interface ComparedReplica {
+  readonly broker: number
+  readonly host: string | null
+  readonly rack: string | null
+  readonly brokerState: BrokerState
+  readonly read: ReplicaRead
+  /** From 1; null: not eligible, for `reason`. */
+  readonly rank: number | null
+  readonly reason: string | null
+  readonly ledLast: boolean
+  /** Null: the cluster reports no ELR. */
+  readonly roles: { readonly isr: boolean; readonly elr: boolean | null; readonly lastKnownElr: boolean | null }
+  /** Its log: one that counts, a fenced broker's, or that on a stopped broker's disk. Null: it was not read. */
+  readonly log: ReplicaLog | null
+  /** Null: `log` is not from its disk. */
+  readonly onDisk: LogOnDisk | null
+  /** Null: the controllers' metadata log was not read. */
+  readonly history: ReplicaHistory | null
+  /** It cannot be elected, and may hold more than the first by rank. */
+  readonly isAwaited: boolean
+  /** Null: not reported. */
+  readonly epoch: LastWrittenEpoch | null
+  readonly empty: boolean
+  readonly versusBest: VersusBest
+}
+
+/** One row of the ruler: what its log holds from where the logs part. */
+interface RulerRow {
+  readonly broker: number
+
+  /** Null: not read, unknown from end to end. */
+  readonly segments: readonly EpochSegment[] | null
+}
+
+/** The logs drawn from where they part. Offsets; `to` is exclusive. */
+interface Ruler {
+  readonly from: number
+  readonly to: number
+  /** In the order of the replicas. */
+  readonly rows: readonly RulerRow[]
+}
+
+/** What it would mean if this replica led: worked out for every eligible one, before anything is chosen. */
+export interface Candidate {
+  readonly broker: number
+  readonly by: 'rank' | 'hand'
+  readonly loss: Loss
+  /** Its own log has no record: what the partition held is not in it, also where no other log shows a loss. */
+  readonly empty: boolean
+  /** Replicas of the assignment that were not read: what they would lose is unknown. */
+  readonly unread: readonly number[]
+  /** Its plan, were it chosen by hand; or why it could not be applied. */
+  readonly decided: DecidedPartition
+}
+
+export interface Comparison {
+  readonly state: PartitionState
+  readonly readAt: Date
+  /** Null: not read. */
+  readonly config: TopicConfig | null
+  /** First those not read that may have more, the one that led last before all; then by rank; then the others that were not read. */
+  readonly replicas: readonly ComparedReplica[]
+  /** Null: no log was read that could be compared. */
+  readonly parting: Parting | null
+  /** Null: nothing parts, the logs that were read are the same to their ends. */
+  readonly ruler: Ruler | null
+  /** The brokers that serve records from where their logs part, ascending. Empty: those logs are the same. */
+  readonly differing: readonly number[]
+  /** Best first. */
+  readonly candidates: readonly Candidate[]
+  /** Why the first of them is the first; null: there is one at most. */
+  readonly whyFirst: string | null
+  readonly ifStarted: readonly StartOutcome[]
+  /** Which broker an ordinary unclean election would take, as the assignment stands. */
+  readonly kafkaTakes: PredictedWinner
+  /** Chosen by hand, else the first by rank; null: no replica can be elected. */
+  readonly chosen: number | null
+}
+
+export interface ComparisonOptions {
+  readonly brokers: readonly Broker[]
+  /** The leader chosen by hand. */
+  readonly choice?: number
+  readonly history?: PartitionHistory | undefined
+}
+
+/** One partition without a leader, every replica's log side by side. Pure. */
+export function comparePartition(
+  evidence: PartitionEvidence,
+  context: PlanningContext,
+  { brokers, choice, history }: ComparisonOptions,
+): Comparison {
+  const { state } = evidence
+  const ranking = rankReplicas(evidence, context)
+  const replicas = comparedReplicas(evidence, ranking, context, { brokers, history })
+  // A disk that ends below the live logs' start would hide where those part.
+  const start = Math.max(0, ...ranking.eligible.map(({ logStartOffset }) => logStartOffset))
+  const onDisks = diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > start ? log : []))
+  const drawn = [...ranking.eligible, ...onDisks]
+  const parting = partingOf(drawn)
+  const candidates = ranking.eligible.map((log, index) => candidate(log, index === 0, evidence, ranking, context))
+  const second = ranking.eligible[1]?.broker
+  const lostBySecond = candidates[0]?.loss.perReplica.find(({ broker }) => broker === second)?.offsets ?? null
+  return {
+    state,
+    readAt: evidence.readAt,
+    config: context.topicConfigs.get(state.topic) ?? null,
+    replicas,
+    parting,
+    ruler: parting === null ? null : rulerFrom(parting.at, replicas, drawn),
+    differing: differingAmong(ranking.eligible),
+    candidates,
+    whyFirst: rankReason(ranking.eligible, state, context.strategy, lostBySecond),
+    ifStarted: outcomesOfStarts(evidence, context),
+    kafkaTakes: predictedWinner(state, state.replicas, acceptableAsLeader(state, context.brokers)),
+    chosen: choice ?? ranking.eligible[0]?.broker ?? null,
+  }
+}
+
+function comparedReplicas(
+  evidence: PartitionEvidence,
+  ranking: Ranking,
+  context: PlanningContext,
+  { brokers, history }: ComparisonOptions,
+): ComparedReplica[] {
+  const { state, replicas } = evidence
+  const [best] = ranking.eligible
+  const awaited = missingWithMore(evidence, ranking.replicas, best?.broker ?? null)
+  const known = new Map(brokers.map((broker) => [broker.id, broker]))
+  const last = history?.lastLeader?.broker ?? lastLeader(state)
+  const compared = ranking.replicas.map(({ broker, rank, reason }): ComparedReplica => {
+    const read: ReplicaRead = replicas.find((replica) => replica.broker === broker) ?? {
+      kind: 'notRead',
+      broker,
+      cause: 'error',
+      reason: `broker ${broker} was not asked for its log`,
+    }
+    const roles = {
+      isr: state.isr.includes(broker),
+      elr: state.elr?.includes(broker) ?? null,
+      lastKnownElr: state.lastKnownElr?.includes(broker) ?? null,
+    }
+    const log = knownLog(read) ?? null
+    const onDisk = diskLog(read) ?? null
+    const isAwaited = awaited.includes(broker)
+    const host = known.get(broker)
+
+    return {
+      broker,
+      host: host?.host ?? null,
+      rack: host?.rack ?? null,
+      brokerState: context.brokers.get(broker) ?? 'down',
+      read,
+      rank,
+      reason,
+      ledLast: last === broker,
+      roles,
+      log,
+      onDisk,
+      history: historyOn(broker, history) ?? null,
+      isAwaited,
+      epoch: log?.lastWrittenEpoch ?? null,
+      empty: log !== null && isEmptyLog(log),
+      versusBest: versusBest({ rank, log, onDisk, isAwaited }, best),
+    }
+  })
+  return compared.sort((a, b) => place(a) - place(b))
+}
+
+function versusBest(
+  { rank, log, onDisk, isAwaited }: Pick<ComparedReplica, 'rank' | 'log' | 'onDisk' | 'isAwaited'>,
+  best: ReplicaLog | undefined,
+): VersusBest {
+  if (rank === 1) return { kind: 'best' }
+  const isComparable = rank !== null || onDisk?.isWhole === true
+  if (!isComparable || log === null || best === undefined) return { kind: isAwaited ? 'mayHaveMore' : 'unknown' }
+  return { kind: 'offsets', difference: log.logEndOffset - best.logEndOffset }
+}
+
+/** Sorting is stable: within one place the assignment's order stays. */
+function place({ rank, ledLast, isAwaited }: ComparedReplica): number {
+  if (rank !== null) return rank
+  if (!isAwaited) return Number.MAX_SAFE_INTEGER
+  return ledLast ? -1 : 0
+}
+
+function rulerFrom(from: number, replicas: readonly ComparedReplica[], logs: readonly ReplicaLog[]): Ruler | null {
+  const to = Math.max(...logs.map(({ logEndOffset }) => logEndOffset))
+  if (to <= from) return null
+  const rows = replicas.map(({ broker, rank, log, onDisk }) => ({
+    broker,
+    segments: log === null || (rank === null && onDisk === null) ? null : epochSegments(log, from),
+  }))
+  return { from, to, rows }
+}
+
+function differingAmong(logs: readonly ReplicaLog[]): number[] {
+  const parting = partingOf(logs)
+  if (parting === null || logs.every(({ logEndOffset }) => logEndOffset <= parting.at)) return []
+  return parting.compared.toSorted((a, b) => a - b)
+}
+
+function candidate(
+  log: ReplicaLog,
+  first: boolean,
+  evidence: PartitionEvidence,
+  { eligible }: Ranking,
+  context: PlanningContext,
+): Candidate {
+  const { replicas } = evidence.state
+  const loss = lossIfElected(log, eligible, evidence)
+  const choice: LeaderChoice = { designatedLeader: log.broker, by: 'hand' }
+  return {
+    broker: log.broker,
+    by: first ? 'rank' : 'hand',
+    loss,
+    empty: isEmptyLog(log),
+    unread: replicas.filter(
+      (broker) => broker !== log.broker && !loss.perReplica.some((other) => other.broker === broker),
+    ),
+    decided: planPartition(evidence, context, choice),
+  }
+}

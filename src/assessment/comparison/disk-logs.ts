@@ -1,0 +1,93 @@
+import { type BrokerDisks, disksIn } from '../../incident/disks.js'
+import type { HandledDisk, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import type { LogOnDisk, PartitionEvidence, ReplicaNotRead, ReplicaRead } from '../../kafka/cluster/replica-log.js'
+import {
+  type ClusterSnapshot,
+  hasRole,
+  lastLeader,
+  type PartitionState,
+  sameTopic,
+} from '../../kafka/cluster/snapshot.js'
+
+/** Adds the logs on unavailable replicas' disks to freshly read evidence. The same object if there are none. */
+export type DiskLogs = (evidence: PartitionEvidence) => PartitionEvidence
+
+export const NO_DISK_LOGS: DiskLogs = (evidence) => evidence
+
+/** The logs that the incident record holds of stopped brokers' disks, as far as they still describe those disks. */
+export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, 'controllers'>): DiskLogs {
+  const { progress } = incident
+  if (progress.disks.length === 0) return NO_DISK_LOGS
+  const disks = disksIn(incident)
+  const brokers = new Set(
+    progress.disks.filter((disk) => isAsRead(disk, disks(disk.broker), progress, snapshot)).map(({ broker }) => broker),
+  )
+  const watched = new PartitionMap<WatchedPartition>()
+  const withRecords = new Set<number>()
+  for (const partition of progress.partitions) {
+    for (const { log, source } of partition.logs) {
+      if (source !== 'disk' || !brokers.has(log.broker)) continue
+      watched.set(partition, partition)
+      if (log.logEndOffset > 0) withRecords.add(log.broker)
+    }
+  }
+  const logOf = (broker: number, state: PartitionState, known: WatchedPartition): LogOnDisk | undefined => {
+    const seen = known.logs.find(({ log, source }) => log.broker === broker && source === 'disk')
+    if (seen === undefined || !brokers.has(broker) || mayHaveRun(seen, state)) return undefined
+    const fate = disks(broker).fateOf(state, seen)
+    if (fate === 'lost') return undefined
+    // A disk without any record may be the replacement of the one that earned the role.
+    const mayBeNew = hasRole(broker, state) && !withRecords.has(broker)
+    // No broker loads a readable disk, so all that can be saved from it counts.
+    const log = (fate === 'readable' ? seen.salvageable : undefined) ?? seen.log
+    return { log, isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker) }
+  }
+  return (evidence) => {
+    const { state } = evidence
+    const known = watched.get(state)
+    if (known?.state == null || !sameTopic(known.state, state.topicId)) return evidence
+    const replicas = evidence.replicas.map((replica): ReplicaRead => {
+      if (!isStopped(replica)) return replica
+      const onDisk = logOf(replica.broker, state, known)
+      return onDisk === undefined ? replica : { ...replica, onDisk }
+    })
+    return replicas.every((replica, index) => replica === evidence.replicas[index])
+      ? evidence
+      : { ...evidence, replicas }
+  }
+}
+
+/** No process writes to its log. A fenced broker runs, so it does not count. */
+function isStopped(replica: ReplicaRead): replica is ReplicaNotRead {
+  return replica.kind === 'notRead' && (replica.cause === 'down' || replica.cause === 'offlineLogDir')
+}
+
+/**
+ * Whether the broker has not run since its disk was read, and no later declaration is about another disk. The record
+ * drops outdated reads too, but a plan is made before its reading is in the record, and an import can bring them back.
+ */
+function isAsRead(
+  { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
+  { pending, unreadMounts }: BrokerDisks,
+  { ranAfter = [] }: Progress,
+  { controllers }: Pick<ClusterSnapshot, 'controllers'>,
+): boolean {
+  const isLater = (at: Date | null): boolean => at !== null && readAt !== undefined && at > readAt
+  const isLostSince = pending.some(({ disks, at }) => (disks === 'emptied' || disks === 'gone') && isLater(at))
+  const now = controllers?.history?.brokers.get(broker)
+  const hasStarted =
+    now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch > brokerEpoch)
+  const hasRun = ranAfter.some(
+    (run) => run.broker === broker && (inspectedAt === undefined ? isLater(run.at) : run.at >= inspectedAt),
+  )
+  return unreadMounts.length === 0 && !isLostSince && !hasStarted && !hasRun
+}
+
+/**
+ * Whether the partition's state leaves room for a run of the broker that no one saw: it may have earned its role under
+ * a later leader. The last leader's own stop raises the epoch once.
+ */
+function mayHaveRun({ log: { broker }, leaderEpoch }: SeenLog, state: PartitionState): boolean {
+  return hasRole(broker, state) && state.leaderEpoch > leaderEpoch + (lastLeader(state) === broker ? 1 : 0)
+}

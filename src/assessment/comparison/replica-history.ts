@@ -1,0 +1,22 @@
+import type { PartitionHistory, ReplicaHistory } from '../../kafka/cluster/controllers/facts.js'
+import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { utcText } from '../../lib/text/wording.js'
+
+/** Undefined: the controllers' metadata log was not read, or every replica is in sync. */
+export function historyOf(
+  snapshot: Pick<ClusterSnapshot, 'controllers'> | null,
+  partition: TopicPartition,
+): PartitionHistory | undefined {
+  return snapshot?.controllers?.history?.partitions.get(partitionName(partition))
+}
+
+export function historyOn(broker: number, history: PartitionHistory | undefined): ReplicaHistory | undefined {
+  return history?.replicas.find((replica) => replica.broker === broker)
+}
+
+/** "broker 3 started without the disk that held its log at 2026-12-01 02:40:12 UTC". Null: it did not. */
+export function replacedDiskText({ broker, emptied }: ReplicaHistory): string | null {
+  if (emptied === null) return null
+  const when = emptied.at === null ? '' : ` at ${utcText(emptied.at)}`
+  return `broker ${broker} started${when} without the disk that held its log`
+}

@@ -1,0 +1,71 @@
+import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { hasRole } from '../../kafka/cluster/snapshot.js'
+import { diskLogOn, lossOnDisk } from '../../kafka/replication/loss.js'
+import type { RankedReplica } from '../../kafka/replication/rank.js'
+import { brokerList } from '../../lib/text/wording.js'
+import type { DecidedPartition, Warning } from './plan.js'
+import { isPlanned } from './plan.js'
+
+/**
+ * The replicas that cannot be elected and may hold more than `leader`, in the order of the assignment. A role in ISR,
+ * ELR or last known ELR stands for that, unless the log on the broker's disk settles it.
+ * @param leader null: none is chosen
+ */
+export function missingWithMore(
+  evidence: PartitionEvidence,
+  ranking: readonly RankedReplica[],
+  leader: number | null,
+): number[] {
+  return ranking
+    .filter(({ broker, eligible }) => !eligible && mayHoldMore(broker, evidence, leader))
+    .map(({ broker }) => broker)
+}
+
+function mayHoldMore(broker: number, evidence: PartitionEvidence, leader: number | null): boolean {
+  return holdsMoreOnDisk(broker, evidence, leader) ?? hasRole(broker, evidence.state)
+}
+
+/** Null: its disk was not read, or does not settle it. */
+function holdsMoreOnDisk(
+  broker: number,
+  { state, replicas }: PartitionEvidence,
+  leader: number | null,
+): boolean | null {
+  const disk = diskLogOn(broker, { replicas })
+  if (disk === undefined) return null
+  const elected = replicas.find((replica) => replica.broker === leader)
+  if (elected?.kind !== 'read') return null
+  const { offsets, ranges } = lossOnDisk(elected, disk)
+  if (ranges.length === 0) return offsets === null ? null : false
+  // Without a role, a tail from before the leader's last epoch was passed over by an earlier election.
+  return hasRole(broker, state) || lastEpoch(disk.log) >= lastEpoch(elected)
+}
+
+function lastEpoch({ epochs }: ReplicaLog): number {
+  return epochs.at(-1)?.epoch ?? -1
+}
+
+/** The warning about these of `missingWithMore`. */
+export function betterMissingWarning(missing: readonly number[], evidence: PartitionEvidence, leader: number): Warning {
+  const read = missing.filter((broker) => holdsMoreOnDisk(broker, evidence, leader) === true)
+  const clause = (brokers: readonly number[], how: string, why: string): string[] =>
+    brokers.length === 0
+      ? []
+      : [
+          `${brokerList(brokers)} cannot be elected now and ${how}${brokers.length === 1 ? 'holds' : 'hold'} more: ${why}`,
+        ]
+  const unread = missing.filter((broker) => !read.includes(broker))
+  const clauses = [
+    ...clause(read, '', 'read from disk'),
+    ...clause(unread, 'probably ', 'in ISR, ELR or last known ELR'),
+  ]
+  return { code: 'betterMissing', text: clauses.join('; ') }
+}
+
+/** Replicas that cannot be elected and may hold more. The planned partitions that have one are betterMissing. */
+export function betterMissingBrokers(decided: DecidedPartition): number[] {
+  const { evidence, ranking } = decided
+  return evidence === null
+    ? []
+    : missingWithMore(evidence, ranking, isPlanned(decided) ? decided.designatedLeader : null)
+}

@@ -1,0 +1,47 @@
+import { count, counted } from '../../lib/text/wording.js'
+import type { SkipCode, WarningCode } from './plan.js'
+
+/** A code in words, for screens; the code itself is for JSON and `--accept`. */
+const CODE_WORDS: Readonly<Record<SkipCode | WarningCode, string>> = {
+  hasLeader: 'has a leader',
+  noCandidate: 'no candidate',
+  blocked: 'blocked',
+  empty: 'empty',
+  unread: 'unread',
+  unknownEpoch: 'unknown epoch',
+  contested: 'contested',
+  reassigning: 'reassignment in progress',
+  unknownTopic: 'unknown topic',
+  unknownPartition: 'unknown partition',
+  alarmedLeader: 'leader under alarm',
+  betterMissing: 'better replica missing',
+  internalTopic: 'internal topic',
+  committedLoss: 'committed loss',
+  salvageIncomplete: 'salvage incomplete',
+  loss: 'loss',
+  seenEmpty: 'seen empty',
+  notFirst: 'not first in order',
+  applicationState: 'application state',
+  late: 'late',
+  longestNotFirst: 'longest not first',
+  divergence: 'diverged',
+  tiered: 'tiered storage',
+  compacted: 'compacted',
+  uncleanEnabled: 'unclean enabled',
+  accepted: 'accepted',
+}
+
+/** "no candidate" for `noCandidate`. */
+export function codeWords(code: SkipCode | WarningCode): string {
+  return CODE_WORDS[code]
+}
+
+/** "1 needs your decision", "15 need your decision". */
+export function needDecision(partitions: number): string {
+  return `${count(partitions)} ${partitions === 1 ? 'needs' : 'need'} your decision`
+}
+
+/** "1 partition needs your decision", "15 partitions need your decision". */
+export function partitionsNeedDecision(partitions: number): string {
+  return `${counted(partitions, 'partition')} ${partitions === 1 ? 'needs' : 'need'} your decision`
+}

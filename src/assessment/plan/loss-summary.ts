@@ -1,0 +1,64 @@
+import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Loss } from '../../kafka/replication/loss.js'
+import { diskLogsOf, emptiedLastLeader } from '../../kafka/replication/loss.js'
+import { brokerList, count, type ShownLoss } from '../../lib/text/wording.js'
+import type { PlannedPartition } from './plan.js'
+
+const NAMED_PARTITIONS = 5
+
+/** Carries the mark of a total loss over to another record of the same loss. */
+export function allMark({ all }: Pick<Loss, 'all'>): Pick<Loss, 'all'> {
+  return all === true ? { all } : {}
+}
+
+/** For a sum: how many of its partitions lose all their records. */
+export function allInMark(partitions: number): Pick<ShownLoss, 'allIn'> {
+  return partitions === 0 ? {} : { allIn: partitions }
+}
+
+/** What electing these partitions loses together. */
+export function summedLoss(partitions: readonly PlannedPartition[]): ShownLoss {
+  const atLeast = partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0)
+  const known = partitions.every(({ loss }) => loss.known !== null) ? atLeast : null
+  return { known, atLeast, ...allInMark(partitions.filter(({ loss }) => loss.all).length) }
+}
+
+/** Names the partitions that lose all their records, and the disks that may still hold them. Empty: none does. */
+export function totalLossLines(partitions: readonly PlannedPartition[]): string[] {
+  const lost = partitions.filter(({ loss }) => loss.all)
+  if (lost.length === 0) return []
+  const onDisk = lost.flatMap(({ evidence }) =>
+    diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > 0 ? log.broker : [])),
+  )
+  const holders = [...new Set([...unseenHolders(lost), ...onDisk])].sort((a, b) => a - b)
+  const keep =
+    holders.length === 0 ? '' : ` Keep the original disks of ${brokerList(holders)}: they may hold the only copy.`
+  return [`ALL records of ${namesOf(lost)} are lost: the new leader's log is EMPTY.${keep}`]
+}
+
+/** Says why a loss is unknown where no lost offset was counted. Empty: none of these losses is unknown. */
+export function uncountedLossLines(partitions: readonly PlannedPartition[]): string[] {
+  const unknown = partitions.filter(({ loss }) => loss.known === null && !loss.all)
+  if (unknown.length === 0) return []
+  const holders = unseenHolders(unknown)
+  return holders.length === 0
+    ? [`Loss unknown: records of ${namesOf(unknown)} have no leader epochs and cannot be compared.`]
+    : [`Loss unknown: ${brokerList(holders)} could not be read and may have had newer records of ${namesOf(unknown)}.`]
+}
+
+function namesOf(partitions: readonly PlannedPartition[]): string {
+  const names = partitions.slice(0, NAMED_PARTITIONS).map(partitionName).join(', ')
+  const more = partitions.length - NAMED_PARTITIONS
+  return more > 0 ? `${names} and ${count(more)} more` : names
+}
+
+/** Brokers whose original logs were not read, ascending. */
+function unseenHolders(partitions: readonly PlannedPartition[]): number[] {
+  const brokers = partitions.flatMap(({ evidence }) =>
+    evidence.replicas
+      .filter((replica) => mayHoldUnseen(replica) || replica.broker === emptiedLastLeader(evidence))
+      .map(({ broker }) => broker),
+  )
+  return [...new Set(brokers)].sort((a, b) => a - b)
+}

@@ -1,0 +1,188 @@
+import { isAway, type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
+import { lossOf } from '../../kafka/replication/loss.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
+import { isEmptyLog, rankReplicas } from '../../kafka/replication/rank.js'
+import { hasUnknownEpochs } from '../../kafka/replication/truncation.js'
+import { brokerList, count } from '../../lib/text/wording.js'
+import { unreadReplicas } from './needs-decision.js'
+import type { PlannedPartition } from './plan.js'
+import { plannedDuringMove } from './warnings.js'
+
+/**
+ * Why the plan of a partition does not hold any more, in one line; null: its choice, its predicted winner and its loss are as
+ * planned. Checked right before each write, and before each retry. `now` needs no epoch history.
+ *
+ * KIP-1275 asks for best effort: what cannot change one of the three does not stop an election. One frozen broker must not stop
+ * 400 of them.
+ *
+ * | input that changed | choice | winner | loss | result |
+ * | --- | --- | --- | --- | --- |
+ * | leader | x | x | x | needs no election |
+ * | topic id | x | x | x | changed: another topic of that name |
+ * | a reassignment began | | | | changed: someone else is at work, and the preview did not show it |
+ * | leader epoch | x | x | x | changed: a leader came and went, and unread logs may have changed with it |
+ * | members of the assignment | x | x | x | changed |
+ * | order of the assignment | | x | | the caller's: the order may be our own |
+ * | ISR, ELR, last known ELR | x | x | | ranked and predicted again: changed if someone else ranks higher or wins |
+ * | offline replicas, states of brokers | x | x | | the same; a replica that is gone takes nothing from what was read of it |
+ * | chosen log: unread or unavailable | x | | | changed |
+ * | chosen log: end, last epoch | x | | x | changed |
+ * | other log: unread now | | | | holds: without a leader no log grows, so what was read before counts |
+ * | other log: never read, its replica down, fenced or offline then, and up and online now | x | | x | changed: it could be read now, and may hold more; late alone holds |
+ * | other log: end, last epoch; or read now for the first time | x | | x | ranked again; holds if it lost nothing and loses nothing |
+ * | log starts | | | | holds: each replica's retention moves its own, which is no loss of the election |
+ * | high watermarks, sizes, directories, topic configuration | | | | holds: none of the three depends on them |
+ */
+export function changedSince(
+  planned: PlannedPartition,
+  now: PartitionEvidence,
+  context: Pick<PlanningContext, 'brokers' | 'strategy'> & { readonly reassigning: { has(name: string): boolean } },
+): string | null {
+  const before = planned.evidence.state
+  const { state } = now
+  if (state.leader !== null) return `${leaderText(state.leader)} leads it by now`
+  if (before.topicId !== state.topicId) {
+    return `the topic was deleted and created again: its id was ${before.topicId ?? 'unknown'}, and is ${state.topicId ?? 'unknown'}`
+  }
+  if (context.reassigning.has(partitionName(state)) && !plannedDuringMove(planned)) {
+    return 'a reassignment of it began since the plan was made'
+  }
+  if (before.leaderEpoch !== state.leaderEpoch) {
+    return `its leader epoch was ${before.leaderEpoch}, and is ${state.leaderEpoch}`
+  }
+  if (!sameSet(before.replicas, state.replicas)) {
+    return `its replicas were [${before.replicas.join(', ')}], now [${state.replicas.join(', ')}]`
+  }
+  return (
+    changedLogs(planned, now, context) ?? changedWinner(planned, now, context) ?? unreadReturn(planned, now, context)
+  )
+}
+
+function sameSet(a: readonly number[], b: readonly number[]): boolean {
+  const members = new Set(a)
+  return members.size === new Set(b).size && b.every((broker) => members.has(broker))
+}
+
+function changedLogs(
+  planned: PlannedPartition,
+  now: PartitionEvidence,
+  context: Pick<PlanningContext, 'brokers' | 'strategy'>,
+): string | null {
+  const chosen = planned.designatedLeader
+  const ranking = rankReplicas(now, context)
+  const log = ranking.eligible.find(({ broker }) => broker === chosen)
+  if (log === undefined) {
+    const reason = ranking.replicas.find(({ broker }) => broker === chosen)?.reason
+    return `broker ${chosen} cannot be elected any more: ${reason ?? 'it is no replica'}`
+  }
+  const planLog = reportedIn(planned.evidence, chosen)
+  if (planLog === null) return `the plan holds no log of broker ${chosen}`
+  const changed = differenceOf(planLog, log)
+  if (changed !== null) return changed
+  // Measured against the plan, so that a choice by hand is not called stale for what was known when it was made.
+  const outrankedThen = new Set(planned.ranking.filter(outranks(planned.ranking, chosen)).map(({ broker }) => broker))
+  const better = ranking.replicas
+    .filter(outranks(ranking.replicas, chosen))
+    .map(({ broker }) => broker)
+    .filter((broker) => !outrankedThen.has(broker))
+  if (better.length > 0) return `${brokerList(better)} now ${better.length === 1 ? 'ranks' : 'rank'} higher`
+  return changedLoss(planned, planLog, now)
+}
+
+/** Another replica's log that costs something else than planned: also where someone has edited the plan's evidence. */
+function changedLoss(planned: PlannedPartition, leader: ReplicaLog, now: PartitionEvidence): string | null {
+  for (const log of now.replicas) {
+    if (log.kind !== 'read' || log.broker === leader.broker) continue
+    const planLog = reportedIn(planned.evidence, log.broker)
+    if (planLog === null) {
+      if (lossFor(leader, log) === 'something') return `broker ${log.broker} was unread, and would lose records`
+      continue
+    }
+    const difference = differenceOf(planLog, log)
+    if (difference === null) continue
+    const lostThen = planned.loss.perReplica.find(({ broker }) => broker === log.broker)?.offsets
+    if (lostThen !== 0 || lossFor(leader, log) !== 'nothing') return difference
+  }
+  return null
+}
+
+/**
+ * Whether a follower loses anything under this leader, by its last epoch and its end alone: Kafka's first question to the leader is
+ * the end of that epoch, and the log stays whole exactly where that end is not below its own.
+ */
+function lossFor(leader: ReplicaLog, log: ReplicaLog): 'nothing' | 'something' | 'unknown' {
+  if (isEmptyLog(log)) return 'nothing'
+  if (log.lastWrittenEpoch.kind !== 'epoch' || hasUnknownEpochs(leader)) return 'unknown'
+  if (log.epochCoverage === 'partial' || leader.epochCoverage === 'partial') return 'unknown'
+  const epochs = [{ epoch: log.lastWrittenEpoch.epoch, startOffset: log.logStartOffset }]
+  return lossOf(leader, { ...log, epochs }).offsets === 0 ? 'nothing' : 'something'
+}
+
+function differenceOf(before: ReplicaLog, now: ReplicaLog): string | null {
+  const { broker } = now
+  if (now.logEndOffset !== before.logEndOffset) {
+    return `the log of broker ${broker} ended at ${count(before.logEndOffset)}, and ends at ${count(now.logEndOffset)}`
+  }
+  if (now.epochCoverage !== before.epochCoverage) {
+    return `the leader epochs of broker ${broker}'s log were known ${coverageText(before)}, and are now known ${coverageText(now)}`
+  }
+  if (epochText(now) !== epochText(before)) {
+    return `the last epoch of broker ${broker} was ${epochText(before)}, and is ${epochText(now)}`
+  }
+  return null
+}
+
+function reportedIn({ replicas }: PartitionEvidence, id: number): ReplicaLog | null {
+  return reportedLog(replicas.find(({ broker }) => broker === id)) ?? null
+}
+
+function coverageText({ epochCoverage }: ReplicaLog): string {
+  return { whole: 'for all records', partial: 'only for the newest records', none: 'for no record' }[epochCoverage]
+}
+
+function outranks(
+  ranking: readonly { readonly broker: number; readonly rank: number | null }[],
+  chosen: number,
+): (replica: { readonly rank: number | null }) => boolean {
+  const limit = ranking.find(({ broker }) => broker === chosen)?.rank ?? Number.POSITIVE_INFINITY
+  return ({ rank }) => rank !== null && rank < limit
+}
+
+function epochText({ lastWrittenEpoch }: ReplicaLog): string {
+  return lastWrittenEpoch.kind === 'epoch' ? String(lastWrittenEpoch.epoch) : lastWrittenEpoch.kind
+}
+
+function changedWinner(
+  planned: PlannedPartition,
+  { state }: PartitionEvidence,
+  { brokers }: Pick<PlanningContext, 'brokers'>,
+): string | null {
+  if (planned.method === 'designated') return null
+  const order = planned.method === 'reorder' ? planned.electionOrder : state.replicas
+  const winner = predictedWinner(state, order, acceptableAsLeader(state, brokers))
+  if (winner.kind === 'broker' && winner.broker === planned.designatedLeader) return null
+  const other =
+    winner.kind === 'broker'
+      ? `broker ${winner.broker}`
+      : winner.kind === 'none'
+        ? 'no replica'
+        : `one of ${brokerList(winner.among)} (its ELR is unknown)`
+  return `Kafka would now elect ${other} instead of broker ${planned.designatedLeader}`
+}
+
+/** A log that was never read, and could be now: it may hold more than the chosen one, and would be cut to it without a question. */
+function unreadReturn(
+  { evidence }: PlannedPartition,
+  now: PartitionEvidence,
+  context: Pick<PlanningContext, 'brokers'>,
+): string | null {
+  for (const { broker, cause, reason } of unreadReplicas(now, context)) {
+    const then = evidence.replicas.find((replica) => replica.broker === broker)
+    if (then?.kind !== 'notRead' || !isAway(then.cause) || reportedLog(then) !== undefined) continue
+    const was = then.cause === 'offlineLogDir' ? 'without this replica' : then.cause
+    return `broker ${broker} was ${was} and is up now, and its log was not read${isAway(cause) ? '' : `: ${reason}`}`
+  }
+  return null
+}

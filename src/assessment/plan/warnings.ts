@@ -1,0 +1,174 @@
+import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { internalLossWarning, isInternal, systemTopic } from '../../kafka/cluster/system-topics.js'
+import type { Loss } from '../../kafka/replication/loss.js'
+import { diskLogOn, distinctOffsets, holderText, NOT_WHOLE } from '../../kafka/replication/loss.js'
+import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
+import type { Ranking } from '../../kafka/replication/rank.js'
+import { SharedParts, sharedText } from '../../kafka/replication/shared-parts.js'
+import { partialEpochsText } from '../../kafka/replication/truncation.js'
+import { brokerList, count, offsetsText } from '../../lib/text/wording.js'
+import { betterMissingWarning, missingWithMore } from './better-missing.js'
+import type { ElectionRoute } from './election-order.js'
+import type { Doubt } from './needs-decision.js'
+import type { PlannedPartition, Warning } from './plan.js'
+
+export interface Planned {
+  readonly chosen: ReplicaLog
+  readonly evidence: PartitionEvidence
+  readonly ranking: Ranking
+  readonly route: ElectionRoute
+  readonly loss: Loss
+  readonly committedAtLeast: number
+  readonly kafkaWouldElect: number | null
+  readonly overruled: readonly Doubt[]
+  /** Accepted by its code; else it was overruled by a choice by hand. */
+  readonly acceptedByCode: (code: AcceptableCode) => boolean
+}
+
+/** What is planned anyway, but must be said. The gravest first. */
+export function warningsOf(planned: Planned, context: PlanningContext): readonly Warning[] {
+  const warnings = [
+    ...planned.overruled.map(
+      ({ code, reason }): Warning =>
+        planned.acceptedByCode(code)
+          ? { code: 'accepted', text: `${code} was accepted: ${reason}`, overruled: code }
+          : { code: 'accepted', text: `chosen by hand, overrides ${code}: ${reason}`, overruled: code, byHand: true },
+    ),
+    ...committedLoss(planned),
+    ...betterMissing(planned),
+    ...notFirst(planned),
+    ...lossWarning(planned),
+    ...divergence(planned),
+    ...late(planned),
+    ...longestNotFirst(planned),
+    ...reassigning(planned, context),
+    ...aboutTheTopic(planned, context),
+  ]
+  return shared.list(
+    warnings.map((warning) => {
+      const { code, text, overruled, byHand } = warning
+      return shared.of(`${code} ${overruled ?? ''} ${byHand ?? ''} ${text}`, () => ({
+        ...warning,
+        text: sharedText(text),
+      }))
+    }),
+  )
+}
+
+const shared = new SharedParts<Warning>()
+
+function betterMissing({ chosen, evidence, ranking }: Planned): Warning[] {
+  const missing = missingWithMore(evidence, ranking.replicas, chosen.broker)
+  return missing.length === 0 ? [] : [betterMissingWarning(missing, evidence, chosen.broker)]
+}
+
+/** Only where re-ordering is ruled out: else the chosen one stands first. */
+function notFirst({ chosen, route: { order, winner } }: Planned): Warning[] {
+  const before = order.slice(0, order.indexOf(chosen.broker))
+  if (winner?.kind !== 'broker' || winner.by !== 'order' || before.length === 0) return []
+  const text = `start ${brokerList(before)} only after the election: Kafka elects the first replica that is up, whatever its log holds; --election-method reorder rules this out`
+  return [{ code: 'notFirst', text }]
+}
+
+function committedLoss({ committedAtLeast }: Planned): Warning[] {
+  if (committedAtLeast === 0) return []
+  return [{ code: 'committedLoss', text: `committed data is lost: at least ${offsetsText(committedAtLeast)}` }]
+}
+
+function lossWarning({ loss, evidence }: Planned): Warning[] {
+  const uncounted = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
+  const damaged = uncounted.filter((broker) => diskLogOn(broker, evidence)?.isWhole === false)
+  const unknown = uncounted.filter((broker) => !damaged.includes(broker))
+  const parts: string[] = []
+  if (loss.atLeast > 0) {
+    const losers = loss.perReplica.filter(({ ranges }) => ranges.length > 0)
+    const each = losers.map(
+      ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
+    )
+    parts.push(`at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} lost (${each.join(', ')})`)
+  }
+  if (unknown.length > 0) {
+    parts.push(`what ${brokerList(unknown)} would lose is unknown: records without leader epochs cannot be compared`)
+  }
+  if (damaged.length > 0) parts.push(`${brokerList(damaged)} may lose more: ${NOT_WHOLE}`)
+  return parts.length === 0 ? [] : [{ code: 'loss', text: parts.join('; ') }]
+}
+
+/** Only where it leaves a loss unknown: a log that loses everything, or nothing of unknown epoch, is compared. */
+function divergence({ chosen, loss, ranking }: Planned): Warning[] {
+  const unknown = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
+  if (unknown.length === 0) return []
+  return ranking.eligible.flatMap((log): Warning[] => {
+    const text = partialEpochsText(log)
+    return text !== null && (log.broker === chosen.broker || unknown.includes(log.broker))
+      ? [{ code: 'divergence', text }]
+      : []
+  })
+}
+
+function late({ evidence }: Planned): Warning[] {
+  return evidence.replicas.flatMap((replica): Warning[] =>
+    replica.kind === 'notRead' && replica.cause === 'late'
+      ? [{ code: 'late', text: `not a candidate: its log was not reported in time: ${replica.reason}` }]
+      : [],
+  )
+}
+
+function longestNotFirst({ chosen, ranking }: Planned): Warning[] {
+  const [longest] = ranking.eligible
+    .filter(({ logEndOffset }) => logEndOffset > chosen.logEndOffset)
+    .sort((a, b) => b.logEndOffset - a.logEndOffset)
+  if (longest === undefined) return []
+  const epoch = longest.lastWrittenEpoch.kind === 'epoch' ? `epoch ${longest.lastWrittenEpoch.epoch}` : 'epoch unknown'
+  return [
+    {
+      code: 'longestNotFirst',
+      text: `the longest log is on broker ${longest.broker}: it ends at ${count(longest.logEndOffset)} (${epoch}), that of broker ${chosen.broker} at ${count(chosen.logEndOffset)}`,
+    },
+  ]
+}
+
+function reassigning({ evidence }: Planned, context: PlanningContext): Warning[] {
+  if (!context.reassigning.has(partitionName(evidence.state))) return []
+  const text = 'its reassignment continues after the election; when it completes, Kafka deletes the replicas it removes'
+  return [{ code: 'reassigning', text }]
+}
+
+/** Whether a reassignment was in progress when the partition was planned. */
+export function plannedDuringMove({ warnings }: Pick<PlannedPartition, 'warnings'>): boolean {
+  return warnings.some(({ code }) => code === 'reassigning')
+}
+
+function aboutTheTopic({ evidence, kafkaWouldElect }: Planned, context: PlanningContext): Warning[] {
+  const { topic } = evidence.state
+  const warnings: Warning[] = []
+  const system = systemTopic(topic)
+  if (isInternal(topic, context.internalTopics)) {
+    warnings.push({ code: 'internalTopic', text: internalLossWarning(topic) })
+  } else if (system !== null) {
+    // A guess from the name needs no acknowledgement: it must not make a script skip an ordinary topic.
+    warnings.push({ code: 'applicationState', text: system.lossWarning })
+  }
+  const config = context.topicConfigs.get(topic)
+  if (config?.remoteStorage) {
+    warnings.push({
+      code: 'tiered',
+      text: 'this topic has tiered storage: only local logs are compared, not what is in remote storage',
+    })
+  }
+  if (isCompacted(config)) {
+    warnings.push({
+      code: 'compacted',
+      text: 'this topic is compacted: offsets are not records, and a replica may lack records that another has cleaned',
+    })
+  }
+  if (config?.uncleanLeaderElection) {
+    const outlook = kafkaWouldElect === null ? '' : `: it would take broker ${kafkaWouldElect}`
+    warnings.push({
+      code: 'uncleanEnabled',
+      text: `unclean.leader.election.enable is on: Kafka elects by itself at any moment${outlook}`,
+    })
+  }
+  return warnings
+}

@@ -1,0 +1,58 @@
+import type { RepairCommands } from '../../kafka/config/profile-schema.js'
+
+export type RepairCommandName = keyof RepairCommands
+
+/** Default time limit of a profile's command. ms */
+export const COMMAND_TIME_LIMIT_MS = 300_000
+
+/** What is filled into a profile's command. */
+export interface CommandPlace {
+  readonly broker: number
+  /** The last known one. Null: none was ever seen. */
+  readonly host: string | null
+  /** Null: the step is not about one directory. */
+  readonly logDir: string | null
+}
+
+export type FilledCommand =
+  | { readonly kind: 'command'; readonly argv: readonly [program: string, ...args: string[]] }
+  /** The profile has none. */
+  | { readonly kind: 'none' }
+  /** It cannot be filled; one line. */
+  | { readonly kind: 'impossible'; readonly reason: string }
+
+/**
+ * A command of the profile with its placeholders filled in. It is run without a shell, so nothing in a path is ever interpreted here; a command
+ * that hands its arguments to a shell elsewhere (ssh) does, which is why what such a shell would act on is refused.
+ */
+export function fillCommand(
+  commands: RepairCommands | null,
+  name: RepairCommandName,
+  { broker, host, logDir }: CommandPlace,
+): FilledCommand {
+  const [program, ...args] = commands?.[name] ?? []
+  if (program === undefined) return { kind: 'none' }
+  const uses = (placeholder: string): boolean => [program, ...args].some((word) => word.includes(placeholder))
+  const impossible = (why: string): FilledCommand => ({
+    kind: 'impossible',
+    reason: `repair.commands.${name}${why}; run it by hand`,
+  })
+  if (uses('{host}')) {
+    if (host === null) return impossible(` needs {host}, and the address of broker ${broker} is not known`)
+    if (!SAFE_HOST.test(host)) return impossible(`: broker ${broker} advertises no proper host name`)
+  }
+  if (uses('{logDir}')) {
+    if (logDir === null)
+      return impossible(` needs {logDir}, and this step is not about one directory of broker ${broker}`)
+    if (!SAFE_PATH.test(logDir)) {
+      return impossible(': the path of the directory has characters that a remote shell would act on')
+    }
+  }
+  const values: Readonly<Record<string, string | number | null>> = { host, broker, logDir }
+  const fill = (word: string) => word.replace(/\{(host|broker|logDir)\}/g, (_, key: string) => String(values[key]))
+  return { kind: 'command', argv: [fill(program), ...args.map(fill)] }
+}
+
+const SAFE_PATH = /^\/[\w./@:+,=%-]*$/
+/** Must not begin with a dash: ssh would take it for an option. */
+const SAFE_HOST = /^(?!-)[\w.:-]+$/

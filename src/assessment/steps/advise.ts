@@ -1,0 +1,200 @@
+import type { Declaration } from '../../incident/detectors/declarations.js'
+import type { Reading } from '../../incident/reading.js'
+import type { Incident, StepSummary } from '../../incident/record.js'
+import { update } from '../../incident/update.js'
+import { alarmOf, type Blocker, blockersOf } from './check-start.js'
+import { mayHold } from './finding.js'
+import { findingsOf } from './findings.js'
+import { after, afterStop } from './forecast.js'
+import { unheldFor, unheldIn } from './hold-rules.js'
+import { isFetch } from './inspect-rules.js'
+import { nodesAfter, nodesOf, safeDrafts } from './safeguards.js'
+import {
+  type Action,
+  type Advice,
+  type ChangedDisk,
+  type Draft,
+  isPartOfCopy,
+  mustHold,
+  type Step,
+  stepKey,
+} from './step.js'
+import { stepWords } from './text.js'
+import { describing, type Partition, STRIDE, type World, worldOf } from './world.js'
+
+/** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
+const STEPS_PER_BROKER = 8
+const OTHER_STEPS = 30
+
+/** The steps that the program does itself. */
+const PERFORMED: ReadonlySet<Action['kind']> = new Set([
+  'restoreAssignments',
+  'acknowledgeWiped',
+  'disableUnclean',
+  'restoreUnclean',
+  'inspect',
+  'save',
+  'giveUp',
+  'copy',
+
+  'elect',
+  'recreate',
+  'reassign',
+  'produce',
+])
+
+const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
+  'disableUnclean',
+  'restoreUnclean',
+  'chooseLeader',
+  'recreate',
+  'reassign',
+  'wait',
+  'produce',
+])
+
+/**
+ * The steps from the present state to a healthy cluster. Pure. `incident`: the record after this view was observed.
+ * It yields where a caller can pause, because a large outage takes seconds and the console must answer keys meanwhile.
+ */
+export function* advising(view: Reading, incident: Incident): Generator<void, Advice> {
+  const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
+  const done: StepSummary[] = results.filter(({ result }) => result === 'done')
+  const usedIds = new Set(done.map(({ id }) => id))
+  const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
+  const steps: Step[] = []
+  let world = yield* describing(view, incident, skippedKeys(incident))
+  let nodes = nodesOf(world)
+  const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
+  while (steps.length < most) {
+    yield* examining(world)
+    const drafts = safeDrafts(world, nodes)
+    if (drafts.length === 0) break
+
+    const state = steps.length === 0 ? 'ready' : 'blocked'
+    for (const draft of drafts) {
+      const id = freeId(draft.action, usedIds)
+      usedIds.add(id)
+      steps.push(stepOf(draft, id, state, failed.has(id)))
+      yield
+      nodes = nodesAfter(world, nodes, draft)
+      world = after(world, draft)
+    }
+    // Without a quorum the metadata may be stale, and no forecast can rest on it.
+    if (alarmOf(world, 'noQuorum') !== undefined) break
+  }
+  return { done, steps }
+}
+
+/** Most of the rules' work is in the findings, which are kept once they are worked out. */
+function* examining({ cases }: World): Generator<void> {
+  for (const [index, partition] of cases.entries()) {
+    findingsOf(partition)
+    if ((index + 1) % STRIDE === 0) yield
+  }
+}
+
+/**
+ * What forbids starting a broker, or restarting one that runs. Empty: it may start. Pure.
+ * `changed`: the directories that will not be as declared, or as they were.
+ */
+export function checkStart(
+  view: Reading,
+  incident: Incident,
+  broker: number,
+  changed: readonly ChangedDisk[],
+): readonly Blocker[] {
+  const at = view.snapshot.readAt
+  const declarations = changed.map(
+    ({ path, disks }): Declaration => ({
+      broker,
+      disks,
+      logDir: path,
+      mounts: [],
+      at,
+      by: 'operator',
+      phase: 'down',
+      lastLed: null,
+    }),
+  )
+  const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
+  const world = worldOf(view, assumed, skippedKeys(incident))
+  const isRunning = world.hosts.get(broker)?.state === 'up'
+  const unheld = unheldFor(world, unheldIn(world), broker)
+  const blockers: readonly Blocker[] = [
+    ...blockersOf(isRunning ? afterStop(world, broker) : world, broker),
+    ...(unheld === null ? [] : [{ code: 'unheld', holder: unheld, partition: null } as const]),
+  ]
+  if (changed.every(({ disks }) => disks === 'intact')) return blockers
+  // A declaration reports a loss that has happened. A change that is only proposed would cause it.
+  const hasCopy = ({ copies }: Partition): boolean => copies.some(mayHold)
+  const before = new Set(
+    worldOf(view, incident, world.settled)
+      .cases.filter(hasCopy)
+      .map(({ state }) => state),
+  )
+  const onlyCopies = world.cases.filter((partition) => {
+    const { state, copies } = partition
+    const others = copies.filter((copy) => copy.broker !== broker || copy.fate === 'kept')
+    return state.leader === null && before.has(state) && !others.some(mayHold)
+  })
+  return [
+    ...blockers,
+    ...onlyCopies.map(({ state }): Blocker => ({ code: 'onlyCopy', holder: broker, partition: state })),
+  ]
+}
+
+/**
+ * The id of a step that can be skipped is its key, with a number behind it if the step was done before. Skipping a save
+ * gives up its records alone: later saves are still needed.
+ */
+function skippedKeys({ progress }: Incident): ReadonlySet<string> {
+  return new Set(
+    progress.timeline.flatMap(({ step }) =>
+      step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],
+    ),
+  )
+}
+
+function brokerOf(action: Action): number | null {
+  if (action.kind === 'save') return action.disk?.broker ?? null
+  return 'broker' in action ? action.broker : null
+}
+
+/** `elect`, `elect.2`, `start-3`: a step keeps its id while those before it are done. */
+function freeId(action: Action, used: ReadonlySet<string>): string {
+  const broker = brokerOf(action)
+  const name =
+    action.kind === 'wait' || isPartOfCopy(action)
+      ? stepKey(action)
+      : broker === null
+        ? action.kind
+        : `${action.kind}-${broker}`
+  let id = name
+  for (let number = 2; used.has(id); number += 1) id = `${name}.${number}`
+  return id
+}
+
+function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boolean): Step {
+  const { action, accept = [] } = draft
+  const { kind } = action
+  const isRepair = kind === 'stop' && action.cause === 'repair'
+  return {
+    id,
+    kind,
+    state,
+    ...stepWords(draft),
+    broker: kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : brokerOf(action),
+    partitions: draft.partitions,
+    action,
+    // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
+    accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
+    args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
+    isOptional:
+      OPTIONAL.has(kind) || isRepair || isFetch(action) || isPartOfCopy(action) || accept.includes('readFailingBroker'),
+    isUrgent:
+      (mustHold(action) && !isPartOfCopy(action)) ||
+      (kind === 'disableUnclean' && action.isKnownOn) ||
+      kind === 'acknowledgeWiped',
+  }
+}

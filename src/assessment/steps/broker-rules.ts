@@ -1,0 +1,217 @@
+import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
+import { hasInspection } from '../../incident/disk-reads.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { isEmptyLog } from '../../kafka/replication/rank.js'
+import { addTo } from '../../lib/groups.js'
+import {
+  type Blocker,
+  blockersOf,
+  brokersToStop,
+  isReadableUnread,
+  lastResortRanges,
+  onlyOnDisk,
+} from './check-start.js'
+import { FREE, isCheaper, movedIn } from './cost.js'
+import { mayHold } from './finding.js'
+import { findingsOf } from './findings.js'
+import { truncatedUnder } from './findings-offline.js'
+import { afterStop } from './forecast.js'
+import { pathOf } from './path.js'
+import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
+import type { ChangedDisk, Draft, StopCause } from './step.js'
+import type { Host, Partition, Replica, World } from './world.js'
+
+export function stopDangerous(world: World): Draft | null {
+  const [first] = brokersToStop(world)
+  if (first === undefined) return null
+  const [broker, cases] = first
+  const cause = cases.some(({ state }) => state.leader !== null) ? 'leads' : 'mayLead'
+  return saveFromBrokers(world, { broker, isUrgent: cause === 'mayLead' }) ?? stopDraft(world, broker, cause, cases)
+}
+
+function stopDraft(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): Draft {
+  const victims = cases.map(({ copies }) =>
+    copies.filter((copy) => copy.broker !== broker && copy.fate !== 'lost' && (copy.log === null || !copy.isRefilled)),
+  )
+  const largest = victims.map((copies) =>
+    Math.max(0, ...copies.map(({ log }) => (log === null ? 0 : log.logEndOffset - log.logStartOffset))),
+  )
+  const endangered = {
+    brokers: [...new Set(victims.flat().map((copy) => copy.broker))].sort((a, b) => a - b),
+    offsets: largest.reduce((sum, offsets) => sum + offsets, 0),
+    isEmpty: cases.every(({ copies }) =>
+      copies.some((copy) => copy.broker === broker && (copy.isRefilled || (copy.log !== null && isEmptyLog(copy.log)))),
+    ),
+  }
+  const offline = ({ cases: all }: World): number => all.filter(({ state }) => state.leader === null).length
+  const goOffline = offline(afterStop(world, broker)) - offline(world)
+  return {
+    action: { kind: 'stop', broker, cause, endangered, goOffline },
+    partitions: cases.map(({ state }) => state),
+    accept: cause === 'repair' ? ['repairDisk'] : cause === 'copy' ? ['stopForCopy'] : [],
+  }
+}
+
+/**
+ * Starts the next broker of the cheapest path, or one whose start costs no more. If each has something to save first,
+ * the step is about that.
+ */
+export function startBroker(world: World): Draft | null {
+  const path = pathOf(world)
+  const preparations: (() => Draft | null)[] = []
+  for (const [place, id] of path.best.brokers.entries()) {
+    const host = world.hosts.get(id)
+    if (host === undefined || path.awaitCopy.has(id)) continue
+    if (place > 0 && isCheaper(path.best.cost, path.starting(id).cost, 'remote')) continue
+    const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
+    if (blockers.length === 0)
+      return (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? bringBack(world, host)
+    if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))
+      preparations.push(() => prepareStart(world, id, blockers))
+  }
+  return preparations[0]?.() ?? null
+}
+
+const ABOUT_RECORDS: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])
+
+/** Saves what is in reach of the records that a start truncates, and then asks for the disk that holds the rest. */
+function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): Draft | null {
+  const unsaved = saveBefore(world, (partition) => truncatedUnder(partition, leadersAfter(partition, broker), broker))
+  const holder = blockers[0]?.holder ?? null
+  if (unsaved !== null || holder === null) return unsaved
+  const held = new Set(blockers.flatMap((blocker) => (blocker.holder === holder ? (blocker.partition ?? []) : [])))
+  const whole = world.cases
+    .filter(
+      ({ state, copies }) => held.has(state) && copies.some((one) => one.broker === holder && one.source === 'disk'),
+    )
+    .map((partition) => ({ partition, ranges: lastResortRanges(partition, holder) }))
+  return whole.length > 0 ? saveFromMounts(world, holder, whole) : reachDisk(world, holder, [...held])
+}
+
+/** Whether the broker may lead with a log that was not read, and may have lost its unflushed tail. */
+function mayLeadUnread(world: World, broker: number): boolean {
+  const isUnread = (copy: Replica): boolean => copy.broker === broker && copy.log === null && copy.stop !== 'clean'
+  return pathOf(world).partitions.some(
+    (partition) => partition.copies.some(isUnread) && leadersAfter(partition, broker).includes(broker),
+  )
+}
+
+function leadersAfter(partition: Partition, broker: number): readonly number[] {
+  return findingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
+}
+
+function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host): Draft {
+  if (state === 'up') return stopWhenReady(world, broker, 'repair', [])
+
+  const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
+  const changed: ChangedDisk[] = [
+    ...declared.map(({ logDir, disks: state }) => ({ path: logDir, disks: state })),
+    ...failedDirs
+      .filter((path) => !declared.some(({ logDir }) => logDir === null || logDir === path))
+      .map((path): ChangedDisk => ({ path, disks: 'intact' })),
+  ]
+  const path = pathOf(world)
+  const own = path.partitions.filter(({ copies }) =>
+    copies.some((copy) => copy.broker === broker && copy.access === 'away'),
+  )
+  const isEmptied = ({ copies }: Partition): boolean => copies.every(({ fate }) => fate === 'lost')
+  const kept = own.filter((partition) => !isEmptied(partition))
+  const led = kept.filter((partition) => leadersAfter(partition, broker).length > 0)
+  const electable = kept.filter((partition) => leadersAfter(partition, broker).length === 0)
+  const emptied = own.filter(isEmptied)
+  const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
+  return {
+    action: {
+      kind: 'start',
+      broker,
+      changed,
+      isFenced: state === 'fenced',
+      recovers: led.length,
+      electable: electable.length,
+      emptied: emptied.map((partition) => partition.state),
+      followsUnread: !isWiped && disks.mounts.length === 0 && world.incident.progress.unreadBrokers.includes(broker),
+      truncates: led.reduce((sum, partition) => sum + movedIn(path.costOf(partition)), 0),
+      mayCutSaved: led.some((partition) => {
+        const leaders = leadersAfter(partition, broker)
+        return (
+          partition.secured.length > 0 &&
+          partition.copies.some((one) => one.log === null && leaders.includes(one.broker))
+        )
+      }),
+    },
+    partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
+    accept: failedDirs.length > 0 ? ['repairDisk'] : [],
+  }
+}
+
+/** The next step towards a stop that can wait. */
+export function stopWhenReady(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): Draft {
+  return (
+    catchUpFirst(world, broker) ??
+    saveFromBrokers(world, { broker, isUrgent: false }) ??
+    stopDraft(world, broker, cause, cases)
+  )
+}
+
+/** A restart can wait until running followers have caught up, and then takes less offline. */
+function catchUpFirst({ view, hosts, settled, isForecast }: World, broker: number): Draft | null {
+  if (isForecast || settled.has('wait-caughtUp')) return null
+  const { partitions, topicConfigs } = view.snapshot
+  const catchingUp = partitions.filter(({ replicas, isr, offlineReplicas }) =>
+    replicas.some((id) => hosts.get(id)?.state === 'up' && !isr.includes(id) && !offlineReplicas.includes(id)),
+  )
+  const stopped = new Set([broker])
+  const affected = catchingUp.filter((state) => costOfStopping(stopped, [state], topicConfigs).offline > 0)
+  return affected.length === 0
+    ? null
+    : { action: { kind: 'wait', until: 'caughtUp', broker: null }, partitions: affected }
+}
+
+/** The step that gets at a disk which has not been read: ask where it is mounted, and only then give it up. */
+function reachDisk({ hosts }: World, broker: number, partitions: readonly TopicPartition[]): Draft {
+  const wasAsked = hosts.get(broker)?.disks.pending.some(({ mountAsked }) => mountAsked) === true
+  return wasAsked
+    ? { action: { kind: 'giveUp', broker }, partitions, accept: ['unsavedDisk'] }
+    : { action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }
+}
+
+/**
+ * Asks where a disk is mounted before anything depends on it: it was declared readable, or even the cheapest path
+ * risks committed records that it may hold.
+ */
+export function askForMounts(world: World): Draft[] {
+  const { hosts, incident } = world
+  const unsure = new Map<number, TopicPartition[]>()
+  for (const host of hosts.values()) {
+    if (!isReadableUnread(world, host)) continue
+    unsure.set(host.id, hasInspection(incident.progress, host.id) ? onlyOnDisk(world, host.id) : [])
+  }
+  const path = pathOf(world)
+  for (const partition of isCheaper(FREE, path.best.cost, 'passedOver') ? path.partitions : []) {
+    if (!isCheaper(FREE, path.costOf(partition), 'passedOver')) continue
+    const unread = partition.copies.filter((copy) => copy.access === 'away' && mayHold(copy))
+    for (const { broker } of unread) addTo(unsure, broker, partition.state)
+  }
+  return [...unsure].flatMap(([broker, partitions]) => {
+    const { pending = [], mounts = [], isGivenUp = false } = hosts.get(broker)?.disks ?? {}
+    const isAnswered = isGivenUp || mounts.length > 0 || pending.some(({ mountAsked }) => mountAsked)
+    return isAnswered ? [] : [{ action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }]
+  })
+}
+
+/** What is left of a readable disk once its mounts are read: the rest is found, or given up. */
+export function findReadableDisk(world: World): Draft | null {
+  for (const host of world.hosts.values()) {
+    const { id, disks } = host
+    if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue
+    const owed = world.cases.filter(({ copies }) => copies.some(({ broker, isOwed }) => broker === id && isOwed))
+    if (disks.mounts.length === 0 && isReadableUnread(world, host)) return reachDisk(world, id, onlyOnDisk(world, id))
+    if (owed.length > 0)
+      return reachDisk(
+        world,
+        id,
+        owed.map(({ state }) => state),
+      )
+  }
+  return null
+}

@@ -1,0 +1,59 @@
+import { dirsOfTarget } from '../../incident/copies.js'
+import { hasInspection } from '../../incident/disk-reads.js'
+import type { Reading } from '../../incident/reading.js'
+import type { Progress } from '../../incident/record.js'
+import type { Broker } from '../../kafka/cluster/snapshot.js'
+import type { Action, Draft } from './step.js'
+import type { Host, World } from './world.js'
+
+/** A disk is read first, here or on its host: its logs take the guesswork out of every later step. */
+export function inspect(world: World): Draft | null {
+  const hosts = [...world.hosts.values()]
+  // A copy may have stopped the last broker. Other disks wait, since the record alone does not list all partitions.
+  const mayRead = (broker: number): boolean =>
+    world.view.isLive || dirsOfTarget(world.incident.progress, broker) !== null
+  const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && mayRead(host.id) && !usesItsDisks(host))
+  const host = mounted ?? hosts.find((candidate) => isToFetch(world, candidate))
+  if (host === undefined) return null
+  return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
+}
+
+/** Whether a step runs the profile's inspect command, instead of reading a mounted disk. */
+export function isFetch(action: Action): boolean {
+  return action.kind === 'inspect' && action.mounts.length === 0
+}
+
+/** Whether the profile's command is to be offered. A failed one is not offered again until the next declaration. */
+function isToFetch({ view, incident, settled }: World, { id, state, disks }: Host): boolean {
+  if (view.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
+  if (disks.isGivenUp || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
+  const declared = disks.pending.findLast(
+    (fact) => fact.by === 'operator' && (fact.disks === 'intact' || fact.disks === 'readable'),
+  )
+  if (declared === undefined) return false
+  return !incident.progress.timeline.some(
+    ({ at, step }) => step?.kind === 'inspect' && step.broker === id && step.result === 'failed' && at >= declared.at,
+  )
+}
+
+/** The view with the brokers that the profile's command can inspect. */
+export function withInspectable(
+  view: Reading,
+  progress: Progress,
+  canInspect: ((broker: Broker) => boolean) | undefined,
+): Reading {
+  const brokers = view.snapshot.brokers.filter(
+    (broker) => canInspect?.({ ...broker, host: lastHostOf(broker.id, view, progress) }) === true,
+  )
+  return brokers.length === 0 ? view : { ...view, inspectable: new Set(brokers.map(({ id }) => id)) }
+}
+
+/** The metadata of older clusters has no address for a broker that is down, and the record may. Null: neither has. */
+export function lastHostOf(broker: number, { snapshot }: Reading, progress: Progress): string | null {
+  return [...snapshot.brokers, ...progress.brokers].find(({ id, host }) => id === broker && host !== null)?.host ?? null
+}
+
+/** A fenced broker runs, and holds every directory that has not failed. */
+function usesItsDisks({ state, failedDirs }: Host): boolean {
+  return state === 'fenced' && failedDirs.length === 0
+}

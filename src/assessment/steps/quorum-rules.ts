@@ -1,0 +1,129 @@
+import type { Voter } from '../../incident/record.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { type Action, type Draft, stepKey } from './step.js'
+import type { World } from './world.js'
+
+/** How each voter runs. combined: with its broker. alone: as a controller only, or as a node that is no broker. */
+export type Voters = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
+
+/** A voter that has stopped is reported as caught up for some seconds more. ms */
+const LAST_VOTE_MS = 10_000
+
+/** `known`: the voters in the incident record. A voter counts as running only on evidence. */
+export function votersOf({ brokers, quorum, readAt }: ClusterSnapshot, known: readonly Voter[] = []): Voters {
+  return new Map(
+    (quorum?.voters ?? known).map(({ id }) => {
+      const state = brokers.find((broker) => broker.id === id)?.state
+      const votes = quorum?.voters.find((voter) => voter.id === id)?.caughtUp !== false
+      if (state === undefined) return [id, votes ? 'alone' : 'stopped']
+      if (state === 'up' || state === 'fenced') return [id, votes ? 'combined' : 'stopped']
+      const { aloneSince, isAsked = false } = known.find((voter) => voter.id === id) ?? {}
+      const isAlone = aloneSince !== undefined && (isAsked || readAt.getTime() - aloneSince.getTime() >= LAST_VOTE_MS)
+      return [id, isAlone && votes ? 'alone' : 'stopped']
+    }),
+  )
+}
+
+/** The voters that run, and the number of them that is a majority. */
+export function countVoters(voters: Voters): { readonly running: readonly number[]; readonly needed: number } {
+  const running = [...voters].filter(([, runs]) => runs !== 'stopped').map(([id]) => id)
+  return { running, needed: Math.floor(voters.size / 2) + 1 }
+}
+
+/** Whether the majority is gone while this node's process is. */
+export function endsQuorum(voters: Voters, node: number): boolean {
+  const { running, needed } = countVoters(voters)
+  return running.includes(node) && running.length - 1 < needed
+}
+
+export function votersAfter(voters: Voters, action: Action): Voters {
+  if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return voters
+  const next = new Map(voters)
+  if (voters.has(action.broker)) next.set(action.broker, action.kind === 'start' ? 'combined' : 'stopped')
+  for (const id of action.controllerOnly ?? []) next.set(id, 'alone')
+  return next
+}
+
+/** The stopped combined nodes that can vote again: first those that a step has named, and last those with an empty disk. */
+function startable({ hosts, incident }: World, voters: Voters): number[] {
+  const rank = (id: number): number => {
+    const disks = hosts.get(id)?.disks
+    if (disks?.pending.some((fact) => fact.disks !== 'intact') === true) return 3
+    if (incident.progress.voters?.some((voter) => voter.id === id && voter.isAsked) === true) return 0
+    return disks?.isAsLastRead === true ? 1 : 2
+  }
+  return [...voters]
+    .filter(([id, runs]) => runs === 'stopped' && hosts.get(id)?.disks.returns === true)
+    .map(([id]) => id)
+    .sort((a, b) => rank(a) - rank(b) || a - b)
+}
+
+/** A controller only is the one start that needs no check: its broker does not register, so it can lead nothing. */
+export function restoreQuorum(world: World, voters: Voters, problem: string): Draft {
+  const { running, needed } = countVoters(voters)
+  const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
+  const nodes = startable(world, voters)
+  const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
+  return {
+    action: {
+      kind: 'restoreQuorum',
+      problem,
+      controllerOnly: nodes.slice(0, lacking),
+      others: nodes.slice(lacking),
+      survivors,
+    },
+    partitions: [],
+  }
+}
+
+/**
+ * The node that steps have taken down for a copy or a restart, if the quorum returns with it. Every other listed broker
+ * answers, so the metadata has missed no stop, and the work on this node can go on. Null: there is none.
+ */
+export function nodeAtWork({ view, incident }: Pick<World, 'view' | 'incident'>, voters: Voters): number | null {
+  if (view.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
+  const { asked, copies = [] } = incident.progress
+  const combined = [...voters.values()].filter((runs) => runs === 'combined').length
+  if (combined + 1 !== countVoters(voters).needed) return null
+  const nodes = [
+    ...copies.filter(({ phase }) => phase !== 'past').map(({ broker }) => broker),
+    ...(asked?.step.kind === 'start' ? [asked.step.broker] : []),
+  ]
+  return nodes.find((id) => id !== null && voters.get(id) === 'stopped') ?? null
+}
+
+/** Whether a step on that node needs no controller. */
+export function isWorkOn(node: number | null, action: Action): boolean {
+  if (action.kind === 'save') return action.disk !== null && action.disk.broker === node
+  return (action.kind === 'inspect' || action.kind === 'copy' || action.kind === 'start') && action.broker === node
+}
+
+/** A stop or a start with what it takes to keep a majority of the voters running. */
+export function keepingQuorum(world: World, voters: Voters, draft: Draft): Draft {
+  const { action, accept = [] } = draft
+  if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return draft
+  const { broker } = action
+  const acknowledged: Draft = { ...draft, accept: [...accept, 'endQuorum'] }
+  if (action.kind === 'stop')
+    return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : draft
+
+  const { isLive } = world.view
+  const { aloneSince, isAsked } = world.incident.progress.voters?.find(({ id }) => id === broker) ?? {}
+  const isUnsure = voters.get(broker) === 'stopped' && (aloneSince !== undefined || (!isLive && isAsked === true))
+  const wait = { kind: 'wait', until: 'vote', broker } as const
+  if (isUnsure && isLive && !world.settled.has(stepKey(wait))) return { action: wait, partitions: [] }
+
+  // While no broker answers, nothing shows a controller that was asked for.
+  const isAlone = isUnsure || voters.get(broker) === 'alone'
+  const { running, needed } = countVoters(votersAfter(voters, action))
+  const others = startable(world, voters).filter((id) => id !== broker)
+  const first = isLive ? [] : others.slice(0, Math.max(0, needed - running.length))
+  return {
+    ...(endsQuorum(isAlone ? new Map([...voters, [broker, 'alone']]) : voters, broker) ? acknowledged : draft),
+    action: {
+      ...action,
+      ...(first.length === 0 ? {} : { controllerOnly: first }),
+      ...(isAlone ? { restoreRoles: true } : {}),
+    },
+  }
+}

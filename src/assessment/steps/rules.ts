@@ -1,0 +1,217 @@
+import { missingFrom } from '../../incident/observe-partitions.js'
+import type { WatchedPartition } from '../../incident/record.js'
+import { INTERNAL_TOPICS, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { rankOrder } from '../../kafka/replication/rank.js'
+import { addTo } from '../../lib/groups.js'
+import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
+import { alarmOf, brokersToStop, doubtedBrokers } from './check-start.js'
+import { openCopy } from './copy-offers.js'
+import { copyLogs } from './copy-rules.js'
+import { chooseLeader, electDecided } from './elect-rules.js'
+import { inspect } from './inspect-rules.js'
+import { reassign, recreate } from './move-rules.js'
+import { brokersToRepair, missingHosts } from './path.js'
+import { saveFromBrokers, saveFromDisk } from './save-rules.js'
+import { type Draft, type Question, stepKey } from './step.js'
+import { uncleanTopics } from './unclean-topics.js'
+import type { World } from './world.js'
+
+/** Gives its steps, which may be done in any order; null or empty: it has nothing to say. */
+type Rule = (world: World) => Draft | readonly Draft[] | null
+
+/** The order of a recovery. The first rule that has a step gives the next one. */
+const RULES: readonly Rule[] = [
+  fixRecord,
+  // Records can be lost at any moment.
+  disableUnclean,
+  stopDangerous,
+  (world) => saveFromBrokers(world),
+  acknowledgeWiped,
+  // What is known decides the rest.
+  restoreAssignments,
+  awaitAnswers,
+  declare,
+  askForMounts,
+  inspect,
+  // Partitions come back.
+  electDecided,
+  saveFromDisk,
+  startBroker,
+  copyLogs,
+  findReadableDisk,
+  recreate,
+  reassign,
+  chooseLeader,
+  // The cluster is put as it was.
+  awaitMinIsr,
+  produce,
+  restoreUnclean,
+  awaitFreshView,
+]
+
+/** The steps that can be done next; empty: none is left. */
+export function nextDrafts(world: World): readonly Draft[] {
+  for (const rule of RULES) {
+    const drafts = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
+    if (drafts.length > 0) return drafts
+  }
+  return []
+}
+
+function fixRecord(world: World): Draft | null {
+  const alarm = alarmOf(world, 'memoryFails')
+  return alarm === undefined ? null : { action: { kind: 'fixRecord', problem: alarm.text }, partitions: [] }
+}
+
+function disableUnclean(world: World): Draft | null {
+  const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
+  const copy = openCopy(world)
+  const restarted = [...repaired.map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
+  const { on, unknown } = uncleanTopics(world, [[...brokersToStop(world).keys()], ...restarted.map((id) => [id])])
+  const topics = [...on, ...unknown].sort()
+  return topics.length === 0
+    ? null
+    : { action: { kind: 'disableUnclean', topics, isKnownOn: on.length > 0 }, partitions: [] }
+}
+
+function restoreUnclean({ settings, cases, view }: World): Draft | null {
+  const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => state.topic))
+  const safe = settings.filter(({ topic }) => !offline.has(topic))
+  return safe.length === 0 || !view.isLive
+    ? null
+    : { action: { kind: 'restoreUnclean', settings: safe }, partitions: [] }
+}
+
+function acknowledgeWiped({ incident, view }: World): Draft | null {
+  const { wiped } = incident.remembered
+  return wiped.length === 0 || !view.isLive
+    ? null
+    : { action: { kind: 'acknowledgeWiped' }, partitions: wiped, accept: ['wiped'] }
+}
+
+function restoreAssignments({ view }: World): Draft | null {
+  const { ordersLeft, hasUnfinishedJournal } = view
+  return ordersLeft.length === 0 && !hasUnfinishedJournal
+    ? null
+    : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
+}
+
+/** Longer than a broker session, after which the controller fences a broker that has died. ms */
+const SILENCE_MS = 30_000
+
+function awaitAnswers({ incident, view, cases }: World): Draft[] {
+  return incident.progress.silent
+    .filter(({ since }) => view.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
+    .map(({ broker }) => {
+      const unread = cases.filter(({ copies }) =>
+        copies.some((copy) => copy.broker === broker && copy.access === 'silent'),
+      )
+      return { action: { kind: 'wait', until: 'answers', broker }, partitions: unread.map(({ state }) => state) }
+    })
+}
+
+/** Metadata that lags behind the controller cannot show that no step is left. */
+function awaitFreshView({ view, isForecast }: World): Draft | null {
+  const isStale = !isForecast && view.snapshot.problems.some(({ code }) => code === 'staleView')
+  return isStale ? { action: { kind: 'wait', until: 'freshView', broker: null }, partitions: [] } : null
+}
+
+function declare(world: World): Draft[] {
+  const { hosts, cases, view, incident, declared, settled } = world
+  const ask = (
+    broker: number,
+    question: Question,
+    logDir: string | null,
+    partitions: Draft['partitions'] = [],
+  ): Draft => ({
+    action: { kind: 'declare', broker, question, logDir },
+    partitions,
+  })
+  const doubted = new Map<number, Draft['partitions'][number][]>()
+  for (const partition of cases)
+    for (const broker of doubtedBrokers(world, partition)) addTo(doubted, broker, partition.state)
+  for (const { code, broker, partitions } of view.alarms) {
+    if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
+      doubted.set(broker, [...partitions])
+  }
+  for (const { broker, phase, contradiction } of incident.remembered.declarations ?? []) {
+    if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
+  }
+  const offlineOn = (broker: number): Draft['partitions'] =>
+    cases
+      .filter(({ state }) => state.leader === null && state.offlineReplicas.includes(broker))
+      .map(({ state }) => state)
+  const down = missingHosts(world).filter(
+    ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
+  )
+  const directories = [...hosts.values()]
+    .filter(({ state, disks }) => state === 'up' || disks.isAsLastRead)
+    .flatMap(({ id, failedDirs, disks }) =>
+      failedDirs
+        .filter((path) => !disks.pending.some(({ logDir }) => logDir === path))
+        .map((path) => ask(id, 'directory', path, offlineOn(id))),
+    )
+  return [
+    ...[...doubted]
+      .filter(([broker]) => hosts.get(broker)?.state === 'up')
+      .sort(([a], [b]) => a - b)
+      .map(([broker, partitions]) => ask(broker, 'returned', null, partitions)),
+    ...down.map(({ id }) => ask(id, 'down', null, offlineOn(id))),
+    ...directories,
+  ]
+}
+
+function awaitMinIsr({ view, hosts, isForecast }: World): Draft | null {
+  const { snapshot } = view
+  const behind = (isForecast ? [] : snapshot.partitions).filter((state) => {
+    if (state.leader === null || !isUnderMinIsr(state, snapshot)) return false
+    const running = state.replicas.filter((id) => hosts.get(id)?.state === 'up' && !state.offlineReplicas.includes(id))
+    return (
+      running.length > state.isr.length &&
+      running.length >=
+        Math.min(
+          neededInSync(state, snapshot.topicConfigs) ?? 0,
+          (view.moveTargets.get(partitionName(state)) ?? state.replicas).length,
+        )
+    )
+  })
+  return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
+}
+
+/** The saved offsets of a partition that its leader lacks, and that no run has produced yet. */
+export function toProduce(
+  { topic, cut, saved, produced }: WatchedPartition,
+  missing: ReadonlySet<string>,
+): readonly LostRange[] {
+  if (INTERNAL_TOPICS.has(topic) || cut.length === 0) return []
+  const atHand = saved.filter(({ folder }) => !missing.has(folder)).flatMap(({ ranges }) => ranges)
+  return withoutRanges(commonRanges(cut, atHand), produced)
+}
+
+/** What is cut is known only once a partition has a leader. Until then the best log stands in for it. */
+function hasSavedDivergence({ state, logs, saved }: WatchedPartition): boolean {
+  if (state?.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(state.topic)) return false
+  const [best] = logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))
+  return best !== undefined && saved.some(({ ranges }) => missingFrom(best, ranges).length > 0)
+}
+
+function produce({ incident, view, cases, expectedCut, isForecast }: World): Draft | null {
+  const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)))
+  const due = incident.progress.partitions
+    .filter((watched) => !offline.has(partitionName(watched)))
+    .map((watched) => ({ watched, ranges: toProduce(watched, view.missingFolders) }))
+    .filter(({ ranges }) => ranges.length > 0)
+  const isExpected = expectedCut > 0 || (isForecast && incident.progress.partitions.some(hasSavedDivergence))
+  if (!view.isLive || (due.length === 0 && !isExpected)) return null
+  const folders = due
+    .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))
+    .filter((folder) => !view.missingFolders.has(folder))
+  const offsets = due.reduce((sum, { ranges }) => sum + offsetsIn(ranges), 0)
+  return {
+    action: { kind: 'produce', folders: [...new Set(folders)], offsets },
+    partitions: due.map(({ watched }) => watched),
+  }
+}

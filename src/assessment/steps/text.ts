@@ -1,0 +1,412 @@
+import type { DiskState } from '../../incident/detectors/declarations.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
+import type { Blocker } from './check-start.js'
+import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
+import type { Action, ChangedDisk, Draft, StateQuestion, Step, StepCode } from './step.js'
+
+type Words = Pick<Step, 'title' | 'reason'>
+type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
+
+/** "ledger-0", "ledger-0 and orders-1", "12 partitions". */
+export function partitionsText(partitions: readonly TopicPartition[]): string {
+  const isFew = partitions.length === 1 || partitions.length === 2
+  return isFew ? partitions.map(partitionName).join(' and ') : counted(partitions.length, 'partition')
+}
+
+function topicsText(topics: readonly string[]): string {
+  return topics.length === 1 ? `topic ${topics.join()}` : counted(topics.length, 'topic')
+}
+
+/** An imperative title, and one sentence that says why. */
+export function stepWords({ action, partitions }: Draft): Words {
+  const names = partitionsText(partitions)
+  switch (action.kind) {
+    case 'restoreQuorum':
+      return quorumWords(action)
+    case 'fixRecord':
+      return { title: 'Fix the incident record.', reason: sentence(action.problem) }
+    case 'chooseLeader':
+      return { title: `Remove what blocks the election of ${names}.`, reason: sentence(action.problem) }
+    case 'restoreAssignments':
+      return {
+        title: 'Restore the assignments of an interrupted election.',
+        reason: 'No other election can begin while its journal is unfinished.',
+      }
+    case 'acknowledgeWiped':
+      return {
+        title: `Hard-link any *.log.deleted files of ${names} on the followers, then acknowledge the wipe.`,
+        reason: 'An empty log became leader, and Kafka deletes the cut segments after 60 s by default.',
+      }
+    case 'disableUnclean':
+      return {
+        title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
+        reason: action.isKnownOn
+          ? 'With unclean election on, Kafka can elect any replica at any moment, and the others delete what it lacks.'
+          : "The controllers' setting cannot be read from brokers (see --bootstrap-controller). If it is on, any start can elect a stale replica.",
+      }
+    case 'restoreUnclean':
+      return {
+        title: `Restore the unclean election setting of ${topicsText(action.settings.map(({ topic }) => topic))}.`,
+        reason: 'It was switched off for this recovery only.',
+      }
+    case 'declare':
+      return declareWords(action, partitions)
+    case 'stop':
+      return withNodeWords(action, stopWords(action, names))
+    case 'start':
+      return withNodeWords(action, startWords(action))
+    case 'inspect':
+      return {
+        title: `Read the logs on the ${action.mounts.length === 0 ? 'host' : 'disk'} of broker ${action.broker}.`,
+        reason: 'They show which records only this disk holds.',
+      }
+    case 'save':
+      return saveWords(action, names)
+    case 'giveUp':
+      return {
+        title: `Give up what only the disk of broker ${action.broker} holds${partitions.length === 0 ? '' : ` of ${names}`}.`,
+        reason: 'The disk cannot be read from here, and the broker deletes these records when it starts.',
+      }
+    case 'copy':
+      return {
+        title: `Copy ${names} from the disk of broker ${action.from.broker} to broker ${action.broker}.`,
+        reason: `Broker ${action.broker} gains ${counted(action.offsets, 'offset')}, with their original numbers, order and transactions.`,
+      }
+    case 'elect': {
+      const [only, ...others] = new Set(action.leaders.map(({ leader }) => leader))
+      const leader = only == null || others.length > 0 ? 'the best replica' : `broker ${only}`
+      return {
+        title: `Elect ${leader} for ${names}.`,
+        reason: electReason(action),
+      }
+    }
+    case 'recreate':
+      return {
+        title: `Bring ${names} back EMPTY on running brokers.`,
+        reason: 'No broker with a replica will return, so the offsets start again at 0.',
+      }
+    case 'reassign':
+      return {
+        title: `Move ${names} off the brokers that will not return.`,
+        reason: 'Too few replicas are left for min ISR, so writes with acks=all fail.',
+      }
+    case 'wait':
+      return waitWords(action, names)
+    case 'produce':
+      return {
+        title: `Produce the saved records ${action.offsets === 0 ? 'that were cut' : `of ${names}`} again.`,
+        reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
+      }
+  }
+}
+
+function electReason({ alternative }: ActionOf<'elect'>): string {
+  if (alternative === undefined) return 'Kafka elects no good replica by itself.'
+  if (alternative === null) return 'No other replica will return, so waiting does not help.'
+  const others = brokerList(alternative.brokers.toSorted((a, b) => a - b))
+  return isCheaper(FREE, alternative.extra, 'tailMoved')
+    ? `More records would be truncated if ${others} started first.`
+    : `Waiting for ${others} would keep no more records.`
+}
+
+/** What the best alternative to an election would cost. Null: there is none. */
+export function alternativeText({ alternative }: ActionOf<'elect'>): string | null {
+  if (alternative == null) return null
+  const { brokers, extra } = alternative
+  const { harm = 'elections', amount = 0 } = worstOf(extra) ?? {}
+  const [offsets, partitions] = [count(Math.ceil(amount)), counted(Math.ceil(amount), 'more partition')]
+  const same = 'keeps no more records, and the partitions stay offline until then'
+  const costs: Readonly<Record<Harm, string>> = {
+    wiped: `can wipe unsaved logs of ${partitions}`,
+    lost: `loses ${offsets} more committed offsets for good`,
+    replaced: `can make an emptied log the leader of ${partitions}`,
+    passedOver: `can lose committed records of ${partitions} for good`,
+    internalMoved: `truncates ${offsets} more committed offsets of internal topics`,
+    moved: `truncates ${offsets} more committed offsets`,
+    mayMove: `can truncate committed records of ${partitions}`,
+    unflushed: `can lose the newest committed records of ${partitions}`,
+    tailLost: `loses ${offsets} more uncommitted offsets for good`,
+    tailUnread: `can lose uncommitted records of ${partitions}`,
+    tailMoved: `truncates ${offsets} more uncommitted offsets`,
+    remote: same,
+    elections: same,
+  }
+  return `Best alternative: start broker ${brokers[0]} first. That ${costs[harm]}.`
+}
+
+function sentence(text: string): string {
+  return `${capitalized(text).replace(/\.$/, '')}.`
+}
+
+/** "node 1 as a controller only", "nodes 1, 2 as controllers only". */
+function controllersText(ids: readonly number[]): string {
+  return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
+}
+
+function quorumWords({ problem, controllerOnly, others, survivors }: ActionOf<'restoreQuorum'>): Words {
+  const keep =
+    survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
+  if (controllerOnly.length === 0)
+    return { title: 'Bring the controller quorum back.', reason: sentence(problem) + keep }
+  const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
+  return {
+    title: `Start ${controllersText(controllerOnly)}, to bring the quorum back.`,
+    reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
+  }
+}
+
+/** Adds what a stop or a start means for the node's vote, and what has undone an earlier stop. */
+function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Words): Words {
+  const { broker, controllerOnly } = action
+  const plain = title.replace(/\.$/, '')
+  if (action.kind === 'stop') {
+    const again = action.returns === undefined ? '' : ` It came back after its last stop: a supervisor restarts it.`
+    if (controllerOnly === undefined) return { title, reason: reason + again }
+    return {
+      title: `${plain}, and start ${controllersText(controllerOnly)}.`,
+      reason: `${reason}${again} The quorum needs its vote.`,
+    }
+  }
+  const own = action.restoreRoles ? `${plain}, by restarting node ${broker} with both roles.` : title
+  if (controllerOnly === undefined) return { title: own, reason }
+  return {
+    title: `Start ${controllersText(controllerOnly)}. Then ${own.replace(/^\w/, (first) => first.toLowerCase())}`,
+    reason: `${reason} It cannot start without a majority of the voters.`,
+  }
+}
+
+export const CONTROLLER_ONLY =
+  'For a controller only, set process.roles=controller and keep only the controller listener in listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
+
+/** Why the profile's plain command does not do a step. Null: it does. */
+export function byHandReason(action: Action): string | null {
+  if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept it down"
+  const changesRoles = action.kind === 'start' && (action.restoreRoles === true || action.controllerOnly !== undefined)
+  return changesRoles ? "The profile's commands cannot change process.roles" : null
+}
+
+function declareWords(
+  { broker, question, logDir, copy }: ActionOf<'declare'>,
+  partitions: readonly TopicPartition[],
+): Words {
+  const names = partitionsText(partitions)
+  const decides =
+    partitions.length === 0
+      ? 'The answer decides whether it can start.'
+      : `The answer decides how ${names} can be recovered.`
+  switch (question) {
+    case 'down':
+      return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides }
+    case 'directory':
+      return { title: `Declare the state of ${logDir} on broker ${broker}.`, reason: decides }
+    case 'returned':
+      return {
+        title: `Declare whether broker ${broker} still has its original disks.`,
+        reason:
+          partitions.length === 0
+            ? 'The cluster contradicts the last declaration.'
+            : `Its logs of ${names} have no record from before the outage, as after a disk was replaced.`,
+      }
+    case 'copy':
+      return {
+        title: `Name the log directories of broker ${broker}, to keep the original offsets.`,
+        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}; copied to a surviving replica, they need not be produced again.`,
+      }
+    case 'mount':
+      return {
+        title: `Declare where this machine can read the disk of broker ${broker}.`,
+        reason: `It may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
+      }
+  }
+}
+
+function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: string): Words {
+  if (cause === 'repair') {
+    return {
+      title: `Stop broker ${broker} for the repair of its disk.`,
+      reason: 'Kafka uses a failed directory again only after a restart.',
+    }
+  }
+  if (cause === 'copy') {
+    return {
+      title: `Stop broker ${broker} for the copy.`,
+      reason: `Its logs of ${names} can be replaced only while it is stopped.`,
+    }
+  }
+  const others = brokerList(endangered.brokers)
+  const [deletes, their] = endangered.brokers.length === 1 ? ['deletes', 'its'] : ['delete', 'their']
+  const amount = endangered.isEmpty && endangered.offsets > 0 ? ` (${offsetsText(endangered.offsets)})` : ''
+  const loss = endangered.isEmpty ? `${deletes} ${their} records${amount}` : `${deletes} what it lacks`
+  const log = endangered.isEmpty ? 'an emptied' : 'a shorter'
+  return {
+    title: `Stop broker ${broker}.`,
+    reason:
+      cause === 'leads'
+        ? `Broker ${broker} serves ${log} log of ${names}, and on returning ${others} ${loss}.`
+        : `Broker ${broker} has ${log} log of ${names}, and if it becomes leader, ${others} ${loss}.`,
+  }
+}
+
+function startWords(action: ActionOf<'start'>): Words {
+  const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, truncates, mayCutSaved } = action
+  const change = ({ path, disks }: ChangedDisk): string => {
+    if (path === null) return 'with its empty disks'
+    return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
+  }
+  const how = changed.length === 0 ? 'without changing a disk' : changed.map(change).join(' and ')
+  const gains = [
+    ...(recovers === 0 ? [] : [`${counted(recovers, 'partition')} can recover`]),
+    ...(electable === 0
+      ? []
+      : [
+          `its logs of ${recovers === 0 ? counted(electable, 'offline partition') : `${count(electable)} more`} can be compared`,
+        ]),
+  ]
+  const unread = followsUnread
+    ? '; it truncates what its leaders lack, so after an unclean election declare its disk with --log-dir first'
+    : ''
+  return {
+    title:
+      isFenced && changed.length === 0
+        ? `Reconnect broker ${broker} to the controller, or restart it.`
+        : `Start broker ${broker} ${how}.`,
+    reason: [
+      ...(emptied.length === 0
+        ? []
+        : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
+      ...(gains.length === 0 ? [] : [sentence(gains.join(', and '))]),
+      ...(truncates === 0 ? [] : [`This order truncates about ${counted(truncates, 'offset')}.`]),
+      ...(mayCutSaved ? ['Replicas may be cut; the saved copies stay.'] : []),
+      ...(gains.length + emptied.length > 0 ? [] : [`It returns as a follower and copies what it lacks${unread}.`]),
+    ].join(' '),
+  }
+}
+
+/** The source comes first: two saves may differ in nothing else, and a narrow screen cuts the end of a title. */
+function saveWords({ disk, offsets, failingBrokers }: ActionOf<'save'>, names: string): Words {
+  const source =
+    disk !== null
+      ? ` from the disk of broker ${disk.broker}:`
+      : failingBrokers.length > 0
+        ? ` from ${brokerList(failingBrokers)}:`
+        : ''
+  if (offsets === 0) {
+    return {
+      title: `Save${source} the newest records of ${names}.`,
+      reason: 'A replica that returns may lack them, and would cut them as leader.',
+    }
+  }
+  return {
+    title:
+      disk === null
+        ? `Save${source} ${count(offsets)} or more offsets of ${names} that may be cut.`
+        : `Save${source} ${offsetsText(offsets)} of ${names}.`,
+    reason: disk === null ? 'The logs differ, and the next leader cuts what it lacks.' : 'Only this disk holds them.',
+  }
+}
+
+function waitWords(action: ActionOf<'wait'>, names: string): Words {
+  const { broker } = action
+  switch (action.until) {
+    case 'held':
+      return {
+        title: `Wait until broker ${broker} has stayed down for ${action.seconds} s.`,
+        reason:
+          'A supervisor may be restarting it unseen. The time begins again whenever its node answers, registers or fetches metadata.',
+      }
+    case 'answers':
+      return {
+        title: `Wait for broker ${broker} to report its logs.`,
+        reason: 'It answers or is fenced within 30 s. If it is only slow, raise --request-timeout-ms.',
+      }
+    case 'vote':
+      return {
+        title: `Wait to see whether node ${broker} still runs as a controller.`,
+        reason: 'It votes while its broker is down. If it has only just stopped, that ends within 10 s.',
+      }
+    case 'freshView':
+      return {
+        title: 'Wait for a broker that has caught up with the controller.',
+        reason: 'The metadata that was read may be stale, and may show dead brokers as leaders.',
+      }
+    case 'caughtUp':
+      return {
+        title: `Wait for the followers of ${names} to catch up.`,
+        reason: 'Until then, the restart takes these partitions offline.',
+      }
+    case 'minIsr':
+      return {
+        title: `Wait for the followers of ${names} to catch up.`,
+        reason: 'Writes with acks=all fail until min ISR holds.',
+      }
+  }
+}
+
+/** What the operator accepts with each code. */
+export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
+  committedLoss: 'Committed records leave the log. Those that are saved come back at new offsets.',
+  empty: 'An empty log becomes leader, and the partition starts without its records.',
+  unread: 'A running replica could not be read, and loses what only it holds.',
+  unknownEpoch: 'A longer log has no leader epochs, so its loss cannot be worked out.',
+  contested: 'A replica loses most of its log. Those records are saved.',
+  betterMissing: 'A replica that cannot lead now holds more, or probably does.',
+  internalTopic: 'Consumer offsets or transactions can go back to an earlier state.',
+  salvageIncomplete: 'The last attempt failed. What still cannot be read is given up.',
+  readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
+  unsavedDisk: 'Records that only this disk holds are lost for good.',
+  repairDisk: 'You do the work on the disk yourself, after the stop and before the start.',
+  recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
+  fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
+  stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
+  endQuorum:
+    'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
+  supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
+  wiped: 'The wiped records are reported no more.',
+}
+
+/** The answers to each question, and what they mean there. */
+export const ANSWERS: Readonly<Record<StateQuestion, Partial<Record<DiskState, string>>>> = {
+  down: {
+    intact: 'it can start with its original data',
+    emptied: 'it can start, and the data is lost',
+    readable: 'it cannot start, and its disk can be read',
+    gone: 'neither broker nor data will return',
+  },
+  directory: {
+    intact: 'the cause can be fixed, and the data stays',
+    emptied: 'the disk is replaced, and its data is lost',
+    readable: 'the disk is replaced, and the old one can be read',
+  },
+  returned: {
+    intact: 'no disk was replaced or formatted',
+    emptied: 'a disk was replaced or formatted',
+  },
+}
+
+/** Why a broker must not start, one clause for each kind of blocker. */
+export function blockersText(blockers: readonly Blocker[]): string[] {
+  return [...new Set(blockers.map(({ code }) => code))].map((code) => {
+    const same = blockers.filter((blocker) => blocker.code === code)
+    const partitions = [...new Set(same.flatMap(({ partition }) => partition ?? []))]
+    const names = partitionsText(partitions)
+    const holders = brokerList([...new Set(same.flatMap(({ holder }) => holder ?? []))].sort((a, b) => a - b))
+    const clauses: Readonly<Record<Blocker['code'], string>> = {
+      noQuorum: 'the controllers have no quorum',
+      record: 'the incident record cannot be read or kept',
+      unclean: 'unclean leader election is on for a topic with offline partitions',
+      danger: `any start can make ${holders} leader of ${names} with a shorter log`,
+      doubt: `${holders} may have come back with an emptied log of ${names}`,
+      wipes: `${names} would get a leader with less than ${holders}`,
+      waitsFor: `${names} would get a leader with less than ${holders} may hold`,
+      replaces: `an emptied log of ${names} would lead before the records on ${holders} are saved`,
+      emptiedLeader: `it would cut ${names} to the emptied log of ${holders}`,
+      silent: `${holders} did not report the logs of ${names}`,
+      unheld: `the stop of ${holders} is not yet seen to hold`,
+      onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,
+      unsaved: `records of ${names} on ${holders} are not saved yet`,
+      unreadDisk: `the disk of ${holders} may hold records${partitions.length === 0 ? '' : ` of ${names}`} that are not saved`,
+    }
+    return clauses[code]
+  })
+}

@@ -1,0 +1,287 @@
+import { type Declared, declaredBrokers } from '../../incident/detectors/declarations.js'
+import { hasOlderThan } from '../../incident/detectors/held-logs.js'
+import { beginning, LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
+import { isSurelyEmpty, seenEmptyIndex } from '../../incident/detectors/seen-empty.js'
+import { cutByStart } from '../../incident/detectors/unread-disks.js'
+import { type BrokerDisks, disksIn, type Fate } from '../../incident/disks.js'
+import type { Reading } from '../../incident/reading.js'
+import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import {
+  type BrokerState,
+  hasRole,
+  isCountedOn,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
+import { isInternal } from '../../kafka/cluster/system-topics.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
+import { isEmptyLog } from '../../kafka/replication/rank.js'
+import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { runAtOnce } from '../../lib/slices.js'
+
+/** One replica of a partition, with all that the cluster and the record know of it. */
+export interface Replica {
+  readonly broker: number
+  /** silent: the controller counts on it, and it did not report its log. away: down, fenced or in a failed directory. */
+  readonly access: 'live' | 'silent' | 'away'
+  /** Whether it is there, or its broker can start. */
+  readonly returns: boolean
+  readonly fate: Fate
+  /** The log with which it would lead. Null: unknown. */
+  readonly log: ReplicaLog | null
+  /** The records that it was last seen with, if it may still hold them. */
+  readonly held: ReplicaLog | null
+  /** `held` was read from its disk, and met no damage. */
+  readonly isExact: boolean
+  /** Where its records can be read now. Null: nowhere. */
+  readonly source: 'broker' | 'disk' | null
+  /** Its log began again from nothing, or may have. */
+  readonly isRefilled: boolean
+  /** It is refilled or has shrunk: a role no longer proves that it has the committed records. */
+  readonly isSuspect: boolean
+  /** It followed the partition's leader until a step stopped its broker, so it holds nothing of its own. */
+  readonly hasFollowed: boolean
+  /** It may hold records that no one has read and that the leader lacks. */
+  readonly isOwed: boolean
+  /** `log` was read while the partition took writes, and its broker has stopped since. */
+  readonly mayHaveGrown: boolean
+  /** How its broker stopped. Null: unknown. */
+  readonly stop: StopKind | null
+  /** It returns only after work on a failed directory of its broker. */
+  readonly awaitsRepair: boolean
+}
+
+/** A partition that some step may be about. */
+export interface Partition {
+  readonly state: PartitionState
+  readonly copies: readonly Replica[]
+  /** Offsets that are saved, or given up. */
+  readonly secured: readonly LostRange[]
+  /** The number of salvages taken under its present leader. */
+  readonly saves: number
+  /** Its logs as they were read. Null: they were not, or the state is a forecast. */
+  readonly evidence: PartitionEvidence | null
+  /** The record keeps its logs. */
+  readonly isWatched: boolean
+  /** Its leader's log, or that of the replica that would lead, may have been emptied. */
+  readonly isDoubtful: boolean
+  readonly isInternal: boolean
+}
+
+export interface Host {
+  readonly id: number
+  readonly state: BrokerState
+  readonly disks: BrokerDisks
+  readonly failedDirs: readonly string[]
+}
+
+/** The cluster as the rules see it: as it is, or as it is expected to be after some steps. */
+export interface World {
+  readonly view: Reading
+  readonly incident: Incident
+  readonly declared: Declared
+  /** Brokers that hold replicas or could. */
+  readonly hosts: ReadonlyMap<number, Host>
+  readonly cases: readonly Partition[]
+  /** Keys of steps that need not be given again: the forecast has done them, or the operator has skipped them. */
+  readonly settled: ReadonlySet<string>
+  readonly settings: Progress['settings']
+  readonly copies: readonly CopyTarget[]
+
+  /** Offsets that the forecast has saved and expects to be cut. */
+  readonly expectedCut: number
+  readonly isForecast: boolean
+}
+
+/** Partitions between two points at which the caller may pause. */
+export const STRIDE = 128
+
+export function worldOf(view: Reading, incident: Incident, settled: ReadonlySet<string>): World {
+  return runAtOnce(describing(view, incident, settled))
+}
+
+/** `worldOf`, yielding where a caller can pause. */
+export function* describing(view: Reading, incident: Incident, settled: ReadonlySet<string>): Generator<void, World> {
+  const { snapshot, alarms, doubts } = view
+  const { remembered, progress } = incident
+  const disks = disksIn(incident)
+  // A dead broker leaves the metadata with its last replica, and its disk may still have to be saved.
+  const unlisted = (remembered.declarations ?? []).map(({ broker }) => ({ id: broker, state: 'down' as const }))
+  const hosts = new Map(
+    [...unlisted, ...snapshot.brokers]
+      .sort((a, b) => a.id - b.id)
+      .map(({ id, state }): [number, Host] => [id, { id, state, disks: disks(id), failedDirs: disks(id).failedDirs }]),
+  )
+  const namesOf = (lists: readonly { readonly partitions: readonly { topic: string; partition: number }[] }[]) =>
+    new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
+  const unread = cutByStart(remembered.unreadDisks, snapshot)
+  const facts: Facts = {
+    view,
+    hosts,
+    disks,
+    declared: declaredBrokers(remembered.declarations),
+    seenEmpty: seenEmptyIndex(remembered.seenEmpty),
+    owed: new Set(
+      unread.flatMap(({ broker, partitions }) => partitions.map((log) => `${broker} ${partitionName(log)}`)),
+    ),
+    leadsEmpty: namesOf(alarms.filter(({ code }) => code === 'emptyLogLeads')),
+    doubtful: namesOf(doubts.filter(({ why }) => why !== 'unread')),
+  }
+  const watched = new PartitionMap<WatchedPartition>()
+  for (const partition of progress.partitions) watched.set(partition, partition)
+  const named = new PartitionMap<true>()
+  for (const { partitions } of [...unread, ...doubts]) for (const partition of partitions) named.set(partition, true)
+  const cases: Partition[] = []
+  for (const state of snapshot.partitions) {
+    const known = watched.get(state)
+    if (state.leader !== null && known === undefined && named.get(state) === undefined) continue
+    if (cases.push(caseOf(state, known, facts)) % STRIDE === 0) yield
+  }
+  const { declared } = facts
+  return {
+    view,
+    incident,
+    declared,
+    hosts,
+    cases,
+    settled,
+    settings: progress.settings,
+    copies: progress.copies ?? NONE,
+
+    expectedCut: 0,
+    isForecast: false,
+  }
+}
+
+interface Facts {
+  readonly view: Reading
+  readonly hosts: ReadonlyMap<number, Host>
+  readonly disks: (broker: number) => BrokerDisks
+  readonly declared: Declared
+  readonly seenEmpty: ReturnType<typeof seenEmptyIndex>
+  /** "broker partitionName" of the logs that an election left unread. */
+  readonly owed: ReadonlySet<string>
+  readonly leadsEmpty: ReadonlySet<string>
+  readonly doubtful: ReadonlySet<string>
+}
+
+function caseOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Partition {
+  const name = partitionName(state)
+  const evidence = facts.view.logs.get(name) ?? null
+  const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? []
+  const givenUp = watched?.givenUp ?? NONE
+  const copies = holdersOf(state, watched).map((broker) => copyOf(broker, state, name, evidence, watched, facts))
+  return {
+    state,
+    copies,
+    secured: saved.length === 0 ? givenUp : givenUp.concat(...saved.map(({ ranges }) => ranges)),
+    saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
+    evidence,
+    isWatched: watched !== undefined,
+    isInternal: isInternal(state.topic, facts.view.planning.internalTopics),
+    isDoubtful:
+      facts.doubtful.has(name) || copies.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
+  }
+}
+
+/** The replicas, and the brokers that were moved out of the assignment while their mounted disks still hold a log. */
+function holdersOf({ replicas }: PartitionState, watched: WatchedPartition | undefined): readonly number[] {
+  const former = watched?.logs.map(({ log }) => log.broker).filter((broker) => !replicas.includes(broker)) ?? []
+  return former.length === 0 ? replicas : [...replicas, ...former]
+}
+
+function copyOf(
+  broker: number,
+  state: PartitionState,
+  name: string,
+  evidence: PartitionEvidence | null,
+  watched: WatchedPartition | undefined,
+  facts: Facts,
+): Replica {
+  const replica = evidence?.replicas.find((candidate) => candidate.broker === broker)
+  const reported = reportedLog(replica) ?? null
+  const seen = watched?.logs.find(({ log }) => log.broker === broker)
+  const isAway =
+    !isCountedOn(facts.hosts.get(broker)?.state) ||
+    !state.replicas.includes(broker) ||
+    state.offlineReplicas.includes(broker) ||
+    (replica?.kind === 'notRead' && replica.cause === 'offlineLogDir')
+  const disks = facts.disks(broker)
+  const fate = isAway && reported === null ? disks.fateOf(state, seen) : 'kept'
+  const stored = isAway && fate !== 'lost' ? seen : undefined
+  const held = reported ?? stored?.salvageable ?? stored?.log ?? null
+  const isOnDisk = reported === null && seen?.source === 'disk' && disks.mounts.length > 0
+  const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
+  const log =
+    fate === 'kept'
+      ? isTrusted
+        ? (reported ?? stored?.log ?? null)
+        : null
+      : fate === 'unsure'
+        ? null
+        : emptyLog(broker)
+  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched, facts)
+  return {
+    broker,
+    access: isAway ? 'away' : reported === null && evidence !== null ? 'silent' : 'live',
+    returns: !isAway || disks.returns,
+    fate,
+    log,
+    held,
+    isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
+    source: reported !== null ? 'broker' : isOnDisk ? 'disk' : null,
+    isRefilled,
+    isSuspect: isRefilled || seen?.hasShrunk === true,
+    hasFollowed: isAway && held === null && disks.wasOnline(state),
+    // Producers may have written to an emptied leader between its last salvage and its stop.
+    isOwed:
+      isAway &&
+      fate !== 'lost' &&
+      !isOnDisk &&
+      ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (isRefilled && seen?.isGrowing === true)),
+    mayHaveGrown:
+      reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
+    stop: isAway ? disks.stop : null,
+    awaitsRepair: isAway && disks.failedDirs.length > 0,
+  }
+}
+
+/** Whether the only replica in sync has a log that begins at offset 0 after at least one outage, as an emptied one does. */
+export function leadsAloneWithoutHistory(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
+  if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
+  return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= LEAST_EPOCH
+}
+
+function showsRefill(
+  broker: number,
+  state: PartitionState,
+  name: string,
+  log: ReplicaLog | null,
+  watched: WatchedPartition | undefined,
+  facts: Facts,
+): boolean {
+  if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
+  const seen = facts.seenEmpty(broker, state)
+  if (seen !== undefined && isSurelyEmpty(seen)) return log === null || !hasOlderThan(seen.leaderEpoch, log)
+  const { emptied } = facts.declared
+  if (log === null || log.logStartOffset > 0) return false
+  const [first] = log.epochs
+  const lacksHistory =
+    (first === undefined ? log.logEndOffset : first.startOffset) === 0 &&
+    watched?.held.some(({ epoch }) => epoch !== null && epoch < (first?.epoch ?? state.leaderEpoch)) === true
+  if (state.leader !== null) {
+    return (
+      emptied.has(broker) && (leadsAloneWithoutHistory(broker, state, log) || (state.leader === broker && lacksHistory))
+    )
+  }
+  if (first === undefined) return isEmptyLog(log) && emptied.has(broker)
+  // A follower with its original disk has copied the log of an emptied leader.
+  const isOfEmptied = ({ log: other }: SeenLog): boolean =>
+    emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
+  if (lacksHistory && watched.logs.some(isOfEmptied)) return true
+  const beginsLate = first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
+  return beginsLate && state.replicas.some((id) => emptied.has(id))
+}

@@ -1,0 +1,252 @@
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { chunks } from '../../lib/groups.js'
+import { RefusedError } from '../../lib/refused.js'
+import { LATE_WRITE_MS } from '../../lib/retry.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { readOnlyText } from '../../lib/text/wording.js'
+import { type Journal, startJournal } from '../journal/journal.js'
+import { runBatch } from './batch.js'
+import { type Elected, type Losses, measureLosses, withLosses } from './measure.js'
+import type {
+  OrderLeft,
+  OrderReplaced,
+  PartitionOutcome,
+  PhaseBegun,
+  RecoveryEvent,
+  RecoveryReport,
+} from './outcome.js'
+import { outcomeNotAttempted, outcomeOfSkipped } from './partition-outcome.js'
+import {
+  type ApplyOptions,
+  type ApplyPorts,
+  type ClusterToRecover,
+  DEFAULT_VISIBLE_WITHIN_MS,
+  MAX_BATCH,
+} from './ports.js'
+import { reportOf } from './report.js'
+import type { Run } from './run.js'
+
+/**
+ * Carries a plan out and reports one outcome for each of its partitions, planned and skipped. Throws RefusedError
+ * (or that the cluster does not answer: RequestFailedError) before anything that writes was sent; after that it never rejects. It does not depend on anyone listening: what
+ * `emit` throws is ignored.
+ */
+export async function runPlan(
+  cluster: ClusterToRecover,
+  plan: Plan,
+  ports: ApplyPorts,
+  options: ApplyOptions,
+  emit: (event: RecoveryEvent) => void,
+): Promise<RecoveryReport> {
+  const started = ports.clock.monotonicMs()
+  let requests = 0
+  const phases: PhaseBegun[] = []
+  const tell = (event: RecoveryEvent) => {
+    if (event.type === 'request') requests += 1
+    if (event.type === 'phase') phases.push({ phase: event.phase, batch: event.batch, at: ports.clock.now() })
+    try {
+      emit(event)
+    } catch {
+      // Anyone who renders must not be able to leave assignments re-ordered.
+    }
+  }
+  const outcomes: PartitionOutcome[] = []
+  const finishOutcomes = (some: readonly PartitionOutcome[]) => {
+    for (const outcome of some) {
+      outcomes.push(outcome)
+      tell({ type: 'outcome', outcome })
+    }
+  }
+  const batches = batchesOf(plan, options)
+  const journal = await openFor(cluster, plan, ports, options)
+  const total = plan.partitions.length + plan.skipped.length
+  tell({ type: 'started', total, batches: batches.length, batchSize: batches[0]?.length ?? 0 })
+  const states = await statesNow(cluster, plan)
+  finishOutcomes(plan.skipped.map((skipped) => outcomeOfSkipped(skipped, states.get(partitionName(skipped)))))
+  const ordersLeft: OrderLeft[] = []
+  const ordersReplaced: OrderReplaced[] = []
+  let openJournal: string | null = null
+  let losses: Losses = new Map()
+  if (journal !== null) {
+    const run = runOf(cluster, plan, ports, options, journal, batches.length, started, tell, ordersLeft, ordersReplaced)
+    const { ordersOpen, elected, lastBatch } = await runBatches(run, batches, finishOutcomes)
+    openJournal = await finishJournal(run, ordersOpen)
+    // After the journal: nothing of ours is left in the cluster while this reads.
+    losses = await measureLosses(run, elected, lastBatch)
+  }
+  const durationMs = Math.round(ports.clock.monotonicMs() - started)
+  const { clusterId } = plan
+  const report = reportOf(withLosses(outcomes, losses), {
+    clusterId,
+    phases,
+    durationMs,
+    requests,
+    ordersLeft,
+    ordersReplaced,
+    openJournal,
+  })
+  tell({ type: 'finished', report })
+  return report
+}
+
+/** Of what is skipped. It only makes the report more exact: where it cannot be read, the plan counts. */
+async function statesNow(
+  cluster: ClusterToRecover,
+  { clusterId, skipped }: Plan,
+): Promise<ReadonlyMap<string, PartitionState>> {
+  if (skipped.length === 0) return new Map()
+  const read = await cluster
+    .readPartitions(
+      skipped.map(({ topic, partition }) => ({ topic, partition })),
+      { elr: false },
+    )
+    .catch(() => null)
+  return new Map(read?.clusterId === clusterId ? read.found.map((state) => [partitionName(state), state]) : [])
+}
+
+function batchesOf({ partitions }: Plan, options: ApplyOptions): (readonly PlannedPartition[])[] {
+  const size = Math.max(1, Math.min(options.batchSize ?? MAX_BATCH, MAX_BATCH))
+  return [...chunks(partitions, size)]
+}
+
+/** Refuses, or gives the journal; null where the plan has nothing to write. */
+async function openFor(
+  cluster: ClusterToRecover,
+  plan: Plan,
+  ports: ApplyPorts,
+  options: ApplyOptions,
+): Promise<Journal | null> {
+  refuseDoubles(plan)
+  if (plan.partitions.length === 0) return null
+  if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is elected'))
+  const [first] = plan.partitions
+  const connectedTo = first === undefined ? plan.clusterId : await clusterIdOf(cluster, first)
+  if (connectedTo !== plan.clusterId) {
+    const text = `the plan is of cluster ${plan.clusterId}, this is ${connectedTo}: connect to that one, or make a new plan here`
+    throw new RefusedError('otherCluster', text)
+  }
+  const place = { ...ports.journals, now: () => ports.clock.now() }
+  const bytes = estimatedBytes(plan.partitions)
+  return startJournal(place, {
+    purpose: 'apply',
+    planId: plan.planId,
+    clusterId: plan.clusterId,
+    salvage: options.salvageFolder ?? null,
+    bytes,
+  })
+}
+
+async function clusterIdOf(cluster: ClusterToRecover, first: PlannedPartition): Promise<string> {
+  return (await cluster.readPartitions([{ topic: first.topic, partition: first.partition }])).clusterId
+}
+
+function refuseDoubles({ partitions, skipped }: Plan): void {
+  const seen = new Set<string>()
+  for (const partition of [...partitions, ...skipped]) {
+    const name = partitionName(partition)
+    if (seen.has(name))
+      throw new RefusedError('malformedPlan', `the plan names ${name} twice: name each partition once`)
+    seen.add(name)
+  }
+}
+
+/** Each partition is named in up to seven entries, at most so many bytes each beside its topic (JSON may escape a character in six). */
+function estimatedBytes(partitions: readonly PlannedPartition[]): number {
+  return partitions.reduce(
+    (sum, { topic, electionOrder }) => sum + 7 * (6 * topic.length + 60) + 24 * electionOrder.length,
+    8192,
+  )
+}
+
+function runOf(
+  cluster: ClusterToRecover,
+  plan: Plan,
+  ports: ApplyPorts,
+  options: ApplyOptions,
+  journal: Journal,
+  batches: number,
+  started: number,
+  emit: (event: RecoveryEvent) => void,
+  ordersLeft: OrderLeft[],
+  ordersReplaced: OrderReplaced[],
+): Run {
+  const stopReason = () => {
+    if (options.stop?.aborted) return { code: 'stopped', text: 'not attempted: the run was stopped' }
+    const late = options.timeLimitMs !== null && ports.clock.monotonicMs() - started >= options.timeLimitMs
+    return late ? { code: 'timeLimit', text: `the time limit of ${options.timeLimitMs} ms was reached first` } : null
+  }
+  return {
+    cluster,
+    plan,
+    ports,
+    options,
+    policy: { retries: options.electionAttempts, firstDelayMs: 250, maxDelayMs: 5000 },
+    visibleWithinMs: options.visibleWithinMs ?? DEFAULT_VISIBLE_WITHIN_MS,
+    lateWriteMs: options.lateWriteMs ?? LATE_WRITE_MS,
+    journal,
+    batches,
+    stopReason,
+    emit,
+    ordersLeft,
+    ordersReplaced,
+  }
+}
+
+interface BatchesDone {
+  /** Of some order it is not known where it stands. */
+  readonly ordersOpen: boolean
+  /** None where the cluster was lost: then nothing can be measured. */
+  readonly elected: readonly Elected[]
+  readonly lastBatch: number
+}
+
+async function runBatches(
+  run: Run,
+  batches: readonly (readonly PlannedPartition[])[],
+  finishOutcomes: (outcomes: readonly PartitionOutcome[]) => void,
+): Promise<BatchesDone> {
+  let stop: { code: string; text: string } | null = null
+  let ordersOpen = false
+  let elected: Elected[] = []
+  let lastBatch = 0
+  for (const [index, batch] of batches.entries()) {
+    if (stop === null) {
+      stop = run.stopReason()
+      if (stop !== null) run.emit({ type: 'stopping', reason: stop.text })
+    }
+    const why = stop
+    if (why !== null) {
+      finishOutcomes(batch.map((planned) => outcomeNotAttempted(planned, why)))
+      continue
+    }
+    const result = await runBatch(run, batch, index + 1)
+    finishOutcomes(result.outcomes)
+    ordersOpen ||= result.ordersOpen
+    lastBatch = index + 1
+    elected = result.lost === null ? elected.concat(result.elected) : []
+    if (result.lost !== null) {
+      stop = { code: 'clusterLost', text: `not attempted, the cluster was lost: ${result.lost}` }
+      run.emit({ type: 'stopping', reason: result.lost })
+    } else if (run.journal.failure !== null && stop === null) {
+      // Room may come back in between; what a disk says after a failed sync is not to be relied on.
+      const text = `the journal ${run.journal.path} could not be written: ${run.journal.failure}`
+      stop = { code: 'journal', text: `not attempted, the run stopped: ${text}` }
+      if (index + 1 < batches.length) run.emit({ type: 'stopping', reason: text })
+    }
+  }
+  return { ordersOpen, elected, lastBatch }
+}
+
+/** The path of the journal if it stays open. */
+async function finishJournal({ journal, emit, ordersLeft }: Run, ordersOpen: boolean): Promise<string | null> {
+  try {
+    if (ordersOpen) await journal.suspend('some original orders may not be restored')
+    else if (ordersLeft.some(({ stands }) => stands)) await journal.closeWithOrdersLeft()
+    else await journal.close()
+  } catch (error) {
+    // What it says is settled anyway; the next start finds it and says so.
+    emit({ type: 'notice', text: `the journal ${journal.path} could not be closed: ${errorText(error)}` })
+  }
+  return ordersOpen ? journal.path : null
+}

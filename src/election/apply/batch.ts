@@ -1,0 +1,83 @@
+import type { PlannedPartition } from '../../assessment/plan/plan.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { Candidate, undecided, type Verdict } from './candidate.js'
+import { electStep } from './elect-step.js'
+import { correctByLaterState, findLeadersOfStale } from './later-state.js'
+import { type Elected, electedAmong } from './measure.js'
+import { judgeOtherLeaders } from './other-leaders.js'
+import type { PartitionOutcome } from './outcome.js'
+import { outcomeOf } from './partition-outcome.js'
+import { readAgain } from './read-again.js'
+import { ClusterLostError } from './reading.js'
+import { reorderStep } from './reorder-step.js'
+import { sameOrder } from './restore-guard.js'
+import { restoreStep } from './restore-step.js'
+import { lookNow, type Run } from './run.js'
+
+export interface BatchResult {
+  /** One for each partition of the batch. */
+  readonly outcomes: readonly PartitionOutcome[]
+  /** Their losses are not measured yet. */
+  readonly elected: readonly Elected[]
+  /** The cluster was lost, or something unforeseen happened: no further batch may begin. Null: go on. */
+  readonly lost: string | null
+  /** Of some order it is not known where it stands: the journal has to stay open. */
+  readonly ordersOpen: boolean
+}
+
+/**
+ * One batch: read again, drop what changed, re-order, elect, restore. Never rejects; whatever happens in between,
+ * what was re-ordered is restored as far as that is possible and safe.
+ */
+export async function runBatch(run: Run, planned: readonly PlannedPartition[], batch: number): Promise<BatchResult> {
+  const candidates = planned.map((partition) => new Candidate(partition))
+  let lost: string | null = null
+  try {
+    await readAgain(run, candidates, batch)
+    const stop = run.stopReason()
+    if (stop !== null) for (const one of undecided(candidates)) one.decide({ kind: 'notAttempted', ...stop })
+    await reorderStep(run, undecided(candidates).filter(needsReordering), batch)
+    await electStep(run, undecided(candidates), batch)
+  } catch (error) {
+    lost = errorText(error)
+    const code = error instanceof ClusterLostError ? 'clusterLost' : 'internal'
+    for (const one of undecided(candidates)) one.decide(verdictWhenLost(one, code, lost))
+  }
+  const orders = await restoreStep(run, candidates, batch)
+  for (const one of candidates) correctByLaterState(one, orders.states.get(one.name))
+  if (lost === null) {
+    await lookOnceMore(
+      run,
+      candidates.filter((one) => one.touched && !orders.states.has(one.name)),
+    )
+    await findLeadersOfStale(run, candidates)
+    await judgeOtherLeaders(run, candidates)
+  }
+  return {
+    outcomes: candidates.map((one) => outcomeOf(one, orders.results.get(one.name))),
+    elected: electedAmong(candidates),
+    lost,
+    ordersOpen: [...orders.results.values()].some(({ kind }) => kind === 'open'),
+  }
+}
+
+/** For those whose order needed no restoring, so that all have been looked at after the last request was sent. */
+async function lookOnceMore(run: Run, candidates: readonly Candidate[]): Promise<void> {
+  if (candidates.length === 0) return
+  try {
+    const states = await lookNow(run, candidates)
+    for (const one of candidates) correctByLaterState(one, states.get(one.name))
+  } catch (error) {
+    run.emit({ type: 'notice', text: `the new leaders could not be read again: ${errorText(error)}` })
+  }
+}
+
+function needsReordering({ planned, original }: Candidate): boolean {
+  return planned.method === 'reorder' && !sameOrder(original, planned.electionOrder)
+}
+
+function verdictWhenLost(candidate: Candidate, code: string, why: string): Verdict {
+  return candidate.touched
+    ? { kind: 'unknown', code, text: `the cluster was lost after a request was sent: ${why}` }
+    : { kind: 'notAttempted', code, text: `nothing was sent for it: ${why}` }
+}

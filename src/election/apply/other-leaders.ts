@@ -1,0 +1,71 @@
+import type { PlannedPartition } from '../../assessment/plan/plan.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import {
+  knownLeader,
+  leaderText,
+  type PartitionLeader,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
+import type { Candidate } from './candidate.js'
+import { measuredLoss } from './measured-loss.js'
+import type { Run } from './run.js'
+
+/** A planned partition, and a state of it in which another broker than the designated one leads. */
+export interface OtherwiseLed {
+  readonly planned: PlannedPartition
+  readonly state: PartitionState
+}
+
+/** Why a leader that came before any request was sent is the wrong one. */
+export function otherLeaderText(
+  leader: Exclude<PartitionLeader, null>,
+  { designatedLeader, byHand }: PlannedPartition,
+): string {
+  const why = byHand ? ' that was chosen by hand' : ', and may lack its records'
+  return `${leaderText(leader)} leads it, not broker ${designatedLeader}${why}`
+}
+
+/**
+ * The names of the partitions whose leader holds all records of the designated one. The metadata is the same after the
+ * return of the best replica and of an emptied one, so only the log can tell. One that cannot be read proves nothing.
+ */
+export async function ledWithoutLoss(
+  cluster: Pick<Cluster, 'readReplicaLogs'>,
+  partitions: readonly OtherwiseLed[],
+  durationMs: number,
+): Promise<ReadonlySet<string>> {
+  const leaders = partitions.flatMap(({ state }) => {
+    const leader = knownLeader(state.leader)
+    return leader === null ? [] : [{ ...state, replicas: [leader] }]
+  })
+  const options = { durationMs, history: true, placements: false }
+  const read = leaders.length === 0 ? [] : await cluster.readReplicaLogs(leaders, options).catch(() => [])
+  const logs = new Map(read.map(({ state, replicas: [log] }) => [partitionName(state), log]))
+  const harmless = partitions.filter(({ planned: { evidence, designatedLeader }, state }) => {
+    const log = logs.get(partitionName(state))
+    const designated = evidence.replicas.filter(({ broker }) => broker === designatedLeader)
+    return log?.kind === 'read' && measuredLoss({ ...evidence, replicas: designated }, log) === 0
+  })
+  return new Set(harmless.map(({ state }) => partitionName(state)))
+}
+
+/**
+ * Another leader is a failure, unless it costs no record and came in one of two ways: by itself before anything was
+ * sent, or from a reassignment that removed the elected replica before the first look. Never rejects.
+ */
+export async function judgeOtherLeaders(run: Run, candidates: readonly Candidate[]): Promise<void> {
+  const doubts = candidates.flatMap((candidate) => {
+    const { verdict, planned, touched, attempts, target, lastState: state } = candidate
+    if (verdict?.kind !== 'failed' || verdict.code !== 'otherLeader' || state === null) return []
+    const isHandover = attempts > 0 && target !== null && !target.includes(planned.designatedLeader)
+    return isHandover || !(touched || planned.byHand) ? [{ candidate, planned, state }] : []
+  })
+  const harmless = await ledWithoutLoss(run.cluster, doubts, run.options.recoveryDurationMs)
+  for (const { candidate, planned, state } of doubts) {
+    if (!harmless.has(candidate.name)) continue
+    candidate.verdict = candidate.touched
+      ? { kind: 'elected', leader: planned.designatedLeader }
+      : { kind: 'alreadyHasLeader', leader: knownLeader(state.leader) }
+  }
+}

@@ -1,0 +1,117 @@
+import { allMark } from '../../assessment/plan/loss-summary.js'
+import {
+  isLedAsWanted,
+  type PlannedPartition,
+  reasonWithNextStep,
+  type SkippedPartition,
+} from '../../assessment/plan/plan.js'
+import { skippedNow } from '../../assessment/plan/plan-partition.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import type { Candidate, Verdict } from './candidate.js'
+import type { OrderResult } from './order-to-restore.js'
+import type { PartitionOutcome } from './outcome.js'
+import { replacedText, restoredByToolText } from './restore-guard.js'
+
+/** The outcome of a partition of a batch: how its election ended, and where its order stands if it is not back. Its loss is measured later. */
+export function outcomeOf(candidate: Candidate, order: OrderResult | undefined): PartitionOutcome {
+  const verdict: Verdict = candidate.verdict ?? { kind: 'unknown', code: 'internal', text: 'left without a verdict' }
+  const { code, text } = 'code' in verdict ? verdict : { code: null, text: null }
+  const { topic, partition, designatedLeader, loss, committedAtLeast } = candidate.planned
+  const orderText = order === undefined ? null : orderTextOf(candidate, order, text ?? '')
+  const reordered = order?.kind === 'left' ? 'orderLeft' : order?.kind === 'original' ? 'orderReplaced' : 'orderUnknown'
+  return {
+    topic,
+    partition,
+    result: verdict.kind,
+    code: code ?? (orderText === null ? null : reordered),
+    error: text === null ? orderText : orderText === null ? text : `${text}; ${orderText}`,
+    leader: 'leader' in verdict ? verdict.leader : null,
+    designatedLeader,
+    attempts: candidate.attempts,
+    loss:
+      verdict.kind === 'alreadyHasLeader'
+        ? { predicted: null, committed: null, measured: null }
+        : { predicted: loss.atLeast, committed: committedAtLeast, measured: null, ...allMark(loss) },
+    ...leaderLogOf(candidate, verdict),
+  }
+}
+
+/** Also of a leader that came instead of the one that was planned: what was elected is what counts. */
+function leaderLogOf({ planned, touched }: Candidate, verdict: Verdict): Pick<PartitionOutcome, 'leaderLog'> {
+  return touched && 'leader' in verdict ? leaderLogIn(planned, verdict.leader) : {}
+}
+
+/** The log of this leader as the plan has it; nothing where it was not read. */
+export function leaderLogIn(
+  { topicId, evidence }: PlannedPartition,
+  leader: number | null,
+): Pick<PartitionOutcome, 'leaderLog'> {
+  const log = evidence.replicas.find(({ broker }) => broker === leader)
+  if (log?.kind !== 'read') return {}
+  const { logStartOffset, logEndOffset, epochs, epochCoverage } = log
+  const { leaderEpoch } = evidence.state
+  return { leaderLog: { topicId, leaderEpoch, logStartOffset, logEndOffset, epochs, epochCoverage } }
+}
+
+/** @param said what the text before it says: a reason is given once */
+function orderTextOf(candidate: Candidate, order: OrderResult, said: string): string | null {
+  switch (order.kind) {
+    case 'original':
+      return order.replaced === undefined ? null : replacedText(candidate, order.replaced)
+    case 'gone':
+      return null
+    case 'left': {
+      const later = order.stands ? '; kafka-recovery restore finds it' : ''
+      const byTool = order.reassignmentJson === null ? '' : `; ${restoredByToolText(order.reassignmentJson)}`
+      return `its assignment was re-ordered and not restored: ${order.reason}${later}${byTool}`
+    }
+    case 'open':
+      return `whether its assignment is as before is not known${said.includes(order.reason) ? '' : `: ${order.reason}`}; look with kafka-recovery restore`
+  }
+}
+
+/** A partition that no request was sent for, because it never came to its batch. */
+export function outcomeNotAttempted(planned: PlannedPartition, why: { code: string; text: string }): PartitionOutcome {
+  const { topic, partition, designatedLeader, loss, committedAtLeast } = planned
+  return {
+    topic,
+    partition,
+    result: 'notAttempted',
+    code: why.code,
+    error: why.text,
+    leader: null,
+    designatedLeader,
+    attempts: 0,
+    loss: { predicted: loss.atLeast, committed: committedAtLeast, measured: null, ...allMark(loss) },
+  }
+}
+
+/**
+ * A partition that the plan does not touch. Unknown ones fail by name, one with a leader is done, the rest is the operator's.
+ * @param now its state when the plan is applied: a broker may have returned since it was made. Absent: it was not reported
+ */
+export function outcomeOfSkipped(planned: SkippedPartition, now?: PartitionState): PartitionOutcome {
+  const skipped = planned.insteadOf === undefined ? skippedNow(planned, now) : planned
+  const { topic, partition, code, leader, chosenByHand, insteadOf = null } = skipped
+  const done = isLedAsWanted(skipped)
+  const other = code === 'hasLeader' && !done
+  const unknown = code === 'unknownTopic' || code === 'unknownPartition'
+  const outcome = {
+    topic,
+    partition,
+    designatedLeader: other ? (chosenByHand ?? insteadOf) : null,
+    attempts: 0,
+    loss: { predicted: null, committed: null, measured: null },
+  }
+  if (code === 'hasLeader' && now?.leader === null) {
+    const error = 'it had a leader when the plan was made, and has none now: make a new plan'
+    return { ...outcome, result: 'stale', code: 'changed', error, leader: null }
+  }
+  return {
+    ...outcome,
+    result: done ? 'alreadyHasLeader' : unknown || other ? 'failed' : 'skipped',
+    code: done ? null : other ? 'otherLeader' : code,
+    error: done ? null : reasonWithNextStep(skipped),
+    leader,
+  }
+}

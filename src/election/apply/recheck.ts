@@ -1,0 +1,143 @@
+import { changedSince } from '../../assessment/plan/stale.js'
+import { plannedDuringMove } from '../../assessment/plan/warnings.js'
+import type { PendingMove } from '../../kafka/cluster/cluster.js'
+import {
+  knownLeader,
+  leaderText,
+  type PartitionLeader,
+  type PartitionState,
+  sameTopic,
+} from '../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
+import { brokerList } from '../../lib/text/wording.js'
+import type { Candidate, Verdict } from './candidate.js'
+import { otherLeaderText } from './other-leaders.js'
+import type { Reading } from './reading.js'
+import { keepsTarget, sameMembers, sameOrder } from './restore-guard.js'
+import type { Run } from './run.js'
+
+export type Recheck =
+  | { readonly kind: 'ready' }
+  /** Not reported, or not shown yet: look again; final when the time for that is over. */
+  | { readonly kind: 'lookAgain'; readonly ifNever: Verdict }
+  | { readonly kind: 'decided'; readonly verdict: Verdict }
+
+/**
+ * Whether the next write may be sent for a partition, by a state read just now. Nothing is ever sent without it: no leader,
+ * the same topic, the same members in the order that we expect, nothing changed since the plan, and the controller would take
+ * the designated leader.
+ */
+export function assess(candidate: Candidate, reading: Reading, run: Run, expected: readonly number[]): Recheck {
+  const { planned, name } = candidate
+  const state = reading.states.get(name)
+  if (state === undefined) return notFound(candidate, reading)
+  candidate.lastState = state
+  if (state.topicId !== planned.topicId) return { kind: 'decided', verdict: otherTopic(candidate) }
+  const settled = verdictOnState(candidate, state)
+  if (settled !== null) return { kind: 'decided', verdict: settled }
+  if (!sameOrder(state.replicas, expected)) {
+    const notShownYet = candidate.touched && sameOrder(state.replicas, candidate.original)
+    if (!notShownYet && candidate.touched) candidate.othersOrder = state.replicas
+    if (!notShownYet) {
+      const changed = stale('replicas', `its assignment is [${state.replicas.join(', ')}] now`)
+      // Ours was accepted after what they did, if this broker only lags: then it shows ours next (measured on 4.4.0). If not, theirs stands.
+      const mayLag = candidate.reordering === 'done' && sameMembers(state.replicas, expected)
+      return mayLag ? { kind: 'lookAgain', ifNever: changed.verdict } : changed
+    }
+    const text = 're-ordered without an error, but the new order does not show; no election was sent'
+    const ifNever: Verdict =
+      candidate.reordering === 'done'
+        ? { kind: 'failed', code: 'notReordered', text, leader: null }
+        : { kind: 'unknown', code: 'noAnswer', text: 'the answer to its re-ordering was lost; no election was sent' }
+    return { kind: 'lookAgain', ifNever }
+  }
+  return judged(candidate, state, run, { ...reading, strategy: run.options.context.strategy })
+}
+
+type ChangeContext = Pick<PlanningContext, 'brokers' | 'strategy'> & Pick<Reading, 'reassigning'>
+
+/** The parts that need no look at the order any more. */
+function judged(candidate: Candidate, state: PartitionState, run: Run, context: ChangeContext): Recheck {
+  const { planned, evidence } = candidate
+  if (evidence === null) return stale('unread', 'its logs were not read')
+  if (!sameMembers(state.replicas, planned.electionOrder))
+    return stale('replicas', 'its replicas are not those of the plan')
+  const obstacle = obstacleOfMove(candidate, state, context.reassigning.get(candidate.name))
+  if (obstacle !== null) return stale('reassigning', obstacle)
+  // In ZooKeeper mode a mere re-ordering may raise the epoch; there it does not show a change between it and the election.
+  const epochIsOurs = run.options.mode === 'zookeeper' && candidate.touched
+  const leaderEpoch = epochIsOurs ? evidence.state.leaderEpoch : state.leaderEpoch
+  const asPlanned = { ...state, leaderEpoch, replicas: candidate.original }
+  const change = changedSince(planned, { ...evidence, state: asPlanned }, context)
+  if (change !== null) return stale('changed', change)
+  const acceptable = acceptableAsLeader(state, context.brokers)
+  const { designatedLeader } = planned
+  if (planned.method === 'designated') {
+    return acceptable(designatedLeader)
+      ? { kind: 'ready' }
+      : stale('winner', `broker ${designatedLeader} cannot lead now`)
+  }
+  const winner = predictedWinner(state, candidate.orderForElection, acceptable, 'unclean')
+  if (winner.kind === 'broker' && winner.broker === designatedLeader) return { kind: 'ready' }
+  const now = winner.kind === 'broker' ? `broker ${winner.broker}` : winner.kind === 'none' ? 'no replica' : 'unknown'
+  return stale('winner', `Kafka would no longer elect broker ${designatedLeader} (now: ${now})`)
+}
+
+/** Why its reassignment, or the end of one, forbids the next write; null: it does not. */
+function obstacleOfMove(
+  candidate: Candidate,
+  { isr }: PartitionState,
+  pending: PendingMove | undefined,
+): string | null {
+  const { planned, target, touched } = candidate
+  // In ZooKeeper mode our own order ends a reassignment that only removes replicas, until the target is restored.
+  if (pending === undefined) return target === null || touched ? null : 'its reassignment ended: make a new plan'
+  if (target === null || !plannedDuringMove(planned)) return 'a reassignment of it began since the plan was made'
+  if (!(touched ? keepsTarget(candidate.journalled, pending) : sameOrder(pending.target, target))) {
+    return `the target of its reassignment changed to [${pending.target.join(', ')}]: make a new plan`
+  }
+  // Kafka completes a reassignment before it elects. Without ELR a dead leader stays in the ISR, and counts for that.
+  const { adding, removing } = pending
+  const awaited = adding.length < removing.length ? pending.target : adding
+  if (!removing.includes(planned.designatedLeader) || !awaited.every((id) => isr.includes(id))) return null
+  return `any election completes its reassignment and deletes the replica on broker ${planned.designatedLeader}: save that log with kafka-recovery salvage take, then start ${brokerList(isr)}`
+}
+
+/** What a state that shows a leader, or is of another topic of that name, means: it settles the partition. Null: it does not. */
+export function verdictOnState(candidate: Candidate, state: PartitionState): Verdict | null {
+  if (!sameTopic(candidate.planned, state.topicId)) return otherTopic(candidate)
+  return state.leader === null ? null : verdictOnLeader(candidate, state.leader)
+}
+
+function verdictOnLeader({ planned, touched }: Candidate, leader: Exclude<PartitionLeader, null>): Verdict {
+  const { designatedLeader } = planned
+  if (leader === designatedLeader) return { kind: touched ? 'elected' : 'alreadyHasLeader', leader }
+  const text = touched
+    ? `${leaderText(leader)} became leader instead of broker ${designatedLeader}`
+    : otherLeaderText(leader, planned)
+  return { kind: 'failed', code: 'otherLeader', text, leader: knownLeader(leader) }
+}
+
+/** Who leads says nothing about the partition that was planned: it is another one. */
+function otherTopic({ touched }: Candidate): Verdict {
+  const text = 'the topic was deleted and created again'
+  return touched
+    ? { kind: 'failed', code: 'topicId', text: `${text} after requests were sent for it`, leader: null }
+    : { kind: 'stale', code: 'topicId', text }
+}
+
+function notFound(candidate: Candidate, { missing }: Reading): Recheck {
+  const why = missing.get(candidate.name)
+  const code = why?.code ?? 'unread'
+  const text = why?.text ?? 'it reported no state'
+  const ifNever: Verdict = candidate.touched
+    ? { kind: 'failed', code, text, leader: null }
+    : { kind: 'stale', code, text }
+  if (code === 'unknownTopic' || code === 'unknownPartition') return { kind: 'decided', verdict: ifNever }
+  return { kind: 'lookAgain', ifNever }
+}
+
+function stale(code: string, text: string): Recheck & { readonly kind: 'decided' } {
+  return { kind: 'decided', verdict: { kind: 'stale', code, text } }
+}

@@ -1,0 +1,104 @@
+import { type Cluster, PARTITIONS_PER_WRITE } from '../../kafka/cluster/cluster.js'
+import { systemClock } from '../../lib/clock.js'
+import { chunks } from '../../lib/groups.js'
+import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { failureOf, resultOf, type WriteResult } from './write.js'
+
+const NOT_ALLOWED = 'TOPIC_AUTHORIZATION_FAILED'
+const NO_SUCH_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
+
+type Overrides = ReadonlyMap<string, boolean | null>
+
+/**
+ * Each topic's own unclean.leader.election.enable; null: the topic has no override.
+ * @throws Error with one line, if a topic cannot be read
+ */
+export async function readUncleanOverrides(
+  cluster: Pick<Cluster, 'uncleanOverrides'>,
+  topics: readonly string[],
+): Promise<Overrides> {
+  const values = new Map<string, boolean | null>()
+  for (const [topic, read] of await cluster.uncleanOverrides(topics)) {
+    if ('error' in read) throw new Error(unreadText(topic, read.error))
+    values.set(topic, read.value)
+  }
+  return values
+}
+
+/**
+ * Sets each topic's own unclean.leader.election.enable (null deletes the override), and reads until it shows. Never
+ * rejects. The caller journals it first, and may run it again.
+ * @param timeoutMs for each request, and for the values to show
+ */
+export async function setUncleanOverrides(
+  cluster: Pick<Cluster, 'uncleanOverrides' | 'alterUncleanOverrides'>,
+  values: Overrides,
+  timeoutMs: number,
+): Promise<readonly { topic: string; problem: string | null }[]> {
+  const problems = new Map<string, string>()
+  for (const batch of chunks([...values], PARTITIONS_PER_WRITE)) {
+    const resultFor = await send(cluster, new Map(batch), timeoutMs)
+    const awaited = new Map<string, boolean | null>()
+    for (const [topic, value] of batch) {
+      const result = resultFor(topic)
+      if (result.kind === 'done' || result.kind === 'unsure') awaited.set(topic, value)
+      else problems.set(topic, refusalText(topic, result))
+    }
+    for (const [topic, seen] of await untilShown(cluster, awaited, timeoutMs)) {
+      const answer = resultFor(topic).text ?? 'accepted'
+      problems.set(topic, `the change may still take effect (${answer}): ${seen}`)
+    }
+  }
+  return [...values.keys()].map((topic) => ({ topic, problem: problems.get(topic) ?? null }))
+}
+
+async function send(
+  cluster: Pick<Cluster, 'alterUncleanOverrides'>,
+  values: Overrides,
+  timeoutMs: number,
+): Promise<(topic: string) => WriteResult> {
+  try {
+    const answers = await cluster.alterUncleanOverrides(values, timeoutMs)
+    const results = new Map(answers.map((answer) => [answer.topic, resultOf(answer)]))
+    return (topic) => results.get(topic) ?? { kind: 'unsure', code: 'noAnswer', text: 'the answer left it out' }
+  } catch (error) {
+    return () => failureOf(error)
+  }
+}
+
+/** The topics whose value did not show in time, each with what was seen last. */
+async function untilShown(
+  cluster: Pick<Cluster, 'uncleanOverrides'>,
+  values: Overrides,
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, string>> {
+  const deadline = systemClock.monotonicMs() + timeoutMs
+  const open = new Map([...values.keys()].map((topic) => [topic, '']))
+  for (let look = 1; open.size > 0; look += 1) {
+    try {
+      for (const [topic, read] of await cluster.uncleanOverrides([...open.keys()])) {
+        if ('error' in read) open.set(topic, unreadText(topic, read.error))
+        else if (read.value === values.get(topic)) open.delete(topic)
+        else open.set(topic, `the override of topic ${topic} is still ${read.value ?? 'absent'}`)
+      }
+    } catch (error) {
+      for (const topic of open.keys()) open.set(topic, errorText(error))
+    }
+    if (open.size === 0 || systemClock.monotonicMs() >= deadline) break
+    await systemClock.sleep(delayBeforeRetry(LOOK_AGAIN, look))
+  }
+  return open
+}
+
+function unreadText(topic: string, error: string): string {
+  if (error === NOT_ALLOWED) return `not allowed to read the settings of topic ${topic} (needs DescribeConfigs on it)`
+  if (error === NO_SUCH_TOPIC) return `the cluster has no topic ${topic}`
+  return `the settings of topic ${topic} could not be read: ${error}`
+}
+
+function refusalText(topic: string, { code, text }: WriteResult): string {
+  if (code === NOT_ALLOWED) return `not allowed to change the settings of topic ${topic} (needs AlterConfigs on it)`
+  if (code === NO_SUCH_TOPIC) return `the cluster has no topic ${topic}`
+  return `the setting of topic ${topic} was not changed: ${text}`
+}

@@ -1,0 +1,337 @@
+import { z } from 'zod'
+import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import type {
+  EpochCoverage,
+  EpochStart,
+  PartitionEvidence,
+  ReplicaLog,
+  ReplicaRead,
+} from '../../kafka/cluster/replica-log.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { markTotalLoss } from '../../kafka/replication/loss.js'
+import type { RankedReplica } from '../../kafka/replication/rank.js'
+import { sharedText } from '../../kafka/replication/shared-parts.js'
+import { firstIssue } from '../../lib/schema-issue.js'
+import { brokerLists } from '../../lib/shared-lists.js'
+import { type JsonDocument, pathText } from '../../lib/strict-json.js'
+
+/**
+ * Reads back what planFileText wrote. What a plan file says is evidence to be checked against the cluster, so its numbers
+ * have to be numbers of the right kind; whether they are still true is checked when the plan is applied.
+ */
+
+const id = z.int().min(0).max(2_147_483_647)
+const offset = z.int().min(0)
+const epoch = z.int().min(0).max(2_147_483_647)
+/** Equal lists and texts are one each: a large plan is mostly made of them. */
+const brokers = z.array(id).transform((ids) => brokerLists.of(ids))
+const text = z.string().transform(sharedText)
+const when = z.iso.datetime()
+
+const logFields = z.object({
+  logStartOffset: offset.nullable(),
+  logEndOffset: offset.nullable(),
+  lastEpoch: epoch.nullable(),
+  epochs: z.array(z.tuple([epoch, offset])).nullable(),
+  /** Absent in files of earlier versions. */
+  epochCoverage: z.enum(['whole', 'partial', 'none']).nullable().optional(),
+  highWatermark: offset.nullable(),
+  sizeBytes: z.int().min(0).nullable(),
+  logDir: z.string().nullable(),
+})
+
+const replica = z.object({
+  broker: id,
+  eligible: z.boolean(),
+  reason: text.nullable(),
+  rank: z.int().min(1).nullable(),
+  ...logFields.shape,
+  onDisk: logFields.extend({ whole: z.boolean() }).exactOptional(),
+  notRead: z
+    .object({
+      cause: z.enum([
+        'down',
+        'fenced',
+        'offlineLogDir',
+        'late',
+        'moving',
+        'permission',
+        'wrongBroker',
+        'connection',
+        'error',
+      ]),
+      reason: text,
+    })
+    .nullable(),
+})
+
+const warning = z.object({
+  code: z.enum([
+    'betterMissing',
+    'seenEmpty',
+    'notFirst',
+    'loss',
+    'committedLoss',
+    'internalTopic',
+    'applicationState',
+    'late',
+    'longestNotFirst',
+    'divergence',
+    'tiered',
+    'compacted',
+    'uncleanEnabled',
+    'reassigning',
+    'accepted',
+    'alarmedLeader',
+    'salvageIncomplete',
+  ]),
+  text,
+  overruled: z.enum(['empty', 'unread', 'unknownEpoch', 'contested']).exactOptional(),
+  byHand: z.literal(true).exactOptional(),
+})
+
+const evidence = z.object({
+  topic: z.string(),
+  topicId: z.string().nullable(),
+  partition: id,
+  leader: id.nullable(),
+  leaderReason: z.string().nullable().optional(),
+  leaderEpoch: z.int(),
+  isr: brokers,
+  elr: brokers.nullable(),
+  lastKnownElr: brokers.nullable(),
+  offlineReplicas: brokers,
+  replicas: z.array(replica),
+  readAt: when,
+})
+
+const lost = z.object({
+  known: offset.nullable(),
+  atLeast: offset,
+  perReplica: z.array(
+    z.object({
+      broker: id,
+      offsets: offset.nullable(),
+      ranges: z.array(z.object({ from: offset, to: offset, epoch: epoch.nullable() })),
+    }),
+  ),
+})
+
+const planned = z
+  .object({
+    topic: z.string(),
+    topicId: z.string().nullable(),
+    partition: id,
+    designatedLeader: id,
+    method: z.enum(['designated', 'reorder', 'unclean']),
+    electionOrder: brokers,
+    byHand: z.boolean(),
+    equalLogs: z
+      .object({
+        brokers,
+        reason: z.enum(['preferBroker', 'avoidBroker', 'preferRack', 'preferredReplica', 'fewestLeaders']),
+      })
+      .exactOptional(),
+    kafkaWouldElect: id.nullable(),
+    loss: lost,
+    committedAtLeast: offset,
+    warnings: z.array(warning),
+    evidence,
+  })
+  .refine(({ topic, partition, evidence }) => topic === evidence.topic && partition === evidence.partition, {
+    path: ['evidence'],
+    error: 'is of another partition than its entry',
+  })
+  .refine(({ electionOrder, evidence }) => sameMembers(electionOrder, evidence.replicas), {
+    path: ['electionOrder'],
+    error: 'has other members than the assignment in its evidence',
+  })
+
+const skipped = z.object({
+  topic: z.string(),
+  partition: id,
+  code: z.enum([
+    'hasLeader',
+    'noCandidate',
+    'blocked',
+    'empty',
+    'unread',
+    'unknownEpoch',
+    'contested',
+    'reassigning',
+    'unknownTopic',
+    'unknownPartition',
+    'alarmedLeader',
+    'betterMissing',
+    'internalTopic',
+    'committedLoss',
+    'salvageIncomplete',
+  ]),
+  reason: z.string(),
+  leader: id.nullable(),
+  blockedBy: id.nullable(),
+  kafkaWouldElect: id.nullable(),
+  evidence: evidence.nullable(),
+})
+
+const plan = z.object({
+  planId: z.string().min(1),
+  clusterId: z.string().min(1),
+  createdAt: when,
+  method: z.enum(['designated', 'reorder']),
+  strategy: z.enum(['rank', 'longest-log']),
+  placement: z
+    .object({ preferBrokers: brokers, avoidBrokers: brokers, preferRacks: z.array(z.string()) })
+    .exactOptional(),
+  partitions: z.array(z.unknown()),
+  skipped: z.array(z.unknown()),
+})
+const plannedEntry = planned.transform(plannedFromJson)
+const skippedEntry = skipped.transform(skippedFromJson)
+
+/** What a reader of plans asks of a document. */
+export type PlanDocument = Pick<JsonDocument, 'value' | 'errorAt' | 'place'>
+
+/**
+ * A plan from a document that readStrictJson gave; InputFileError at the first thing that does not fit. The document's lists are emptied meanwhile: a large
+ * plan does not take its memory twice.
+ */
+export function planOf(document: PlanDocument): Plan {
+  const { createdAt, partitions, skipped, ...head } = parsed(document, plan, document.value, [])
+  const lists = document.value as Pick<z.input<typeof plan>, 'partitions' | 'skipped'>
+  lists.partitions.length = 0
+  lists.skipped.length = 0
+  const entries = {
+    partitions: entriesOf(document, 'partitions', plannedEntry, partitions),
+    skipped: entriesOf(document, 'skipped', skippedEntry, skipped),
+  }
+  refuseTwice(document, entries)
+  return { ...head, ...entries, createdAt: new Date(createdAt) }
+}
+
+function entriesOf<Entry extends z.ZodType>(
+  document: PlanDocument,
+  key: string,
+  entry: Entry,
+  list: unknown[],
+): z.output<Entry>[] {
+  return list.map((value, index) => {
+    list[index] = null
+    return parsed(document, entry, value, [key, index])
+  })
+}
+
+function parsed<Schema extends z.ZodType>(
+  document: PlanDocument,
+  schema: Schema,
+  value: unknown,
+  at: readonly (string | number)[],
+): z.output<Schema> {
+  const result = schema.safeParse(value)
+  if (result.success) return result.data
+  const { path, message } = firstIssue(result.error)
+  const what = `${message ?? 'does not fit'}; make a new plan with kafka-recovery plan`
+  throw document.errorAt([...at, ...path], what)
+}
+
+/** A partition that is both planned and skipped, or one of them twice, has no one meaning. */
+function refuseTwice(document: PlanDocument, { partitions, skipped }: Pick<Plan, 'partitions' | 'skipped'>): void {
+  const seen = new Map<string, readonly (string | number)[]>()
+  for (const [list, entries] of Object.entries({ partitions, skipped })) {
+    for (const [index, entry] of entries.entries()) {
+      const name = partitionName(entry)
+      const path = [list, index]
+      const before = seen.get(name)
+      if (before !== undefined) {
+        const where = `${document.place([...before])} (${pathText([...before])})`
+        throw document.errorAt(path, `${name} was already named at ${where}, name each partition once`)
+      }
+      seen.set(name, path)
+    }
+  }
+}
+
+function sameMembers(order: readonly number[], replicas: readonly { readonly broker: number }[]): boolean {
+  const members = new Set(order)
+  return (
+    members.size === order.length &&
+    order.length === replicas.length &&
+    replicas.every(({ broker }) => members.has(broker))
+  )
+}
+
+function plannedFromJson(entry: z.output<typeof planned>): PlannedPartition {
+  const evidence = evidenceFromJson(entry.evidence)
+  const leader = evidence.replicas.find(({ broker }) => broker === entry.designatedLeader)
+  // The mark is derived, not read: files of earlier versions lack it.
+  const loss = leader?.kind === 'read' ? markTotalLoss(entry.loss, leader) : entry.loss
+  return { ...entry, loss, evidence, ranking: rankingFromJson(entry.evidence) }
+}
+
+function skippedFromJson(entry: z.output<typeof skipped>): SkippedPartition {
+  return {
+    ...entry,
+    evidence: entry.evidence === null ? null : evidenceFromJson(entry.evidence),
+    ranking: entry.evidence === null ? [] : rankingFromJson(entry.evidence),
+  }
+}
+
+type EvidenceInFile = z.output<typeof evidence>
+
+function evidenceFromJson({ replicas, readAt, leaderReason, ...state }: EvidenceInFile): PartitionEvidence {
+  // Led anyway, by a broker that the listener does not show: never to be read back as offline.
+  const leader = state.leader === null && leaderReason != null ? 'notOnListener' : state.leader
+  return {
+    state: { ...state, leader, replicas: replicas.map(({ broker }) => broker) },
+    replicas: replicas.map(replicaFromJson),
+    readAt: new Date(readAt),
+  }
+}
+
+/** In assignment order, as rankReplicas gives it. */
+function rankingFromJson({ replicas }: EvidenceInFile): RankedReplica[] {
+  return replicas.map(({ broker, eligible, reason, rank }) => ({ broker, eligible, reason, rank }))
+}
+
+function replicaFromJson(entry: z.output<typeof replica>): ReplicaRead {
+  const { broker, onDisk } = entry
+  const log = logFromJson(broker, entry)
+  if (entry.notRead === null && log !== null) return log
+  const { cause, reason } = entry.notRead ?? { cause: 'error' as const, reason: 'the plan file has no log of it' }
+  const notRead = { kind: 'notRead', broker, cause, reason } as const
+  if (log !== null) return { ...notRead, shown: log }
+  const diskLog = onDisk === undefined ? null : logFromJson(broker, onDisk)
+  return diskLog === null ? notRead : { ...notRead, onDisk: { log: diskLog, isWhole: onDisk?.whole === true } }
+}
+
+/** As far as the history itself shows it. */
+function coverageOf(
+  logStartOffset: number,
+  logEndOffset: number,
+  epochs: readonly (readonly [epoch: number, startOffset: number])[],
+): EpochCoverage {
+  if (logStartOffset >= logEndOffset) return 'whole'
+  const [first] = epochs
+  if (first === undefined) return 'none'
+  return first[1] > logStartOffset ? 'partial' : 'whole'
+}
+
+function logFromJson(broker: number, entry: z.output<typeof logFields>): ReplicaLog | null {
+  const { logStartOffset, logEndOffset, lastEpoch, epochs, highWatermark, sizeBytes, logDir } = entry
+  if (logStartOffset === null || logEndOffset === null || epochs === null) return null
+  return {
+    kind: 'read',
+    broker,
+    logStartOffset,
+    logEndOffset,
+    lastWrittenEpoch:
+      lastEpoch !== null
+        ? { kind: 'epoch', epoch: lastEpoch }
+        : { kind: logStartOffset === logEndOffset ? 'none' : 'unknown' },
+    epochs: epochs.map(([epoch, startOffset]): EpochStart => ({ epoch, startOffset })),
+    epochCoverage: entry.epochCoverage ?? coverageOf(logStartOffset, logEndOffset, epochs),
+    highWatermark,
+    sizeBytes,
+    logDir,
+  }
+}

@@ -1,0 +1,105 @@
+import {
+  type Plan,
+  type PlannedPartition,
+  reasonWithNextStep,
+  type SkippedPartition,
+} from '../../assessment/plan/plan.js'
+import { byTopicPartition } from '../../kafka/cluster/snapshot.js'
+import { chunks } from '../../lib/groups.js'
+import { evidenceToJson } from './evidence-json.js'
+
+/**
+ * A plan as JSON: KIP-1275's form (each entry of `partitions` names topic, partition and designatedLeader) with everything
+ * else under further keys. The same document is what `plan --json` prints and what a plan file holds.
+ */
+export function planToJson(plan: Plan) {
+  return {
+    ...headToJson(plan),
+    partitions: [...plan.partitions].sort(byTopicPartition).map(plannedToJson),
+    skipped: [...plan.skipped].sort(byTopicPartition).map(skippedToJson),
+  }
+}
+
+function headToJson({ planId, clusterId, createdAt, method, strategy, placement }: Plan) {
+  return {
+    planId,
+    clusterId,
+    createdAt: createdAt.toISOString(),
+    method,
+    strategy,
+    ...(placement === undefined ? {} : { placement }),
+  }
+}
+
+function plannedToJson(partition: PlannedPartition) {
+  return {
+    topic: partition.topic,
+    topicId: partition.topicId,
+    partition: partition.partition,
+    designatedLeader: partition.designatedLeader,
+    method: partition.method,
+    electionOrder: partition.electionOrder,
+    byHand: partition.byHand,
+    ...(partition.equalLogs === undefined ? {} : { equalLogs: partition.equalLogs }),
+    kafkaWouldElect: partition.kafkaWouldElect,
+    loss: partition.loss,
+    committedAtLeast: partition.committedAtLeast,
+    warnings: partition.warnings,
+    evidence: evidenceToJson(partition.evidence, partition.ranking, partition.warnings),
+  }
+}
+
+function skippedToJson(partition: SkippedPartition) {
+  return {
+    topic: partition.topic,
+    partition: partition.partition,
+    code: partition.code,
+    reason: reasonWithNextStep(partition),
+    leader: partition.leader,
+    blockedBy: partition.blockedBy,
+    kafkaWouldElect: partition.kafkaWouldElect,
+    evidence: partition.evidence === null ? null : evidenceToJson(partition.evidence, partition.ranking, []),
+  }
+}
+
+/**
+ * The text of a plan file: one line for each partition, so that it can be read, compared and edited. In pieces that can be gone through again: the text of
+ * a large plan takes as much memory as the plan.
+ */
+export function planFilePieces(plan: Plan): Iterable<string> {
+  return { [Symbol.iterator]: () => pieces(plan) }
+}
+
+export function planFileText(plan: Plan): string {
+  return [...planFilePieces(plan)].join('')
+}
+
+function* pieces(plan: Plan): Generator<string> {
+  const lines = Object.entries(headToJson(plan)).map(
+    ([key, value]) => `  ${JSON.stringify(key)}: ${JSON.stringify(value)},`,
+  )
+  yield `{\n${lines.join('\n')}\n  "partitions": `
+  yield* listPieces([...plan.partitions].sort(byTopicPartition), plannedToJson)
+  yield ',\n  "skipped": '
+  yield* listPieces([...plan.skipped].sort(byTopicPartition), skippedToJson)
+  yield '\n}\n'
+}
+
+/** The output file of a manual recovery: what KIP-1275 names, and nothing beside it. */
+export function designatedLeadersText(plan: Plan): string {
+  const partitions = [...plan.partitions].sort(byTopicPartition)
+  const entry = ({ topic, partition, designatedLeader }: PlannedPartition) => ({ topic, partition, designatedLeader })
+  return `{"partitions": ${[...listPieces(partitions, entry)].join('')}}\n`
+}
+
+const ENTRIES_IN_A_PIECE = 500
+
+function* listPieces<Entry>(entries: readonly Entry[], toJson: (entry: Entry) => object): Generator<string> {
+  if (entries.length === 0) return yield '[]'
+  let before = '[\n    '
+  for (const some of chunks(entries, ENTRIES_IN_A_PIECE)) {
+    yield before + some.map((entry) => JSON.stringify(toJson(entry))).join(',\n    ')
+    before = ',\n    '
+  }
+  yield '\n  ]'
+}

@@ -1,0 +1,180 @@
+import { z } from 'zod'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { firstIssue } from '../../lib/schema-issue.js'
+import { isJsonObject, type JsonDocument, pathText, readStrictJson } from '../../lib/strict-json.js'
+import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
+import { leaderLogIn } from '../apply/partition-outcome.js'
+import { planOf } from './plan-file.js'
+
+/** What the report of an election says about the leaders that it made. */
+export interface ElectionReport {
+  readonly clusterId: string
+  readonly elected: readonly ElectedPartition[]
+  /** Where the records that it cut were saved before; null: nowhere, or an earlier version wrote it. */
+  readonly salvageFolder: string | null
+}
+
+export interface ElectedPartition extends TopicPartition {
+  readonly leader: number
+  readonly leaderLog: LeaderLog
+  /** Only where the result is unknown: the logs of all replicas that were read, any of which may lead. `leader` is the planned one then. */
+  readonly possibleLeaders?: readonly ReplicaLog[]
+  /** Set if the plan says so. Absent means no or unknown: the output of `elect --json` has no plan. */
+  readonly isCompacted?: true
+  readonly isTiered?: true
+}
+
+/** Whether `leader` is taken for the one that was elected. */
+export function isResultKnown({ possibleLeaders }: ElectedPartition): boolean {
+  return possibleLeaders === undefined
+}
+
+const id = z.int().min(0).max(2_147_483_647)
+const whole = z.int().min(0)
+const loss = whole.nullable()
+const result = z.enum(['elected', 'alreadyHasLeader', 'failed', 'skipped', 'stale', 'notAttempted', 'unknown'])
+
+const leaderLog = z
+  .object({
+    topicId: z.string().nullable(),
+    leaderEpoch: z.int().exactOptional(),
+    logStartOffset: whole,
+    logEndOffset: whole,
+    epochs: z.array(z.tuple([id, whole])),
+    epochCoverage: z.enum(['whole', 'partial', 'none']),
+  })
+  .transform(
+    (log): LeaderLog => ({ ...log, epochs: log.epochs.map(([epoch, startOffset]) => ({ epoch, startOffset })) }),
+  )
+
+/** What reportToJson wrote. Further keys are passed over; what earlier versions did not write may be missing. */
+export const reportFromJson = z.object({
+  clusterId: z.string().min(1).exactOptional(),
+  outcome: z.array(
+    z.object({
+      topic: z.string(),
+      partition: id,
+      result,
+      code: z.string().nullable(),
+      error: z.string().nullable(),
+      leader: id.nullable(),
+      designatedLeader: id.nullable(),
+      attempts: whole,
+      loss: z.object({ predicted: loss, committed: loss.default(null), measured: loss }),
+      leaderLog: leaderLog.exactOptional(),
+    }),
+  ),
+  summary: z.partialRecord(result, whole),
+  durationMs: whole,
+  requests: whole,
+  ordersLeft: z.array(
+    z.object({
+      topic: z.string(),
+      partition: id,
+      reason: z.string(),
+      stands: z.boolean(),
+      reassignmentJson: z.string().nullable(),
+    }),
+  ),
+  ordersReplaced: z
+    .array(z.object({ topic: z.string(), partition: id, replicas: z.array(id), reassignmentJson: z.string() }))
+    .default([]),
+  openJournal: z.string().nullable(),
+  phases: z
+    .array(
+      z.object({
+        phase: z.enum(['read logs', 'journal', 're-order', 'elect', 'verify', 'restore']),
+        batch: whole,
+        at: z.iso.datetime().transform((at) => new Date(at)),
+      }),
+    )
+    .exactOptional(),
+}) satisfies z.ZodType<RecoveryReport>
+
+/**
+ * What reportToJson wrote, in a report file or as `elect --json` printed it; or the plan of a runbook, whose leaders Kafka's tools have elected.
+ * @throws InputFileError at the first thing that does not fit
+ */
+export function parseReportFile(bytes: Uint8Array, file: string): ElectionReport {
+  const document = readStrictJson(bytes, file)
+  if (isJsonObject(document.value) && document.value.planId !== undefined) return asElected(planOf(document))
+  const parsed = reportFromJson
+    .required({ clusterId: true })
+    .extend({ salvage: z.object({ folder: z.string() }).nullable().default(null) })
+    .safeParse(document.value)
+  if (!parsed.success) {
+    const { path, message } = firstIssue(parsed.error)
+    throw document.errorAt(path, `${message ?? 'does not fit'}; the report of an election is expected`)
+  }
+  const { clusterId, outcome, salvage } = parsed.data
+  const known = outcome.flatMap(({ topic, partition, leader, leaderLog }): ElectedPartition[] =>
+    leader === null || leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }],
+  )
+  const unknown = outcome.filter((one) => one.result === 'unknown')
+  const elected = [...known, ...perhapsElected(unknown, document, file)]
+  if (elected.length === 0)
+    throw new InputFileError(`${file}: names no elected log to compare a disk with: ${FIND_REPORT}`)
+  const planned = plannedWarnings.safeParse(document.value).data?.plan.partitions ?? []
+  return { clusterId, elected: withTopicKinds(elected, planned), salvageFolder: salvage?.folder ?? null }
+}
+
+/** Only this part of the plan is parsed, so that a report stays usable whatever else its plan holds. */
+const plannedWarnings = z.object({
+  plan: z.object({
+    partitions: z.array(z.object({ topic: z.string(), warnings: z.array(z.object({ code: z.string() })) })),
+  }),
+})
+
+function withTopicKinds(
+  elected: readonly ElectedPartition[],
+  planned: readonly { readonly topic: string; readonly warnings: readonly { readonly code: string }[] }[],
+): ElectedPartition[] {
+  const topicsWith = (warning: PlannedPartition['warnings'][number]['code']) =>
+    new Set(planned.filter(({ warnings }) => warnings.some(({ code }) => code === warning)).map(({ topic }) => topic))
+  const [compacted, tiered] = [topicsWith('compacted'), topicsWith('tiered')]
+  return elected.map((partition) => ({
+    ...partition,
+    ...(compacted.has(partition.topic) ? { isCompacted: true } : {}),
+    ...(tiered.has(partition.topic) ? { isTiered: true } : {}),
+  }))
+}
+
+const FIND_REPORT = 'use the report file of the last election, see kafka-recovery history'
+
+/** An unknown result names no log, so the logs are taken from the plan in the report file. */
+function perhapsElected(unknown: readonly TopicPartition[], report: JsonDocument, file: string): ElectedPartition[] {
+  if (unknown.length === 0) return []
+  if (!isJsonObject(report.value) || report.value.plan === undefined) {
+    throw new InputFileError(`${file}: has unknown results, and lacks the logs of their partitions: ${FIND_REPORT}`)
+  }
+  const names = new Set(unknown.map(partitionName))
+  return planInReport(report)
+    .partitions.filter((planned) => names.has(partitionName(planned)))
+    .flatMap((planned) => {
+      const possibleLeaders = planned.evidence.replicas.filter((replica) => replica.kind === 'read')
+      return asPlanned(planned).map((one) => ({ ...one, possibleLeaders }))
+    })
+}
+
+/** The plan that a report file keeps beside its outcome. @throws InputFileError at the first thing that does not fit */
+export function planInReport({ value, errorAt }: Pick<JsonDocument, 'value' | 'errorAt'>): Plan {
+  return planOf({
+    value: isJsonObject(value) ? value.plan : null,
+    errorAt: (path, what) => errorAt(['plan', ...path], what),
+    place: (path) => pathText(['plan', ...path]),
+  })
+}
+
+function asElected({ clusterId, partitions }: Plan): ElectionReport {
+  return { clusterId, elected: withTopicKinds(partitions.flatMap(asPlanned), partitions), salvageFolder: null }
+}
+
+/** Empty where the log of its designated leader was not read. */
+function asPlanned(planned: PlannedPartition): ElectedPartition[] {
+  const { topic, partition, designatedLeader: leader } = planned
+  const { leaderLog } = leaderLogIn(planned, leader)
+  return leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }]
+}

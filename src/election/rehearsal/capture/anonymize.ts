@@ -1,0 +1,80 @@
+import { systemTopic } from '../../../kafka/cluster/system-topics.js'
+import { type Scenario, withPartitions } from '../../../simulator/scenario.js'
+import { UNKNOWN_DIRECTORY, UNKNOWN_FAILED_DIRECTORY } from './directories.js'
+
+/**
+ * The same cluster with other names of topics, racks, directories and of itself. Equal names stay equal, and their order stays. Broker ids, sizes, offsets and
+ * epochs stay as they are; so do names of internal topics, since rules depend on them. Topic ids are left out. Hosts are in no scenario.
+ */
+export function anonymized(scenario: Scenario): Scenario {
+  const { brokers, topics, faults, refuse } = scenario
+  const topicOf = renamedTopics(topics.map(({ name }) => name))
+  const rackOf = renamed(
+    brokers.flatMap(({ rack }) => rack ?? []),
+    'rack-',
+  )
+  const pathOf = renamed(
+    brokers.flatMap(({ logDirs, metadataLogDir }) => [
+      ...logDirs,
+      ...(metadataLogDir === undefined ? [] : [metadataLogDir]),
+    ]),
+    '/dir-',
+    new Set([UNKNOWN_DIRECTORY, UNKNOWN_FAILED_DIRECTORY]),
+  )
+  return {
+    ...scenario,
+    clusterId: 'SIMULATED-anonymous',
+    brokers: brokers.map(({ rack, logDirs, failedLogDirs, metadataLogDir, ...broker }) => ({
+      ...broker,
+      ...(rack === undefined ? {} : { rack: rackOf(rack) }),
+      logDirs: logDirs.map(pathOf),
+      ...(failedLogDirs === undefined ? {} : { failedLogDirs: failedLogDirs.map(pathOf) }),
+      ...(metadataLogDir === undefined ? {} : { metadataLogDir: pathOf(metadataLogDir) }),
+    })),
+    topics: topics.map((topic) => {
+      const { id: _, name, partitions, ...rest } = topic
+      const other = { name: topicOf(name), ...rest }
+      if (partitions === undefined) return other
+      return withPartitions(other, () => topic.partitions?.map((one) => withPaths(one, pathOf)) ?? [])
+    }),
+    ...(faults === undefined
+      ? {}
+      : { faults: faults.map((one) => (one.topic === undefined ? one : { ...one, topic: topicOf(one.topic) })) }),
+    ...(refuse === undefined
+      ? {}
+      : {
+          refuse: refuse.map((one) =>
+            one.resource === 'TOPIC' && one.name !== undefined ? { ...one, name: topicOf(one.name) } : one,
+          ),
+        }),
+  }
+}
+
+type Rename = (name: string) => string
+type Partition = NonNullable<Scenario['topics'][number]['partitions']>[number]
+
+function withPaths({ logs, notRead, ...partition }: Partition, pathOf: Rename): Partition {
+  const mapped = <Value>(record: Readonly<Record<string, Value>>, change: (value: Value) => Value) =>
+    Object.fromEntries(Object.entries(record).map(([broker, value]) => [broker, change(value)]))
+  return {
+    ...partition,
+    ...(logs === undefined ? {} : { logs: mapped(logs, (log) => ({ ...log, logDir: pathOf(log.logDir) })) }),
+    ...(notRead === undefined ? {} : { notRead: mapped(notRead, pathOf) }),
+  }
+}
+
+/** Internal topics stay internal. Confluent's keep only their prefix: the rest may name a service or a query. */
+function renamedTopics(names: readonly string[]): Rename {
+  const isConfluent = (name: string): boolean => systemTopic(name)?.kind === 'confluent'
+  const kept = names.filter((name) => systemTopic(name)?.internal === true && !isConfluent(name))
+  const numbered = renamed(names, 'topic-', new Set(kept))
+  return (name) => (isConfluent(name) ? `_confluent-${numbered(name)}` : numbered(name))
+}
+
+/** Numbers the names in their order, with as many digits each, so that a list sorted by name keeps it. */
+function renamed(names: readonly string[], prefix: string, kept: ReadonlySet<string> = new Set()): Rename {
+  const distinct = [...new Set(names)].filter((name) => !kept.has(name)).sort()
+  const digits = String(distinct.length).length
+  const numbers = new Map(distinct.map((name, index) => [name, `${prefix}${String(index + 1).padStart(digits, '0')}`]))
+  return (name) => numbers.get(name) ?? name
+}

@@ -1,0 +1,65 @@
+import { type ReplicaRead, reportedLog } from '../../../kafka/cluster/replica-log.js'
+import type { LogDir, TopicPartition } from '../../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../../lib/groups.js'
+import type { ClusterReading } from './read-cluster.js'
+
+/** Where a replica lies whose directory was not reported; so do all of a broker that is down. */
+export const UNKNOWN_DIRECTORY = '/not-read'
+/** The same where the metadata calls the replica offline although its broker is up. */
+export const UNKNOWN_FAILED_DIRECTORY = '/not-read-and-failed'
+
+interface DirectoriesOfBroker {
+  readonly logDirs: string[]
+  readonly failedLogDirs: string[]
+}
+
+export interface ScenarioDirectories {
+  of(broker: number): DirectoriesOfBroker
+  /**
+   * Where this replica lies. In a failed directory no broker reports replicas: where several have failed it is unknown in which one it is, and the first
+   * is taken.
+   */
+  placeOf(partition: TopicPartition, replica: ReplicaRead): string
+}
+
+/** The log directories of each broker, as far as they were reported. */
+export function scenarioDirectories({ snapshot, evidences, unreadPlaces }: ClusterReading): ScenarioDirectories {
+  const reported = groupBy(snapshot.logDirs ?? [], ({ broker }) => broker)
+  const known = new Map(
+    snapshot.brokers.map(({ id }) => [
+      id,
+      { logDirs: new Set<string>(), failedLogDirs: failedAmong(reported.get(id)) },
+    ]),
+  )
+  for (const [broker, dirs] of reported) for (const { path } of dirs) known.get(broker)?.logDirs.add(path)
+  const isOnFailed = (replica: ReplicaRead) => replica.kind === 'notRead' && replica.cause === 'offlineLogDir'
+  const placeOf: ScenarioDirectories['placeOf'] = (partition, replica) => {
+    const { broker } = replica
+    if (isOnFailed(replica)) return known.get(broker)?.failedLogDirs[0] ?? UNKNOWN_FAILED_DIRECTORY
+    const log = reportedLog(replica)
+    return log?.logDir ?? unreadPlaces.get(broker)?.get(partition)?.logDir ?? UNKNOWN_DIRECTORY
+  }
+  for (const { state, replicas } of evidences) {
+    for (const replica of replicas) {
+      const directories = known.get(replica.broker)
+      const place = placeOf(state, replica)
+      directories?.logDirs.add(place)
+      if (isOnFailed(replica) && directories?.failedLogDirs.includes(place) === false) {
+        directories.failedLogDirs.push(place)
+      }
+    }
+  }
+  return {
+    placeOf,
+    of(broker) {
+      const { logDirs = new Set<string>(), failedLogDirs = [] } = known.get(broker) ?? {}
+      // A broker needs a directory that works: without one it would not run.
+      const works = [...logDirs].some((path) => !failedLogDirs.includes(path))
+      return { logDirs: [...logDirs, ...(works ? [] : [UNKNOWN_DIRECTORY])], failedLogDirs }
+    },
+  }
+}
+
+function failedAmong(dirs: readonly LogDir[] = []): string[] {
+  return dirs.filter(({ state }) => state === 'offline').map(({ path }) => path)
+}

@@ -1,0 +1,145 @@
+import { type Placed, placementIndex } from '../../../incident/detectors/led-to-read.js'
+import type { BrokerConfig, Permissions } from '../../../kafka/cluster/answers.js'
+import { reportsReassignments } from '../../../kafka/cluster/capabilities.js'
+import type { Capabilities, Cluster, LogReadProgress } from '../../../kafka/cluster/cluster.js'
+import { PartitionMap } from '../../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicConfig,
+  type TopicPartition,
+} from '../../../kafka/cluster/snapshot.js'
+
+export interface CaptureOptions {
+  /** How long the logs of all replicas may take. ms */
+  readonly durationMs: number
+  /**
+   * Only the logs of these, and only their topics: enough for a copy on which nothing else is looked at. The other partitions of these topics are there with
+   * empty logs. Absent: everything.
+   */
+  readonly only?: readonly TopicPartition[]
+  readonly onProgress?: (progress: LogReadProgress) => void
+}
+
+/** All that a copy of a cluster is made from; what could not be read is missing in it. */
+export interface ClusterReading {
+  readonly snapshot: ClusterSnapshot
+  readonly capabilities: Capabilities
+  readonly permissions: Permissions
+  readonly topicConfigs: ReadonlyMap<string, TopicConfig>
+  /** By broker id. */
+  readonly brokerConfigs: ReadonlyMap<number, BrokerConfig>
+  readonly evidences: readonly PartitionEvidence[]
+  /** Where replicas lie whose logs were not read, as far as their brokers reported it; by broker id. */
+  readonly unreadPlaces: ReadonlyMap<number, PartitionMap<Placed>>
+  /** By partitionName. */
+  readonly reassigning: ReadonlySet<string>
+}
+
+/** Reads metadata, every replica's log, directories, configurations and permissions. Sends nothing that writes. */
+export async function readForCapture(cluster: Cluster, options: CaptureOptions): Promise<ClusterReading> {
+  const { only } = options
+  const [snapshot, capabilities] = await Promise.all([
+    cluster.snapshot({ logDirs: true, elr: true, configs: false, quorum: true }),
+    cluster.capabilities(),
+  ])
+  const topics = only === undefined ? null : new Set(only.map(({ topic }) => topic))
+  const partitions = snapshot.partitions.filter(({ topic }) => topics === null || topics.has(topic))
+  const wanted = only === undefined ? null : new Set(only.map(partitionName))
+  const toRead = partitions.filter((state) => wanted === null || wanted.has(partitionName(state)))
+  const names = [...new Set(partitions.map(({ topic }) => topic))]
+  // At once, so that states and logs are of the same moment.
+  const read =
+    toRead.length === 0
+      ? []
+      : await cluster.readReplicaLogs(toRead, {
+          durationMs: options.durationMs,
+          history: true,
+          ...(options.onProgress ? { onProgress: options.onProgress } : {}),
+        })
+  const [evidences, unreadPlaces, permissions, topicConfigs, brokerConfigs, reassigning] = await Promise.all([
+    only === undefined ? withElr(cluster, read, capabilities) : allOf(partitions, read),
+    only === undefined ? readUnreadPlaces(cluster, read, snapshot) : new Map<number, PartitionMap<Placed>>(),
+    cluster.permissions(names),
+    cluster.topicConfigs(names).catch(() => new Map<string, TopicConfig>()),
+    readBrokerConfigs(cluster, snapshot),
+    readReassigning(cluster, toRead, snapshot, capabilities),
+  ])
+  return { snapshot, capabilities, permissions, topicConfigs, brokerConfigs, evidences, unreadPlaces, reassigning }
+}
+
+/** With the partitions whose logs were not wanted. */
+function allOf(
+  partitions: readonly PartitionState[],
+  read: readonly PartitionEvidence[],
+): readonly PartitionEvidence[] {
+  const known = new PartitionMap<PartitionEvidence>()
+  for (const evidence of read) known.set(evidence.state, evidence)
+  return partitions.map((state) => known.get(state) ?? { state, replicas: [], readAt: new Date() })
+}
+
+/** A snapshot has the ELR of partitions without a leader alone; of others it counts once their leader stops. */
+async function withElr(
+  cluster: Cluster,
+  evidences: readonly PartitionEvidence[],
+  { elr }: Capabilities,
+): Promise<readonly PartitionEvidence[]> {
+  const wanted = evidences.flatMap(({ state }) =>
+    state.leader !== null && state.isr.length < state.replicas.length ? [state] : [],
+  )
+  if (!elr || wanted.length === 0) return evidences
+  const read = await cluster.readPartitions(wanted).catch(() => null)
+  const found = new PartitionMap<PartitionState>()
+  for (const state of read?.found ?? []) found.set(state, state)
+  return evidences.map((evidence) => {
+    const { state } = evidence
+    const now = found.get(state)
+    if (now === undefined || now.leaderEpoch !== state.leaderEpoch) return evidence
+    return { ...evidence, state: { ...state, isr: now.isr, elr: now.elr, lastKnownElr: now.lastKnownElr } }
+  })
+}
+
+/** A log that was read says where it lies. Brokers are asked for the others alone: it is a list of all their replicas. */
+async function readUnreadPlaces(
+  cluster: Cluster,
+  evidences: readonly PartitionEvidence[],
+  { logDirs }: ClusterSnapshot,
+): Promise<ReadonlyMap<number, PartitionMap<Placed>>> {
+  const reported = new Set(logDirs?.map(({ broker }) => broker))
+  const wanted = new Set<number>()
+  for (const { replicas } of evidences) {
+    for (const replica of replicas) {
+      if (replica.kind === 'read' || replica.shown !== undefined || replica.cause === 'offlineLogDir') continue
+      if (reported.has(replica.broker)) wanted.add(replica.broker)
+    }
+  }
+  const places = new Map<number, PartitionMap<Placed>>()
+  await Promise.all(
+    [...wanted].map(async (broker) => {
+      const read = await cluster.directories(broker).catch(() => null)
+      if (read?.kind === 'read') places.set(broker, placementIndex(read.logDirs))
+    }),
+  )
+  return places
+}
+
+async function readBrokerConfigs(
+  cluster: Cluster,
+  { brokers }: ClusterSnapshot,
+): Promise<ReadonlyMap<number, BrokerConfig>> {
+  const answering = brokers.filter(({ state }) => state === 'up' || state === 'fenced')
+  const read = await Promise.all(answering.map(async ({ id }) => ({ id, config: await cluster.brokerConfig(id) })))
+  return new Map(read.flatMap(({ id, config }) => (config.kind === 'read' ? [[id, config.config] as const] : [])))
+}
+
+async function readReassigning(
+  cluster: Cluster,
+  partitions: readonly PartitionState[],
+  snapshot: ClusterSnapshot,
+  capabilities: Capabilities,
+): Promise<ReadonlySet<string>> {
+  const offline = partitions.filter(({ leader }) => leader === null)
+  return offline.length > 0 && reportsReassignments(snapshot, capabilities) ? cluster.reassignments(offline) : new Set()
+}

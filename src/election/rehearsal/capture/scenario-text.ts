@@ -1,0 +1,31 @@
+import type { Scenario } from '../../../simulator/scenario.js'
+
+/**
+ * The text of a scenario file in pieces, one for each topic: a line for each broker and partition, so that it can be read, compared and edited. Each time it is gone
+ * through it begins again.
+ */
+export function scenarioText(scenario: Scenario): Iterable<string> {
+  return { [Symbol.iterator]: () => pieces(scenario) }
+}
+
+function* pieces({ brokers, topics, ...rest }: Scenario): Generator<string> {
+  yield '{\n'
+  for (const [key, value] of Object.entries(rest)) yield `  ${JSON.stringify(key)}: ${JSON.stringify(value)},\n`
+  yield `  "brokers": ${listText(brokers.map(lineOf), 4)},\n  "topics": [`
+  for (const [index, { partitions, ...topic }] of topics.entries()) {
+    const head = JSON.stringify(topic)
+    const text =
+      partitions === undefined ? head : `${head.slice(0, -1)},"partitions":${listText(partitions.map(lineOf), 6)}}`
+    yield `${index === 0 ? '' : ','}\n    ${text}`
+  }
+  yield `${topics.length === 0 ? '' : '\n  '}]\n}\n`
+}
+
+function lineOf(value: object): string {
+  return JSON.stringify(value)
+}
+
+function listText(entries: readonly string[], indent: number): string {
+  const space = ' '.repeat(indent)
+  return entries.length === 0 ? '[]' : `[\n${space}${entries.join(`,\n${space}`)}\n${space.slice(2)}]`
+}

@@ -1,0 +1,156 @@
+import type { Alarm } from '../../../incident/detectors/alarm.js'
+import type { TopicPartition } from '../../../kafka/cluster/snapshot.js'
+import type { ShownLoss } from '../../../lib/text/wording.js'
+import { readSituationNow } from '../../../recovery/use-cases/read-situation.js'
+import type { BrokerState } from '../../../simulator/model/broker.js'
+import type { Scenario } from '../../../simulator/scenario.js'
+import type { RunningSimulator } from '../../../simulator/simulator.js'
+import { patienceWith } from '../capture/patience.js'
+import type { Change } from './change.js'
+import { lostRecords } from './lost-records.js'
+import type { UnreadLogs } from './unread-logs.js'
+
+type Inspected = NonNullable<ReturnType<ReturnType<RunningSimulator['inspect']>['partition']>>
+
+/** What a change needs of an open copy. */
+interface Copy {
+  readonly simulator: RunningSimulator
+  readonly brokers: Scenario['brokers']
+  /** How many. */
+  readonly partitions: number
+  readonly cluster: Parameters<typeof readSituationNow>[0]
+}
+
+/** A partition that a change has touched. */
+export interface ChangedPartition extends TopicPartition {
+  /** Null: none. */
+  readonly leaderBefore: number | null
+  readonly leader: number | null
+  readonly isr: readonly number[]
+  /**
+   * Records that no replica holds any more. `known` null: the log of the broker that changed, or of a leader, was not read when the cluster was
+   * captured, and what it holds is unknown.
+   */
+  readonly lost: ShownLoss
+  /** No replica holds a record of it any more: the disk that was replaced had the only copy. */
+  readonly onlyCopyDeleted: boolean
+}
+
+export interface ChangeResult {
+  readonly change: Change
+  /** False: the broker was so already, or none of its directories works. */
+  readonly happened: boolean
+  /** Of the broker, after the change. */
+  readonly state: BrokerState
+  /** Those whose leader or in-sync replicas changed, or that lost records or may have; by topic and partition as the copy has them. */
+  readonly partitions: readonly ChangedPartition[]
+  /** Alarms that were not active before. */
+  readonly alarms: readonly Alarm[]
+}
+
+/**
+ * Makes these changes to the copy, one after the other, and says what became of each partition.
+ * @param unread what is unknown of the copy's logs; brought up to date
+ */
+export async function applyChanges(
+  copy: Copy,
+  unread: UnreadLogs,
+  changes: readonly Change[],
+): Promise<ChangeResult[]> {
+  const results: ChangeResult[] = []
+  // A log that was read too slowly would be an alarm that the real cluster does not have.
+  const durationMs = patienceWith(copy.partitions, ALARM_DURATION_MS)
+  // Of a large cluster they take longer than the change: what is active after one is what was active before the next.
+  let active = changes.length === 0 ? [] : await alarmsOf(copy, durationMs)
+  for (const change of changes) {
+    const done = await applyChange(copy, unread, change)
+    const before = new Set(active.map(alarmKey))
+    active = await alarmsOf(copy, durationMs)
+    results.push({ ...done, alarms: active.filter((alarm) => !before.has(alarmKey(alarm))) })
+  }
+  return results
+}
+
+async function applyChange(
+  { simulator, brokers }: Copy,
+  unread: UnreadLogs,
+  change: Change,
+): Promise<Omit<ChangeResult, 'alarms'>> {
+  const { broker } = change
+  const stateOf = () => simulator.inspect().brokers.get(broker) ?? 'down'
+  const stateBefore = stateOf()
+  const before = [...simulator.inspect().partitions()]
+  await makeHappen(simulator, brokers, change)
+  const emptied = replacesDisk(change) ? broker : null
+  const after = simulator.inspect()
+  const partitions = before.flatMap((was) => {
+    const now = after.partition(was.topic, was.partition)
+    if (now === null) return []
+    const changed = changeOf(was, now, unread.of(was), change)
+    unread.follow(was, now, emptied)
+    return changed
+  })
+  const state = stateOf()
+  return { change, happened: state !== stateBefore || emptied !== null, state, partitions }
+}
+
+function replacesDisk(change: Change): boolean {
+  return change.kind === 'start' && change.disk === 'empty'
+}
+
+async function makeHappen(simulator: RunningSimulator, brokers: Scenario['brokers'], change: Change): Promise<void> {
+  const { broker } = change
+  if (change.kind === 'stop') return simulator.apply({ brokerDown: broker })
+  if (replacesDisk(change)) {
+    await simulator.apply({ brokerDown: broker })
+    for (const path of brokers.find(({ id }) => id === broker)?.logDirs ?? []) {
+      await simulator.apply({ replaceLogDir: { broker, path } })
+    }
+  }
+  await simulator.apply({ brokerUp: change.disk === 'killed' ? { broker, kill: true } : broker })
+}
+
+/** None where no broker is left to ask. */
+async function alarmsOf({ cluster, simulator }: Copy, durationMs: number): Promise<readonly Alarm[]> {
+  if ([...simulator.inspect().brokers.values()].every((state) => state === 'down')) return []
+  return (await readSituationNow(cluster, { durationMs })).situation.alarms
+}
+
+/** For logs that have to be read to see whether there is an alarm. ms */
+const ALARM_DURATION_MS = 5_000
+
+function alarmKey({ code, broker }: Alarm): string {
+  return `${code} ${broker}`
+}
+
+function changeOf(was: Inspected, now: Inspected, unread: ReadonlySet<number>, change: Change): ChangedPartition[] {
+  const { broker } = change
+  // What an unread log holds on the copy is an assumption: it proves nothing, and what is cut to it is not known to be lost.
+  const ledByUnread = unread.has(was.leader) || unread.has(now.leader)
+  const counted = ({ logs }: Inspected) => [...logs].flatMap(([id, log]) => (unread.has(id) ? [] : [log]))
+  const atLeast = ledByUnread ? 0 : lostRecords(counted(was), counted(now))
+  const sameIsr = was.isr.length === now.isr.length && was.isr.every((id) => now.isr.includes(id))
+  // Beside a leader a replica's log is no loss: what it alone held was given up when that leader was elected.
+  const unreadDeleted = replacesDisk(change) && unread.has(broker) && now.leader < 0
+  const unknown = ledByUnread || (unread.has(broker) && was.leader < 0)
+  if (was.leader === now.leader && sameIsr && atLeast === 0 && !unreadDeleted) return []
+  const onlyCopyDeleted = replacesDisk(change) && holdsOnlyCopy(was, unread, broker)
+  const leadsEmptied = replacesDisk(change) && now.leader === broker && now.logs.get(broker)?.logEndOffset === 0
+  const all = onlyCopyDeleted || (leadsEmptied && (unknown || atLeast > 0))
+  return [
+    {
+      topic: now.topic,
+      partition: now.partition,
+      leaderBefore: was.leader < 0 ? null : was.leader,
+      leader: now.leader < 0 ? null : now.leader,
+      isr: now.isr,
+      lost: { known: unknown ? null : atLeast, atLeast, ...(all ? { all } : {}) },
+      onlyCopyDeleted,
+    },
+  ]
+}
+
+function holdsOnlyCopy({ logs }: Inspected, unread: ReadonlySet<number>, broker: number): boolean {
+  const holders = [...logs].filter(([id, log]) => unread.has(id) || log.logEndOffset > log.logStartOffset)
+  return holders.length === 1 && holders[0]?.[0] === broker
+}

@@ -1,0 +1,75 @@
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { Clock } from '../../lib/clock.js'
+import { chunks } from '../../lib/groups.js'
+import type { OrderLeft } from '../apply/outcome.js'
+import { MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
+import { readStates } from '../apply/reading.js'
+import { judgeRestore, reassignmentJson } from '../apply/restore-guard.js'
+import type { FoundJournal } from '../journal/found.js'
+import { policyOf, type RestoreOptions } from './restore.js'
+import { sortOut } from './restore-journals.js'
+
+export interface RestorePreview {
+  /** What would be sent: present order, and the one to be restored. */
+  readonly toRestore: readonly (TopicPartition & {
+    readonly present: readonly number[]
+    readonly original: readonly number[]
+  })[]
+  /** The original order stands already. */
+  readonly inPlace: readonly TopicPartition[]
+  readonly left: readonly OrderLeft[]
+  /** No order of ours can stand there any more. */
+  readonly gone: readonly (TopicPartition & { readonly reason: string })[]
+  /** One line each: damage, journals of other clusters, writers that cannot be asked. */
+  readonly notes: readonly string[]
+}
+
+/** What `restoreOrders` would do, by what the cluster shows now. Writes nothing. Throws ClusterLostError. */
+export async function planRestore(
+  cluster: OrdersOfCluster,
+  journals: readonly FoundJournal[],
+  clock: Clock,
+  options: RestoreOptions,
+): Promise<RestorePreview> {
+  const toRestore: RestorePreview['toRestore'][number][] = []
+  const inPlace: TopicPartition[] = []
+  const left: OrderLeft[] = []
+  const gone: RestorePreview['gone'][number][] = []
+  const { usable, notes } = sortOut(journals, options.clusterId)
+  /** What stands once the orders of later runs are restored; null: one of those has to stay, and all earlier ones with it. */
+  const after = new Map<string, readonly number[] | null>()
+  for (const order of usable.flatMap(({ orders }) => [...chunks(orders, MAX_BATCH)])) {
+    const reading = await readStates(cluster, order, options.clusterId, clock, policyOf(options))
+    for (const one of order) {
+      const { topic, partition, original } = one
+      const name = partitionName(one)
+      const restored = after.get(name)
+      if (restored === null) continue
+      const read = reading.states.get(name)
+      if (read === undefined) {
+        after.set(name, null)
+        const missing = reading.missing.get(name)
+        const reason = missing?.text ?? 'its state was not reported'
+        if (missing?.code === 'unknownTopic' || missing?.code === 'unknownPartition')
+          gone.push({ topic, partition, reason })
+        else left.push({ topic, partition, reason, stands: true, reassignmentJson: null })
+        continue
+      }
+      const context = { brokers: reading.brokers, topicConfigs: options.topicConfigs }
+      const state = { ...read, replicas: restored ?? read.replicas }
+      const verdict = judgeRestore(one, state, context, reading.reassigning.get(name))
+      if (verdict.kind === 'original') inPlace.push({ topic, partition })
+      else if (verdict.kind === 'gone') gone.push({ topic, partition, reason: verdict.reason })
+      else if (verdict.kind === 'ours') {
+        toRestore.push({ topic, partition, present: state.replicas, original })
+        after.set(name, original)
+      } else {
+        const stands = verdict.standing === 'ours'
+        const json = verdict.byHand ? reassignmentJson([one]) : null
+        left.push({ topic, partition, reason: verdict.reason, stands, reassignmentJson: json })
+        if (stands) after.set(name, null)
+      }
+    }
+  }
+  return { toRestore, inPlace, left, gone, notes }
+}

@@ -1,0 +1,275 @@
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import type { Clock } from '../../lib/clock.js'
+import { chunks } from '../../lib/groups.js'
+import { RefusedError } from '../../lib/refused.js'
+import { LATE_WRITE_MS, type RetryPolicy } from '../../lib/retry.js'
+import { errorText } from '../../lib/text/error-text.js'
+import type { OrderResult, OrderToRestore, RestoreDeps } from '../apply/order-to-restore.js'
+import type { OrderLeft } from '../apply/outcome.js'
+import { DEFAULT_VISIBLE_WITHIN_MS, MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
+import { restoreAssignments } from '../apply/restore-assignments.js'
+import { replacedText } from '../apply/restore-guard.js'
+import type { LeftOrder } from '../journal/contents.js'
+import type { JournalEntry } from '../journal/entry.js'
+import { type FoundJournal, findRestorable } from '../journal/found.js'
+import { type Journal, type JournalPlace, startJournal, takeOverJournal } from '../journal/journal.js'
+import { sortOut, type Usable } from './restore-journals.js'
+import { READ_ONLY } from './restore-refusal.js'
+import type { RestoreWait } from './wait-text.js'
+
+export interface RestorePorts {
+  readonly journals: Omit<JournalPlace, 'now'>
+  readonly clock: Clock
+}
+
+/** Retries of transient failures, as by default for elections, and how long brokers may take to show a change. */
+export const RESTORE_DEFAULTS = { attempts: 3, visibleWithinMs: DEFAULT_VISIBLE_WITHIN_MS } as const
+
+export interface RestoreOptions {
+  /** Of the cluster connected to. Journals of others are left alone. */
+  readonly clusterId: string
+  readonly readOnly: boolean
+  /** Retries of transient failures. */
+  readonly attempts: number
+  readonly requestTimeoutMs: number
+  readonly visibleWithinMs: number
+  /** As far as they are known: with unclean.leader.election.enable, any touch elects. */
+  readonly topicConfigs: PlanningContext['topicConfigs']
+  /** Called when it begins to wait for something that may still take effect. */
+  readonly onWait?: (wait: RestoreWait) => void
+}
+
+export interface RestoreReport {
+  readonly restored: readonly TopicPartition[]
+  readonly inPlace: readonly TopicPartition[]
+  /** Writing requests that were sent. */
+  readonly requests: number
+  readonly left: readonly OrderLeft[]
+  /** No order of ours can stand there any more: the topic was deleted, and perhaps created again. */
+  readonly gone: readonly (TopicPartition & { readonly reason: string })[]
+  /** Not known where they stand: their journals stay open, run it again. */
+  readonly unknown: readonly (TopicPartition & { readonly reason: string })[]
+  readonly notes: readonly string[]
+  /**
+   * Every journal that concerns this cluster was read as a whole, and is closed. A line that a crash cut off, a journal of another
+   * cluster, or one of another host take nothing from that.
+   */
+  readonly complete: boolean
+}
+
+/**
+ * Restores what interrupted runs have left re-ordered on this cluster, under the guards of restore-guard.ts, and closes their journals
+ * when everything in them is settled or reported. Throws RefusedError before anything is sent; never rejects after that.
+ */
+export async function restoreOrders(
+  cluster: OrdersOfCluster,
+  journals: readonly FoundJournal[],
+  ports: RestorePorts,
+  options: RestoreOptions,
+): Promise<RestoreReport> {
+  if (options.readOnly) throw new RefusedError('readOnly', READ_ONLY)
+  const place: JournalPlace = { ...ports.journals, now: () => ports.clock.now() }
+  const seen = sortOut(journals, options.clusterId)
+  if (seen.usable.length === 0) return reportOn(seen)
+  const bytes = seen.usable.reduce(
+    (sum, { orders }) => sum + 8192 + orders.reduce((all, { topic }) => all + 240 + 18 * topic.length, 0),
+    0,
+  )
+  const own = await startJournal(place, { purpose: 'restore', planId: null, clusterId: options.clusterId, bytes })
+  const now = sortOut(await againNow(journals, place, own), options.clusterId)
+  const { usable } = now
+  const report = reportOn(now)
+  const standing = new Set<string>()
+  for (const one of usable) await restoreJournal(cluster, one, standing, place, ports.clock, options, report)
+  await own
+    .close()
+    .catch((error: unknown) => report.notes.push(`the journal ${own.path} could not be closed: ${errorText(error)}`))
+  report.complete &&= report.unknown.length === 0
+  return report
+}
+
+function reportOn({ notes, complete }: ReturnType<typeof sortOut>): OpenReport {
+  return { restored: [], inPlace: [], requests: 0, left: [], gone: [], unknown: [], notes: [...notes], complete }
+}
+
+/**
+ * The same journals as they are now that no other process can touch them: a confirmation takes time, and another restore may have
+ * settled them meanwhile, and another run been interrupted.
+ */
+async function againNow(journals: readonly FoundJournal[], place: JournalPlace, own: Journal): Promise<FoundJournal[]> {
+  const names = new Set(journals.map(({ name }) => name))
+  try {
+    return (await findRestorable(place.storage, place.processes)).filter(({ name }) => names.has(name))
+  } catch (error) {
+    await own.close().catch(() => {})
+    throw new RefusedError('journalUnavailable', `the journals cannot be read any more: ${errorText(error)}`)
+  }
+}
+
+type OpenReport = {
+  -readonly [K in keyof RestoreReport]: RestoreReport[K] extends readonly (infer T)[] ? T[] : RestoreReport[K]
+}
+
+/**
+ * @param standing partitionName of those on which a later run's order has to stay, or may stand: what an earlier one has left can be restored only
+ *   after it, and stays in its journal. Added to
+ */
+async function restoreJournal(
+  cluster: OrdersOfCluster,
+  { journal: found, orders: all }: Usable,
+  standing: Set<string>,
+  place: JournalPlace,
+  clock: Clock,
+  options: RestoreOptions,
+  report: OpenReport,
+): Promise<void> {
+  const orders = all.filter((order) => !standing.has(partitionName(order)))
+  const waiting = all.filter((order) => standing.has(partitionName(order)))
+  let journal: Journal
+  try {
+    journal = await takeOverJournal(place, found)
+    if (waiting.length > 0) {
+      const reason = 'the order of a later run has to be restored before'
+      const partitions = waiting.map((order) => ({ ...nameOf(order), reason, stands: true }))
+      await journal.append({ type: 'left', partitions })
+    }
+    for (const some of chunks(orders, MAX_BATCH)) {
+      await journal.append({ type: 'about-to-put-back', partitions: some.map(nameOf) })
+    }
+  } catch (error) {
+    const reason = `the journal ${found.path} could not be written, so nothing was sent: ${errorText(error)}`
+    for (const order of orders) {
+      report.unknown.push({ ...nameOf(order), reason })
+      standing.add(partitionName(order))
+    }
+    report.complete = false
+    if (orders.length === 0) report.notes.push(reason)
+    return
+  }
+  const deps: RestoreDeps = {
+    cluster,
+    clusterId: options.clusterId,
+    clock,
+    policy: policyOf(options),
+    visibleWithinMs: options.visibleWithinMs,
+    requestTimeoutMs: options.requestTimeoutMs,
+    lateWriteMs: LATE_WRITE_MS,
+    topicConfigs: options.topicConfigs,
+    ifNeverSeen: 'original',
+    onRequest: () => {
+      report.requests += 1
+    },
+    ifElectionMayCome: 'wait',
+    ifOthersReordered: 'settle',
+    announceAgain: (again) => note(journal, { type: 'about-to-put-back', partitions: again.map(nameOf) }, report),
+  }
+  let open = false
+  let stands = waiting.length > 0
+  for (const some of chunks(orders, MAX_BATCH)) {
+    const items = some.map((order) => orderToRestore(order, clock, options))
+    sayIfWaiting(items, clock, options)
+    const { results } = await restoreAssignments(items, deps)
+    const looked = some.map((order) => ({ order, result: results.get(partitionName(order)) ?? NOT_LOOKED_AT }))
+    await noteResults(journal, looked, report)
+    for (const { order, result } of looked) {
+      const isLeft = result.kind === 'left' && result.stands
+      if (isLeft || result.kind === 'open') standing.add(partitionName(order))
+      stands ||= isLeft
+      open ||= result.kind === 'open'
+    }
+  }
+  try {
+    if (open) await journal.suspend('some original orders may not be restored')
+    else if (stands) await journal.closeWithOrdersLeft()
+    else await journal.close()
+  } catch (error) {
+    report.complete = false
+    report.notes.push(`the journal ${found.path} could not be closed: ${errorText(error)}`)
+  }
+}
+
+function sayIfWaiting(items: readonly OrderToRestore[], clock: Clock, { onWait }: RestoreOptions): void {
+  const waits: readonly [RestoreWait['what'], number][] = items.flatMap((item) => [
+    ['election', item.lateElectionUntil] as const,
+    ['reordering', item.lateReorderingUntil] as const,
+    ['restoring', item.lateRestoreUntil] as const,
+  ])
+  const [what, until] = waits.reduce((longest, one) => (one[1] > longest[1] ? one : longest))
+  const leftMs = until - clock.monotonicMs()
+  if (leftMs > 0) onWait?.({ until: new Date(clock.now().getTime() + leftMs), what })
+}
+
+function orderToRestore(order: LeftOrder, clock: Clock, { visibleWithinMs }: RestoreOptions): OrderToRestore {
+  const now = clock.monotonicMs()
+  const { reorderedAt, announcedAt, announcements, electionAt, restoreAnnouncedAt } = order
+  const reorderedOnce = announcements <= 1
+  // Confirmed is the last one alone: an earlier one that had no answer may still come.
+  const reorderingMs =
+    reorderedAt !== null && reorderedOnce
+      ? stillMs(reorderedAt, visibleWithinMs, clock)
+      : stillMs(announcedAt, LATE_WRITE_MS, clock)
+  return {
+    order,
+    reordering: reorderedAt === null ? 'unsure' : 'done',
+    reorderedOnce,
+    lateReorderingUntil: now + reorderingMs,
+    lateElectionUntil: now + (electionAt === null ? 0 : stillMs(electionAt, LATE_WRITE_MS, clock)),
+    lateRestoreUntil: now + (restoreAnnouncedAt === null ? 0 : stillMs(restoreAnnouncedAt, LATE_WRITE_MS, clock)),
+    hasLeader: false,
+    othersOrder: null,
+  }
+}
+
+/** How much of `ms` after `since` is still to come. The wall clock may have been set in between: never more than all of it. */
+function stillMs(since: Date, ms: number, clock: Clock): number {
+  const ago = clock.now().getTime() - since.getTime()
+  return ago >= 0 ? Math.max(0, ms - ago) : ms
+}
+
+const NOT_LOOKED_AT: OrderResult = { kind: 'open', reason: 'not looked at' }
+
+async function noteResults(
+  journal: Journal,
+  looked: readonly { readonly order: LeftOrder; readonly result: OrderResult }[],
+  report: OpenReport,
+): Promise<void> {
+  const back: TopicPartition[] = []
+  const left: (TopicPartition & { reason: string; stands: boolean })[] = []
+  for (const { order, result } of looked) {
+    const named = nameOf(order)
+    if (result.kind === 'original') {
+      back.push(named)
+      ;(result.restored ? report.restored : report.inPlace).push(named)
+      if (result.replaced !== undefined) report.notes.push(replacedText(named, result.replaced))
+    } else if (result.kind === 'left') {
+      const { reason, stands, reassignmentJson } = result
+      left.push({ ...named, reason, stands })
+      report.left.push({ ...named, reason, stands, reassignmentJson })
+    } else if (result.kind === 'gone') {
+      left.push({ ...named, reason: result.reason, stands: false })
+      report.gone.push({ ...named, reason: result.reason })
+    } else {
+      report.unknown.push({ ...named, reason: result.reason })
+    }
+  }
+  if (back.length > 0) await note(journal, { type: 'put-back', partitions: back }, report)
+  if (left.length > 0) await note(journal, { type: 'left', partitions: left }, report)
+}
+
+/** For what can be learned again should it be missing. */
+async function note(journal: Journal, entry: JournalEntry, report: OpenReport): Promise<void> {
+  try {
+    await journal.append(entry)
+  } catch (error) {
+    report.notes.push(`the journal ${journal.path} could not be written: ${errorText(error)}`)
+  }
+}
+
+function nameOf({ topic, partition }: TopicPartition): TopicPartition {
+  return { topic, partition }
+}
+
+export function policyOf({ attempts }: RestoreOptions): RetryPolicy {
+  return { retries: attempts, firstDelayMs: 250, maxDelayMs: 5000 }
+}

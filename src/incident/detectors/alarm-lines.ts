@@ -1,0 +1,71 @@
+import { NAMES, partitionName, someNames } from '../../kafka/cluster/snapshot.js'
+import {
+  brokerList,
+  brokerWithHost,
+  capitalized,
+  count,
+  counted,
+  offsetsText,
+  utcText,
+} from '../../lib/text/wording.js'
+import { costText } from './broker-alarms.js'
+import { CUT_SEGMENTS_ADVICE } from './cut-segments.js'
+import type { EmptyLeader } from './led-by-emptied.js'
+import type { WipedPartition } from './seen-partition.js'
+import type { StoppingCost } from './stopping-cost.js'
+import { furthestHeld } from './wiped-partition.js'
+
+/** " (directory /d1)"; nothing where none is known. */
+export function directoriesText(directories: readonly string[]): string {
+  if (directories.length === 0) return ''
+  return ` (${directories.length === 1 ? 'directory' : 'directories'} ${directories.join(', ')})`
+}
+
+/** The alarm about an emptied broker that leads: what would be lost, and what stopping it costs. */
+export function emptyLeaderLine(
+  { broker, partitions, directories, whole, cut, writtenSince }: EmptyLeader,
+  { host, cost }: { readonly host: string | null; readonly cost: StoppingCost | null },
+): string {
+  const name = brokerWithHost(broker, host)
+  const many = counted(partitions.length, 'partition')
+  const others = brokerList(whole)
+  const empty = writtenSince === 0 ? 'with an EMPTY log' : 'with a log that was EMPTY when it became leader'
+  const cuts = whole.length === 1 ? 'it cuts its logs' : 'they cut their logs'
+  const gone =
+    cut.length === 0
+      ? ''
+      : ` ${capitalized(brokerList(cut))} ${cut.length === 1 ? 'has cut its logs' : 'have cut their logs'} already.`
+  const since =
+    writtenSince === 0
+      ? ''
+      : ` ${capitalized(offsetsText(writtenSince))} ${writtenSince === 1 ? 'was' : 'were'} written to it since: the recovery steps save ${writtenSince === 1 ? 'it' : 'them'} before the stop.`
+  const stop = brokerList([broker, ...cut].sort((a, b) => a - b))
+  const price = cost === null ? '' : ` ${costText(cost, [broker, ...cut])}`
+  return `${name} leads ${many} ${empty}${directoriesText(directories)}: ${someNames(partitions)}. The replicas on ${others} are unavailable and may still hold the records: started now, ${cuts} to match.${gone}${since} NOW stop ${stop} and whatever restarts ${cut.length === 0 ? 'it' : 'them'} (systemd, Kubernetes). Start no broker before that.${price}`
+}
+
+export function allEmptyLine(broker: number, host: string | null, partitions: number): string {
+  const name = brokerWithHost(broker, host)
+  return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Elect none of these before.`
+}
+
+/** The alarm about lost records: what the followers held, and what may be left on their disks. */
+export function wipedLine(wiped: readonly WipedPartition[]): string {
+  const known = wiped.filter((one) => furthestHeld(one) > 0)
+  const unknown = wiped.length - known.length
+  const held = known.slice(0, NAMES).map((one) => `${partitionName(one)}: ${heldText(one)}`)
+  const more = known.length - held.length
+  const parts = [
+    ...(held.length === 0 ? [] : [`${held.join('; ')}${more === 0 ? '' : `; and ${count(more)} more`}`]),
+    ...(unknown === 0 ? [] : [`of ${counted(unknown, 'partition')} it is unknown what others held`]),
+  ]
+  const brokers = [...new Set(wiped.map(({ broker }) => broker))].sort((a, b) => a - b)
+  const names = known.length === wiped.length && more === 0 ? '' : ` (${someNames(wiped)})`
+  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were cut to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or a in the console's alarm.`
+}
+
+function heldText({ held, seenAt }: WipedPartition): string {
+  const logs = held.filter(({ logEndOffset }) => logEndOffset > 0)
+  const each = logs.map(({ broker, logEndOffset }) => `broker ${broker} up to ${count(logEndOffset)}`)
+  return `${each.join(', ')} (${utcText(seenAt)})`
+}

@@ -1,0 +1,82 @@
+import { byTopicPartition, someNames } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { brokerList, capitalized, counted } from '../../lib/text/wording.js'
+import type { UnreadDisk } from './unread-disks.js'
+
+/** What comes before the start of brokers whose disks an election left unread. */
+export interface SaveDisksStep {
+  readonly brokers: readonly number[]
+  /** A clause: "before broker 3 starts again, ...". */
+  readonly why: string
+  /** The same as sentences, with the partitions that it is about. */
+  readonly text: string
+  /** Words of the kafka-recovery command; empty: there is none. */
+  readonly words: readonly string[]
+}
+
+/** One for each election, since its report names the leaders that a disk is compared with. */
+export function saveDisksSteps(disks: readonly UnreadDisk[]): SaveDisksStep[] {
+  return [...groupBy(disks, ({ report }) => report)].flatMap(([report, some]) => {
+    const perhaps = some.filter(({ partitions }) => partitions.every(({ unsure }) => unsure === true))
+    const surely = some.filter((disk) => !perhaps.includes(disk))
+    return [
+      ...(surely.length === 0 ? [] : [stepFor(surely, report)]),
+      ...(perhaps.length === 0 ? [] : [stepIfMissing(perhaps, report)]),
+    ]
+  })
+}
+
+function stepFor(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
+  const brokers = disks.map(({ broker }) => broker)
+  const one = brokers.length === 1
+  const save =
+    report === null
+      ? `copy ${one ? 'its log directories' : 'their log directories'} to another disk`
+      : one
+        ? 'mount its disk and save what only it holds'
+        : 'mount their disks and save what only they hold'
+  const why = `before ${brokerList(brokers)} ${one ? 'starts' : 'start'} again, ${save}: starting deletes ${report === null ? `what only ${one ? 'it holds' : 'they hold'}` : 'it'}`
+  const names = partitionsOf(disks, false)
+  const logs = one ? 'Its log' : 'Their logs'
+  const text = `${capitalized(why)}. ${logs} of ${counted(names.length, 'partition')} ${one ? 'was' : 'were'} not read when other replicas were elected: ${someNames(names)}.${report === null ? '' : inPlace(one)}`
+  return { brokers, why, text, words: wordsFor(report) }
+}
+
+/** Not every broker that is down has lost its host. */
+function inPlace(one: boolean): string {
+  const together = one ? '' : ' Repeat --log-dir to save all of them at once.'
+  return `${together} Where ${one ? 'the' : 'a'} disk is still in its host, run the command there, with a copy of the report, while ${one ? 'the' : 'its'} broker is stopped.`
+}
+
+/** For a disk that a repair replaces: a sentence or two for each election, and the words of the command. No start deletes what is on it. */
+export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksStep, 'text' | 'words'>[] {
+  return [...groupBy(disks, ({ report }) => report)].map(([report, some]) => {
+    const names = partitionsOf(some)
+    const save = report === null ? 'copy its log directory' : 'save them, if it can still be read'
+    const text = `Only the old disk may hold records of ${counted(names.length, 'partition')}, not read when other replicas were elected: ${someNames(names)}. Mount the old disk elsewhere, read-only, and ${save}.`
+    return { text, words: wordsFor(report) }
+  })
+}
+
+/** Where every log that was read was empty, an unread disk holds either nothing or the only copy. */
+function stepIfMissing(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
+  const brokers = disks.map(({ broker }) => broker)
+  const names = partitionsOf(disks, true)
+  const why = `if records are missing in ${someNames(names)}, save them from the disk of ${brokerList(brokers)} before it starts`
+  const text = `Every log of ${someNames(names)} that was read was empty: whether the unread logs hold records is unknown. ${capitalized(why)}.`
+  return { brokers, why, text, words: wordsFor(report) }
+}
+
+function wordsFor(report: string | null): string[] {
+  if (report === null) return []
+  return ['salvage', 'take', '--log-dir', 'MOUNTED_DIR', '--report', report, '--output', 'NEW_DIR']
+}
+
+/** Each once, in order. `unsure` left out: of both kinds. */
+function partitionsOf(disks: readonly UnreadDisk[], unsure?: boolean) {
+  const all = disks.flatMap(({ partitions }) =>
+    partitions.filter((one) => unsure === undefined || (one.unsure === true) === unsure),
+  )
+  const byName = new Map(all.map((one) => [`${one.topic}-${one.partition}`, one]))
+  return [...byName.values()].sort(byTopicPartition)
+}

@@ -1,0 +1,149 @@
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { mergeRanges } from '../kafka/replication/ranges.js'
+import { changed } from './change-watched.js'
+import { dirsOfTarget } from './copies.js'
+import { declaredBrokers } from './detectors/declarations.js'
+import { hasOlderThan } from './detectors/held-logs.js'
+import { isSurelyEmpty, type SeenEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
+import { type SeenEmptyPartition, seenPartition } from './detectors/seen-partition.js'
+import { withoutPartitions } from './detectors/unread-disks.js'
+import { furthestHeld } from './detectors/wiped-partition.js'
+import { disksIn } from './disks.js'
+import type { IncidentEvent } from './event.js'
+import { rangesOf } from './observe-partitions.js'
+import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
+
+/** Whether an inspection of the broker's disks is in the record, and the broker has not run since. */
+export function hasInspection({ disks }: Progress, broker: number): boolean {
+  return disks.some((disk) => disk.broker === broker && disk.inspectedAt !== undefined)
+}
+
+/** The record with the logs that were read on a broker's disks. */
+export function diskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
+  const { broker, mounts, logs, isPartial = false, marks = {} } = event
+  const { progress } = incident
+  const names = new Set(progress.partitions.map(partitionName))
+  const kept = logs
+    .filter(({ state, matters }) => matters || names.has(partitionName(state)))
+    .map((read) => ({ ...read, topic: read.state.topic, partition: read.state.partition }))
+
+  // A log that was emptied, or that a copy may have replaced, does not show what its broker held as leader.
+  const seenEmpty = seenEmptyIndex(incident.remembered.seenEmpty)
+  const isOriginal = (partition: TopicPartition, log: ReplicaLog): boolean => {
+    const seen = seenEmpty(broker, partition)
+    const isRefilled = seen !== undefined && isSurelyEmpty(seen) && !hasOlderThan(seen.leaderEpoch, log)
+    return !isRefilled && dirsOfTarget(progress, broker) === null
+  }
+  const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable }) => {
+    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+    const others = watched.logs.filter((seen) => seen.log.broker !== broker)
+    const flags = { ...(isDamaged ? { isDamaged } : {}), ...(salvageable ? { salvageable } : {}) }
+    return {
+      ...(isOriginal(state, log) ? withoutUnknown(watched, broker, progress) : watched),
+      state: watched.state ?? state,
+      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
+      held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),
+    }
+  })
+  const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  const remembered = { ...withoutUnread(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
+  const found = new Set(whole.map(partitionName))
+  const isAllRead =
+    !isPartial &&
+    whole.length === logs.length &&
+    isUntruncated(progress, broker) &&
+    !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
+    progress.partitions.every(
+      ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
+    )
+  return {
+    remembered: mounts.length === 0 ? withMountUnasked(remembered, broker) : remembered,
+    progress: {
+      ...progress,
+      partitions,
+      disks: withDisk(progress, broker, ({ stop: _, ...disk }) => ({
+        ...disk,
+        ...marks,
+        readAt: event.at,
+        read: [...new Set([...disk.read, ...mounts])],
+      })),
+      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
+    },
+  }
+}
+
+/**
+ * A disk that gives its broker an empty log of an offline partition is remembered as a running broker with one is, so
+ * the same alarms follow its start. That ends when the disk, read again, has the records back.
+ */
+function seenEmptyAfter(
+  incident: Incident,
+  { broker, logs, at }: IncidentEvent & { readonly type: 'diskRead' },
+): SeenEmpty[] {
+  const { remembered, progress } = incident
+  const before = new Map(progress.partitions.map((watched) => [partitionName(watched), watched.logs]))
+  const earlier = seenEmptyIndex(remembered.seenEmpty)
+  const refilled = new Set<string>()
+  const added: SeenEmptyPartition[] = []
+  for (const { state, log, isRecreated } of logs) {
+    if (log === null || state.leader !== null || !state.replicas.includes(broker)) continue
+    const known = before.get(partitionName(state)) ?? []
+    const own = known.find((seen) => seen.log.broker === broker)
+    if (log.logEndOffset > 0) {
+      const isBack = own?.source === 'disk' && own.log.logEndOffset === 0 && hasOlderThan(state.leaderEpoch, log)
+      if (isBack) refilled.add(partitionName(state))
+      continue
+    }
+    const held = known.flatMap((seen) =>
+      seen === own ? [] : { broker: seen.log.broker, logEndOffset: seen.log.logEndOffset },
+    )
+    if ((isRecreated === true || furthestHeld({ held }) > 0) && earlier(broker, state) === undefined) {
+      added.push({ ...seenPartition(state), replicas: state.replicas, logDir: null, held })
+    }
+  }
+  const isEmpty = (partition: TopicPartition): boolean => !refilled.has(partitionName(partition))
+  const entry = remembered.seenEmpty.find((seen) => seen.broker === broker)
+  // The next reading moves those that the broker cannot lead to `elected`.
+  const partitions = [...(entry?.partitions.filter(isEmpty) ?? []), ...(disksIn(incident)(broker).returns ? added : [])]
+  const elected = entry?.elected.filter(isEmpty) ?? []
+  const own =
+    partitions.length + elected.length === 0 ? [] : [{ broker, seenAt: entry?.seenAt ?? at, partitions, elected }]
+  return [...remembered.seenEmpty.filter((seen) => seen !== entry), ...own].sort((a, b) => a.broker - b.broker)
+}
+
+/** An operator who gave no path may decide otherwise once an inspection shows what only that disk holds. */
+function withMountUnasked(remembered: Incident['remembered'], broker: number): Incident['remembered'] {
+  const declarations = remembered.declarations?.map((fact) => {
+    const { mountAsked: _, ...unasked } = fact
+    return fact.broker === broker ? unasked : fact
+  })
+  return declarations === undefined ? remembered : { ...remembered, declarations }
+}
+
+export function withoutUnknown(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
+  if (!isUntruncated(progress, broker)) return watched
+  return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
+}
+
+export function withoutUnread(
+  { remembered }: Incident,
+  broker: number,
+  partitions: readonly TopicPartition[],
+): Incident['remembered'] {
+  const names = new Set(partitions.map(partitionName))
+  const unreadDisks = withoutPartitions(
+    remembered.unreadDisks,
+    (id, log) => id === broker && names.has(partitionName(log)),
+  )
+  return { ...remembered, unreadDisks }
+}
+
+export function withDisk(
+  { disks }: Progress,
+  broker: number,
+  change: (disk: HandledDisk) => HandledDisk,
+): HandledDisk[] {
+  const before = disks.find((disk) => disk.broker === broker) ?? { broker, read: [], isGivenUp: false }
+  return [...disks.filter((disk) => disk !== before), change(before)]
+}

@@ -1,0 +1,78 @@
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import type { PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { LostRange } from '../kafka/replication/ranges.js'
+import type { Declaration } from './detectors/declarations.js'
+import type { Reading } from './reading.js'
+import type { CopyTarget, HandledDisk, Progress, StepResult, StepSummary } from './record.js'
+
+export interface PartitionRanges extends TopicPartition {
+  readonly ranges: readonly LostRange[]
+}
+
+/** What a mounted disk holds of one partition. `log` null: it is damaged, and what it held is unknown. */
+export interface DiskLog {
+  readonly state: PartitionState
+  readonly log: ReplicaLog | null
+  /** False: the leader holds all of it, so there is nothing to keep track of. */
+  readonly matters: boolean
+  /** `log` is what the disk still shows of a damaged log. */
+  readonly isDamaged?: true
+  /** What can be saved from the disk, where the broker would load less. */
+  readonly salvageable?: ReplicaLog
+  /** The broker would find nothing to load, and create an empty log. */
+  readonly isRecreated?: true
+}
+
+export interface AdvisedNodes {
+  /** The brokers that the path stops, and that must stay down. */
+  readonly toHold: readonly number[]
+  /** The nodes that the next step starts as controllers only. */
+  readonly controllerOnly: readonly number[]
+}
+
+/** Everything that changes an incident record. */
+export type IncidentEvent = { readonly at: Date } & (
+  | {
+      readonly type: 'observed'
+      readonly view: Reading
+      /** The addresses at which the cluster was reached. */
+      readonly servers: readonly string[]
+    }
+  /** `next` null: no step is left. */
+  | { readonly type: 'advised'; readonly next: StepSummary | null; readonly nodes?: AdvisedNodes }
+  /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */
+  | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
+  | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
+  | { readonly type: 'saved'; readonly folder: string; readonly partitions: readonly PartitionRanges[] }
+  | { readonly type: 'recordsGivenUp' | 'produced'; readonly partitions: readonly (PartitionRanges & Counted)[] }
+  | {
+      readonly type: 'diskRead'
+      readonly broker: number
+      readonly mounts: readonly string[]
+      readonly logs: readonly DiskLog[]
+      /** Some replica of the broker was not found, or could not be compared with the cluster. */
+      readonly isPartial?: boolean
+      /** How the broker stopped, and what later shows that it has run since. */
+      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch' | 'stop'>
+    }
+  /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
+  | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  | { readonly type: 'diskGivenUp'; readonly broker: number }
+  | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
+  /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */
+  | {
+      readonly type: 'logsReplaced'
+      readonly broker: number
+      readonly folder: string
+      readonly partitions: readonly TopicPartition[]
+    }
+  | { readonly type: 'copyTried'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  /** Recorded before the setting is changed. */
+  | { readonly type: 'settingsChanged'; readonly settings: Progress['settings'] }
+  | { readonly type: 'settingsRestored'; readonly topics: readonly string[] }
+)
+
+interface Counted {
+  /** For `produced`: the records of the partition that are in the topic, by this run and earlier ones. */
+  readonly records?: number
+}

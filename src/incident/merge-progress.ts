@@ -1,0 +1,148 @@
+import { byTopicPartition, partitionName } from '../kafka/cluster/snapshot.js'
+import { mergeRanges } from '../kafka/replication/ranges.js'
+import { unionBy } from '../lib/groups.js'
+import { latestRuns } from './outdated-reads.js'
+import {
+  type HandledDisk,
+  type Progress,
+  type SeenLog,
+  type TimelineEntry,
+  type WatchedPartition,
+  wasRead,
+} from './record.js'
+
+/** Whether the first incident had finished before the second began. */
+export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
+  return finishedAt !== null && id !== null && finishedAt < new Date(id)
+}
+
+/**
+ * The local record with that of a colleague added. Records that overlap in time describe one incident. Of two separate
+ * incidents the later one counts.
+ */
+export function mergeProgress(local: Progress, imported: Progress): Progress {
+  if (imported.id === null || isEarlier(imported, local)) return local
+  if (isEarlier(local, imported)) return withoutCopies(imported)
+
+  const timeline = unionBy(local.timeline, imported.timeline, entryKey).sort((a, b) => a.at.getTime() - b.at.getTime())
+  const isImportLater = local.id === null || lastActivity(imported) > lastActivity(local)
+  const [earlier, later] = isImportLater ? [local, imported] : [imported, local]
+  // An earlier copy of the local record still lists the settings that were restored since.
+  const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
+  const truncatedBrokers = unite(local.truncatedBrokers ?? [], imported.truncatedBrokers ?? []).sort((a, b) => a - b)
+  const ranAfter = latestRuns([...(local.ranAfter ?? []), ...(imported.ranAfter ?? [])])
+  const isReadBy = (reader: Progress, broker: number): boolean =>
+    hasReadDisk(reader, broker) && !truncatedBrokers.includes(broker)
+  const stillUnread = (ours: readonly number[], theirs: readonly number[]): number[] =>
+    unite(
+      ours.filter((broker) => theirs.includes(broker) || !isReadBy(imported, broker)),
+      theirs.filter((broker) => !isReadBy(local, broker)),
+    )
+  return {
+    ...withoutCopies({ ...earlier, ...later }),
+    ...(local.copies === undefined ? {} : { copies: local.copies }),
+    id: local.id === null || imported.id < local.id ? imported.id : local.id,
+    servers: unite(local.servers, imported.servers).sort(),
+    brokers: unionBy(later.brokers, earlier.brokers, ({ id }) => id).sort((a, b) => a.id - b.id),
+    failedDirs: unionBy(
+      local.failedDirs,
+      imported.failedDirs,
+      ({ broker, path }) => `${broker} ${path}`,
+      (ours, theirs) => ({ ...ours, partitions: unite(ours.partitions, theirs.partitions) }),
+    ),
+    partitions: unionBy(local.partitions, imported.partitions, partitionName, (ours, theirs) => ({
+      ...mergeWatched(ours, theirs),
+      unknownOn: stillUnread(ours.unknownOn, theirs.unknownOn),
+    })).sort(byTopicPartition),
+    disks: unionBy(
+      local.disks,
+      imported.disks,
+      ({ broker }) => broker,
+      (ours, theirs) => ({
+        ...(readTime(theirs) > readTime(ours) ? theirs : ours),
+        read: unite(ours.read, theirs.read),
+        isGivenUp: ours.isGivenUp || theirs.isGivenUp,
+      }),
+    ),
+    unreadBrokers: stillUnread(local.unreadBrokers, imported.unreadBrokers).sort((a, b) => a - b),
+    ...(truncatedBrokers.length === 0 ? {} : { truncatedBrokers }),
+    ...(ranAfter.length === 0 ? {} : { ranAfter }),
+    settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
+    timeline,
+  }
+}
+
+/** The directories of a copy are paths of the machine that named them. */
+function withoutCopies({ copies: _, ...progress }: Progress): Progress {
+  return progress
+}
+
+function unite<T>(first: readonly T[], second: readonly T[]): T[] {
+  return [...new Set([...first, ...second])]
+}
+
+function entryKey({ at, text, step }: TimelineEntry): string {
+  return `${at.getTime()} ${step?.id} ${step?.result} ${text}`
+}
+
+function lastActivity({ timeline, finishedAt }: Progress): number {
+  return timeline.reduce((last, { at }) => Math.max(last, at.getTime()), finishedAt?.getTime() ?? 0)
+}
+
+function readTime({ readAt }: HandledDisk): number {
+  return readAt?.getTime() ?? 0
+}
+
+function hasReadDisk({ disks }: Progress, broker: number): boolean {
+  return disks.some((disk) => disk.broker === broker && wasRead(disk))
+}
+
+function mergeWatched(local: WatchedPartition, imported: WatchedPartition): WatchedPartition {
+  const [ourId, theirId] = [local.state?.topicId ?? null, imported.state?.topicId ?? null]
+  // The offsets of a topic that was created again have nothing to do with those of its predecessor.
+  if (ourId !== null && theirId !== null && ourId !== theirId) return local
+  const epochsAhead = (imported.state?.leaderEpoch ?? -1) - (local.state?.leaderEpoch ?? -1)
+  const later = epochsAhead > 0 ? imported : local
+  const united = (key: 'held' | 'cut' | 'givenUp' | 'produced'): WatchedPartition['held'] =>
+    mergeRanges([...local[key], ...imported[key]])
+  const lost = later.lost ?? local.lost ?? imported.lost
+  return {
+    ...later,
+    ...(lost && { lost }),
+    logs: unionBy(
+      local.logs,
+      imported.logs,
+      ({ log }) => log.broker,
+      (ours, theirs) => (isLater(theirs, ours) ? laterLog(theirs, imported, ours) : laterLog(ours, local, theirs)),
+    ),
+    held: united('held'),
+    cut: united('cut'),
+    givenUp: united('givenUp'),
+    saved: unionBy(
+      local.saved,
+      imported.saved,
+      ({ folder }) => folder,
+      (ours, theirs) => ({ ...ours, ranges: mergeRanges([...ours.ranges, ...theirs.ranges]) }),
+    ),
+    // A later election may have cut what was produced before it.
+    produced: epochsAhead === 0 ? united('produced') : later.produced,
+    producedRecords: Math.max(local.producedRecords, imported.producedRecords),
+  }
+}
+
+/** Within one leader epoch, a log that has shrunk is the later reading; otherwise logs only grow. */
+function isLater(log: SeenLog, other: SeenLog): boolean {
+  const order =
+    log.leaderEpoch - other.leaderEpoch ||
+    Number(log.hasShrunk === true) - Number(other.hasShrunk === true) ||
+    log.log.logEndOffset - other.log.logEndOffset ||
+    Number(log.source === 'disk') - Number(other.source === 'disk')
+  return order > 0
+}
+
+/** A reader that never saw the earlier log could not notice that committed records are missing. */
+function laterLog(later: SeenLog, { held }: WatchedPartition, earlier: SeenLog): SeenLog {
+  const committedEnd = earlier.log.highWatermark ?? earlier.log.logEndOffset
+  const isUnnoticed = later.log.logEndOffset < committedEnd && held.every(({ to }) => to + 1 < committedEnd)
+  return isUnnoticed || earlier.hasShrunk === true ? { ...later, hasShrunk: true } : later
+}

@@ -1,0 +1,197 @@
+import {
+  type BrokerState,
+  type ClusterSnapshot,
+  isCountedOn,
+  lastLeader,
+  partitionName,
+} from '../kafka/cluster/snapshot.js'
+import { afterTargetsStarted } from './copies.js'
+import type { AlarmCode } from './detectors/alarm.js'
+import type { Declaration } from './detectors/declarations.js'
+import { hasNoQuorum, observeNodes } from './observe-nodes.js'
+import type { Reading } from './reading.js'
+import { type FailedDir, type Incident, isSameDir, type Progress, type TimelineEntry } from './record.js'
+import { unreadBrokersOf } from './unread-brokers.js'
+
+/** A broker that stops within this time after a step asked for it was stopped for that step. ms */
+const ASKED_FOR_MS = 3_600_000
+
+/** A broker that has led unseen has raised the epoch twice. A controller failover under ZooKeeper raises it once. */
+export const EPOCHS_OF_A_LEADERSHIP = 2
+
+const EMPTY_LOG_ALARMS: ReadonlySet<AlarmCode> = new Set(['emptyLogMayLead', 'emptyLogLeads', 'allLogsEmpty'])
+
+/** Brings what the record says about brokers and directories up to date with a view. */
+export function observeBrokers({ remembered, progress }: Incident, view: Reading, at: Date): Incident {
+  const { snapshot } = view
+  const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
+  const finished = finishedStep(progress, states, at)
+  const stopped = finished?.kind === 'stop' ? finished.broker : restarting(progress, states)
+  const failedDirs = failedDirsOf(progress.failedDirs, snapshot, states)
+  const isFailed = (broker: number, path: string | null): boolean =>
+    failedDirs.some((dir) => dir.broker === broker && (path === null || dir.path === path))
+  const declarations = (remembered.declarations ?? []).map((fact) =>
+    advance(fact, view, states.get(fact.broker) ?? 'down', fact.broker === stopped, isFailed(fact.broker, fact.logDir)),
+  )
+  const ranUnseen = declarations
+    .filter(({ phase }, index) => phase === 'past' && remembered.declarations?.[index]?.phase === 'down')
+    .map(({ broker }) => broker)
+  if (stopped !== null) {
+    const lastLed = ledLastBy(stopped, view)
+    declarations.push({
+      broker: stopped,
+      disks: 'intact',
+      logDir: null,
+      mounts: [],
+      at,
+      by: 'stop',
+      phase: 'down',
+      lastLed,
+    })
+  }
+  const started = (remembered.declarations ?? [])
+    .filter(({ broker, phase }) => phase === 'down' && states.get(broker) === 'up')
+    .map(({ broker }) => broker)
+  const isUnavailable = (broker: number): boolean => states.get(broker) !== 'up' || isFailed(broker, null)
+  const disks = progress.disks.filter(({ broker }) => isUnavailable(broker))
+  const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
+  const entries: TimelineEntry[] = [
+    ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
+    ...snapshot.brokers.flatMap(({ id, state }) => {
+      const before = progress.brokers.find((broker) => broker.id === id)?.state ?? 'up'
+      const isNews = view.isLive && id !== finished?.broker && isCountedOn(before) !== isCountedOn(state)
+      return isNews ? [{ at, text: `Broker ${id} is ${state}.`, step: null }] : []
+    }),
+    ...newlyFailed.map(({ broker, path }) => ({
+      at,
+      text: `Directory ${path} of broker ${broker} has failed.`,
+      step: null,
+    })),
+  ]
+  return {
+    remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
+    progress: {
+      ...afterTargetsStarted(progress, new Set([...started, ...ranUnseen])),
+      brokers: view.isLive ? withKnownAddresses(snapshot, progress) : progress.brokers,
+      failedDirs,
+      disks,
+      ...unreadBrokersOf(progress, snapshot, { failedDirs, declarations, ranUnseen }),
+      ...observeNodes(progress, view, at),
+      silent: silentBrokers(progress, view, at),
+      asked: finished === null ? progress.asked : null,
+      timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
+    },
+  }
+}
+
+/** The offline partitions that the broker led last; null while no broker answers. */
+export function ledLastBy(broker: number, { snapshot, isLive }: Reading): Declaration['lastLed'] {
+  if (!isLive) return null
+  return snapshot.partitions
+    .filter((state) => state.leader === null && lastLeader(state) === broker)
+    .map(({ topic, partition, leaderEpoch }) => ({ topic, partition, leaderEpoch }))
+}
+
+/** The step that the operator was asked to do, once the cluster shows its effect. */
+function finishedStep(
+  { asked }: Progress,
+  states: ReadonlyMap<number, BrokerState>,
+  at: Date,
+): NonNullable<Progress['asked']>['step'] | null {
+  if (asked === null || asked.step.broker === null) return null
+  const state = states.get(asked.step.broker)
+  if (asked.step.kind === 'start') return state === 'up' ? asked.step : null
+  return !isCountedOn(state) && at.getTime() - asked.at.getTime() < ASKED_FOR_MS ? asked.step : null
+}
+
+/** The fenced broker that the operator was asked to start, while its restart has it down. */
+function restarting({ asked, brokers }: Progress, states: ReadonlyMap<number, BrokerState>): number | null {
+  const broker = brokers.find(({ id }) => asked?.step.kind === 'start' && id === asked.step.broker)
+  return broker?.state === 'fenced' && states.get(broker.id) === 'down' ? broker.id : null
+}
+
+function advance(
+  fact: Declaration,
+  view: Reading,
+  state: BrokerState,
+  wasStopped: boolean,
+  isFailed: boolean,
+): Declaration {
+  const { contradiction: _, ...uncontested } = fact
+  switch (fact.phase) {
+    case 'failed':
+      if (state === 'up') return isFailed ? fact : { ...fact, phase: 'returned' }
+      if (wasStopped) return { ...fact, phase: 'down', lastLed: ledLastBy(fact.broker, view) }
+      return state === 'down' ? { ...uncontested, phase: 'past' } : fact
+    case 'down':
+      return state === 'up' ? returned(fact, view, isFailed) : stillDown(fact, view)
+    case 'returned':
+      return state === 'down' || wasStopped ? { ...uncontested, phase: 'past' } : fact
+    case 'past':
+      return fact
+  }
+}
+
+function returned(fact: Declaration, { alarms }: Reading, isFailed: boolean): Declaration {
+  const { broker, disks, logDir, by } = fact
+  if (logDir !== null && isFailed) return { ...fact, phase: 'failed', contradiction: 'it is offline after a restart' }
+  const back: Declaration = { ...fact, phase: 'returned', lastLed: [] }
+  if (logDir !== null || by === 'stop' || disks === 'emptied') return back
+  if (disks !== 'intact') return { ...back, contradiction: 'the broker is up' }
+  const isEmpty = alarms.some((alarm) => alarm.broker === broker && EMPTY_LOG_ALARMS.has(alarm.code))
+  return isEmpty ? { ...back, contradiction: 'it came back with an empty log' } : back
+}
+
+/** A declaration about a start no longer holds once the broker has run, whether or not anyone saw it. */
+function stillDown(fact: Declaration, view: Reading): Declaration {
+  const lastLed = ledLastBy(fact.broker, view)
+  if (lastLed === null) return fact
+  if (fact.lastLed === null) return { ...fact, lastLed }
+  const epochs = new Map(fact.lastLed.map((led) => [partitionName(led), led.leaderEpoch]))
+  const hasRun = lastLed.some((led) => {
+    const epoch = epochs.get(partitionName(led))
+    return epoch === undefined || led.leaderEpoch >= epoch + EPOCHS_OF_A_LEADERSHIP
+  })
+  return hasRun ? { ...fact, phase: 'past' } : { ...fact, lastLed }
+}
+
+function failedDirsOf(
+  known: readonly FailedDir[],
+  { logDirs, partitions }: ClusterSnapshot,
+  states: ReadonlyMap<number, BrokerState>,
+): FailedDir[] {
+  const reported = (logDirs ?? []).filter(({ broker, state }) => state !== 'unknown' && states.get(broker) === 'up')
+  const failed = reported
+    .filter(({ state }) => state === 'offline')
+    .map(({ broker, path }): FailedDir => {
+      // The metadata names the replicas of a failed directory a moment after the broker does.
+      const before = known.find((dir) => isSameDir(dir, { broker, path }))?.partitions ?? []
+      const offline = partitions.filter(({ offlineReplicas }) => offlineReplicas.includes(broker)).map(partitionName)
+      return { broker, path, partitions: [...new Set([...before, ...offline])] }
+    })
+  return [...known.filter(({ broker }) => !reported.some((dir) => dir.broker === broker)), ...failed]
+}
+
+/** The metadata of older clusters has no address for a broker that is down. */
+function withKnownAddresses({ brokers }: ClusterSnapshot, progress: Progress): Progress['brokers'] {
+  return brokers.map((broker) => {
+    const { host, port } =
+      broker.host === null ? (progress.brokers.find(({ id }) => id === broker.id) ?? broker) : broker
+    return { ...broker, host, port, error: null }
+  })
+}
+
+function silentBrokers({ silent }: Progress, { snapshot, logs }: Reading, at: Date): Progress['silent'] {
+  // No broker is fenced without a quorum, and the session of a dead one begins again when the quorum returns.
+  if (hasNoQuorum(snapshot)) return []
+  const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
+  const now = new Set(snapshot.brokers.filter(({ state }) => state === 'unreachable').map(({ id }) => id))
+  for (const { state, replicas } of logs.values()) {
+    for (const { kind, broker } of replicas) {
+      if (kind === 'notRead' && counted.has(broker) && !state.offlineReplicas.includes(broker)) now.add(broker)
+    }
+  }
+  return [...now]
+    .sort((a, b) => a - b)
+    .map((broker) => silent.find((known) => known.broker === broker) ?? { broker, since: at })
+}

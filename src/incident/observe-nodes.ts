@@ -1,0 +1,74 @@
+import { type ClusterSnapshot, isCountedOn } from '../kafka/cluster/snapshot.js'
+import type { AdvisedNodes } from './event.js'
+import type { Reading } from './reading.js'
+import type { Hold, Progress, Voter } from './record.js'
+
+type Nodes = Pick<Progress, 'voters' | 'holds'>
+
+export function hasNoQuorum({ problems }: Pick<ClusterSnapshot, 'problems'>): boolean {
+  return problems.some(({ code }) => code === 'noQuorum')
+}
+
+/** What a view shows of the processes on the brokers' hosts: their votes, and whether protective stops hold. */
+export function observeNodes(progress: Progress, view: Reading, at: Date): Nodes {
+  const { snapshot } = view
+  const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
+  const known = progress.voters ?? view.configuredVoters?.map((id): Voter => ({ id }))
+  const voters = (snapshot.quorum?.voters ?? known)?.map(({ id }) =>
+    observeVoter(known?.find((voter) => voter.id === id) ?? { id }, snapshot, id === starting, at),
+  )
+  const holds = progress.holds?.flatMap((hold): Hold[] => {
+    const state = snapshot.brokers.find(({ id }) => id === hold.broker)?.state
+    const { broker, quietSince, returns } = hold
+    if (isCountedOn(state)) {
+      if (quietSince === null) return [hold]
+      return broker === starting ? [] : [{ broker, quietSince: null, offset: null, returns: returns + 1 }]
+    }
+    const isExpectedToVote = voters?.some(({ id, isAsked }) => id === broker && isAsked) === true
+    const offset = lastOffsetOf(broker, snapshot, isExpectedToVote)
+    const hasAdvanced = offset !== null && offset > (hold.offset ?? -1)
+    if (hasAdvanced) return [{ ...hold, quietSince: at, offset }]
+    return [state === 'fenced' || quietSince === null ? { ...hold, quietSince: at } : hold]
+  })
+  return { ...(voters === undefined ? {} : { voters }), ...(holds === undefined ? {} : { holds }) }
+}
+
+function observeVoter(voter: Voter, snapshot: ClusterSnapshot, isStarting: boolean, at: Date): Voter {
+  const { aloneSince = at, ...silent } = voter
+  const state = snapshot.brokers.find(({ id }) => id === voter.id)?.state
+  if (state === 'up') return { id: voter.id }
+  if (snapshot.quorum === null) return hasNoQuorum(snapshot) ? silent : voter
+  const votes = snapshot.quorum.voters.some(({ id, caughtUp }) => id === voter.id && caughtUp)
+  // A combined node votes before its broker answers, too.
+  const isBooting = isStarting && voter.isAsked !== true && voter.aloneSince === undefined
+  return votes && state === 'down' && !isBooting ? { ...voter, aloneSince } : silent
+}
+
+/** A starting broker fetches the metadata log and registers long before its port opens, and both raise this offset. */
+function lastOffsetOf(
+  broker: number,
+  { quorum, controllers }: ClusterSnapshot,
+  isExpectedToVote: boolean,
+): number | null {
+  const offsets = [
+    controllers?.history?.brokers.get(broker)?.epoch,
+    quorum?.observers.get(broker),
+    isExpectedToVote ? null : quorum?.voters.find(({ id }) => id === broker)?.logEndOffset,
+  ].flatMap((offset) => offset ?? [])
+  return offsets.length === 0 ? null : Math.max(...offsets)
+}
+
+/** Notes what the steps ask for, because the operator may do it before the next reading. */
+export function advisedNodes({ voters, holds = [] }: Progress, { toHold, controllerOnly }: AdvisedNodes): Nodes {
+  const kept = holds.filter(
+    ({ broker, quietSince, returns }) => quietSince !== null || returns > 0 || toHold.includes(broker),
+  )
+  const added = toHold
+    .filter((id) => !kept.some(({ broker }) => broker === id))
+    .map((broker): Hold => ({ broker, quietSince: null, offset: null, returns: 0 }))
+  const asked = (voter: Voter): Voter => (controllerOnly.includes(voter.id) ? { ...voter, isAsked: true } : voter)
+  return {
+    ...(voters === undefined ? {} : { voters: voters.map(asked) }),
+    ...(holds.length + added.length === 0 ? {} : { holds: [...kept, ...added] }),
+  }
+}

@@ -1,0 +1,254 @@
+import { isDeepStrictEqual } from 'node:util'
+import { findPartition } from '../kafka/cluster/partition-map.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/cluster/replica-log.js'
+import { sameRead, sameState } from '../kafka/cluster/same-reads.js'
+import {
+  byTopicPartition,
+  hasRole,
+  type PartitionState,
+  partitionName,
+  passedOverIn,
+  sameTopic,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
+import { byEpoch } from '../kafka/replication/loss.js'
+import type { LostRange } from '../kafka/replication/ranges.js'
+import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
+import { NONE, orNone } from '../lib/shared-lists.js'
+import { withWipes } from './detectors/remembered.js'
+import { seenPartition, type WipedPartition } from './detectors/seen-partition.js'
+import { type UnreadDisk, withNewer, withoutPartitions } from './detectors/unread-disks.js'
+import type { Reading } from './reading.js'
+import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import { totalLossOf, unseenWipe } from './total-losses.js'
+import { emptiedLeaders, isUnwritten, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
+
+/** Maximum partitions whose logs the record keeps as a precaution: about 10 MB. Those that are saved come on top. */
+export const WATCH_LIMIT = 10_000
+
+export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
+  return {
+    topic,
+    partition,
+    state: null,
+    logs: NONE,
+    held: NONE,
+    cut: NONE,
+    saved: NONE,
+    givenUp: NONE,
+    produced: NONE,
+    producedRecords: 0,
+    unknownOn: NONE,
+  }
+}
+
+/** The offsets of a log whose leader epochs are known. */
+export function rangesOf(log: ReplicaLog): LostRange[] {
+  return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
+}
+
+/** The parts of `ranges` that a log lacks. Offsets below its start do not count: retention has deleted them. */
+export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+  const known = log.epochs[0]?.startOffset ?? log.logEndOffset
+  return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
+}
+
+/** Partitions between two points at which the caller may pause. */
+const STRIDE = 64
+
+/** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
+export function* observingPartitions(incident: Incident, view: Reading): Generator<void, Incident> {
+  const { remembered, progress } = incident
+  const knowledge = knowledgeOf(incident, view)
+  const owed: UnreadDisk[] = []
+  const wiped: WipedPartition[] = []
+  const unused = new Set<string>()
+  const watched = new Map<string, WatchedPartition>()
+  for (const before of toWatch(progress.partitions, view)) {
+    if (watched.size % STRIDE === 0) yield
+    const state = findPartition(view.snapshot.partitions, before)
+    // Without permission a topic is not listed, and its account must not vanish for that.
+    if (state === undefined) {
+      if (hasAccount(before)) watched.set(partitionName(before), { ...before, logs: [] })
+      continue
+    }
+    const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
+    const name = partitionName(state)
+    const evidence = view.logs.get(name)
+    const unwritten = isUnwritten(kept, state, evidence, knowledge)
+    // The record shows an election that follows an outage which it has seen, and the controllers show any other.
+    const seenEpoch = kept.state?.leaderEpoch ?? -1
+    const elections = [
+      ...passedOver(kept, state, evidence, knowledge).map((broker) => ({ broker, leaderEpoch: seenEpoch })),
+      ...passedOverIn(view.snapshot, state).filter(
+        ({ leaderEpoch }) => leaderEpoch > seenEpoch || (leaderEpoch === seenEpoch && kept.state?.leader !== null),
+      ),
+    ].filter(() => !(unwritten && kept.isUnwritten))
+    for (const { broker, leaderEpoch } of elections) {
+      owed.push({ broker, report: null, partitions: [seenPartition({ ...state, leaderEpoch })] })
+    }
+    const passed = elections.map(({ broker }) => broker)
+    const emptiedOnes = unwritten ? [] : emptiedLeaders(kept, state, evidence, knowledge)
+    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, emptiedOnes)
+    const noted =
+      unknown.length + kept.unknownOn.length === 0
+        ? kept
+        : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
+    const { lost: _, isUnwritten: __, ...read } = withLogs(noted, state, evidence, knowledge)
+    const lost = totalLossOf(kept, state, evidence, knowledge, view.snapshot.readAt)
+    const after: WatchedPartition = {
+      ...read,
+      ...(lost && { lost }),
+      ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
+    }
+    const wipe = unseenWipe(kept, after, knowledge)
+    if (wipe !== null) wiped.push(wipe)
+    if (after.isUnwritten) unused.add(name)
+    if (after.logs.length > 0 || state.leader === null || after.isUnwritten || hasAccount(after)) {
+      watched.set(name, isAsBefore(kept, after) ? kept : after)
+    }
+  }
+  const isNoted = new Set(
+    remembered.unreadDisks.flatMap(({ broker, partitions }) =>
+      partitions.map((log) => `${broker} ${partitionName(log)}`),
+    ),
+  )
+  const fresh = withoutPartitions(owed, (broker, log) => isNoted.has(`${broker} ${partitionName(log)}`))
+  const unreadDisks = withoutPartitions(withNewer(remembered.unreadDisks, fresh), (broker, log) => {
+    const disks = knowledge.disks(broker)
+    const seen = watched.get(partitionName(log))?.logs.find((known) => known.log.broker === broker)
+    const fate = disks.fateOf(log, seen)
+    // What a known log holds is tracked offset by offset, and needs no entry here.
+    return disks.isGivenUp || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
+  })
+  return {
+    remembered: withWipes({ ...remembered, unreadDisks }, wiped, unused),
+    progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
+  }
+}
+
+/** Whether `withLogs` has changed nothing. The object of before then stays, and the record is seen to be the same at once. */
+function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean {
+  return (
+    (before.state === null || after.state === null
+      ? before.state === after.state
+      : sameState(before.state, after.state)) &&
+    sameLists(before.logs, after.logs, isSameSeen) &&
+    sameLists(before.held, after.held, isSameRange) &&
+    sameLists(before.cut, after.cut, isSameRange) &&
+    sameLists(before.produced, after.produced, isSameRange) &&
+    sameLists(before.unknownOn, after.unknownOn, Object.is) &&
+    before.isUnwritten === after.isUnwritten &&
+    isDeepStrictEqual(before.lost, after.lost)
+  )
+}
+
+function sameLists<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
+  return a.length === b.length && a.every((member, index) => isSame(member, b[index] as T))
+}
+
+function isSameRange(a: LostRange, b: LostRange): boolean {
+  return a.from === b.from && a.to === b.to && a.epoch === b.epoch
+}
+
+function isSameSeen(a: SeenLog, b: SeenLog): boolean {
+  const isSameRead = a.leaderEpoch === b.leaderEpoch && a.source === b.source && sameRead(a.log, b.log)
+  return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
+}
+
+function hasAccount({ cut, saved, unknownOn, lost }: WatchedPartition): boolean {
+  return cut.length + saved.length + unknownOn.length > 0 || lost !== undefined
+}
+
+/** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
+function isExact(seen: SeenLog | undefined, leaderEpoch: number): boolean {
+  return seen !== undefined && (seen.source === 'disk' || seen.leaderEpoch === leaderEpoch)
+}
+
+/** Those that are watched already, then those of alarms, then all others whose logs were read. */
+function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: Reading): WatchedPartition[] {
+  const all = new Map(watched.map((partition) => [partitionName(partition), partition]))
+  const add = (partition: TopicPartition): void => {
+    const name = partitionName(partition)
+    if (!all.has(name)) all.set(name, newlyWatched(partition))
+  }
+  for (const { broker, partitions } of alarms) if (broker !== null) partitions.forEach(add)
+  for (const { state } of logs.values()) {
+    if (all.size >= WATCH_LIMIT) break
+    add(state)
+  }
+  return [...all.values()]
+}
+
+function withLogs(
+  watched: WatchedPartition,
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  knowledge: Knowledge,
+): WatchedPartition {
+  const { wasEmptied, isInLostDir } = knowledge
+  const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
+  const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
+  const leaderLog = read.find(({ broker }) => broker === state.leader)
+  const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), watched, state)
+  const logs = state.replicas.map((broker): SeenLog | undefined => {
+    const before = earlier(broker)
+    const log = read.find((candidate) => candidate.broker === broker)
+    // A log that is given up will be cut to its leader's, which is then no sign of a loss on that broker.
+    if (log === undefined) return state.leader !== null && knowledge.disks(broker).isGivenUp ? undefined : before
+
+    const grew = before?.leaderEpoch === state.leaderEpoch && log.logEndOffset > before.log.logEndOffset
+    const isGrowing =
+      state.leader !== null && (grew || (before?.isGrowing === true && before.leaderEpoch === state.leaderEpoch))
+    const shrunk =
+      state.leader === null ? hasShrunk(log, before, watched, state) : hasLeaderShrunk && state.isr.includes(broker)
+    const seen: SeenLog = { log, leaderEpoch: state.leaderEpoch, source: 'broker' }
+    if (!isGrowing && !shrunk) return seen
+    return { ...seen, ...(isGrowing ? { isGrowing } : {}), ...(shrunk ? { hasShrunk: true } : {}) }
+  })
+  // A reassignment takes a broker out of the partition, and leaves the records on its disk.
+  const former = watched.logs.filter(({ log, source }) => source === 'disk' && !state.replicas.includes(log.broker))
+  const held = mergeRanges(watched.held.concat(...read.map(rangesOf)))
+  // A follower that is read after its leader may be ahead of it in the present epoch.
+  const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
+  const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
+  const isFirstWholeRead = (broker: number): boolean =>
+    (state.leader === null || state.leader === broker) &&
+    watched.state?.leader === null &&
+    earlier(broker) === undefined &&
+    read.some(
+      (log) => log.broker === broker && log.logEndOffset > 0 && !isInLostDir(log) && !wasEmptied(broker, state, log),
+    ) &&
+    !emptiedLeaders(watched, state, evidence, knowledge).includes(broker)
+  const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
+  return {
+    ...watched,
+    // Without logs the epoch stays, so that they are read next time.
+    state: evidence === undefined && watched.logs.length === 0 && state.leader !== null ? watched.state : state,
+    logs: isSettled ? orNone(former) : logs.filter((seen) => seen !== undefined).concat(former),
+    held: isSettled ? cut : held,
+    cut,
+    // The next election may cut what was produced.
+    produced: state.leader === null ? NONE : watched.produced,
+    unknownOn: orNone(watched.unknownOn.filter((broker) => !isFirstWholeRead(broker))),
+  }
+}
+
+/** What was cut stays cut when retention later passes it. */
+function cutFrom(leader: ReplicaLog, held: readonly LostRange[], before: readonly LostRange[]): LostRange[] {
+  return mergeRanges([...within(before, 0, leader.logStartOffset), ...missingFrom(leader, held)])
+}
+
+/** Whether a replica that leads, or may, lacks committed records that it held earlier and that no salvage has. */
+function hasShrunk(
+  log: ReplicaLog,
+  before: SeenLog | undefined,
+  { saved, givenUp }: WatchedPartition,
+  state: PartitionState,
+): boolean {
+  if (before === undefined || !hasRole(log.broker, state)) return false
+  if (before.hasShrunk === true) return true
+  if (before.log === log) return false
+  const committed = within(rangesOf(before.log), 0, before.log.highWatermark ?? before.log.logEndOffset)
+  return withoutRanges(missingFrom(log, committed), [...givenUp, ...saved.flatMap(({ ranges }) => ranges)]).length > 0
+}

@@ -1,0 +1,32 @@
+import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
+import type { ClusterSnapshot, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../kafka/replication/planning-context.js'
+import type { Alarm } from './detectors/alarm.js'
+import type { UnsureLeaders } from './detectors/led-by-emptied.js'
+
+/** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
+export interface Reading {
+  readonly snapshot: ClusterSnapshot
+  /** False: no broker answers, and the snapshot is what the incident record remembers, with every broker down. */
+  readonly isLive: boolean
+  /** By partitionName: the logs of all offline partitions, and of the watched or suspect ones that have a leader. */
+  readonly logs: ReadonlyMap<string, PartitionEvidence>
+  readonly alarms: readonly Alarm[]
+  /** Leaders of which it is unknown whether their logs were emptied. */
+  readonly doubts: readonly UnsureLeaders[]
+  readonly planning: PlanningContext
+  /** The targets of pending reassignments, by partitionName. */
+  readonly moveTargets: ReadonlyMap<string, readonly number[]>
+  /** Partitions that an interrupted election left reordered. */
+  readonly ordersLeft: readonly TopicPartition[]
+  /** An interrupted election has left a journal, and no other election may begin. */
+  readonly hasUnfinishedJournal: boolean
+  /** Salvage folders of the record that this machine cannot open: their records count as not saved. */
+  readonly missingFolders: ReadonlySet<string>
+  /** Brokers whose disks the profile's inspect command can read on their hosts. Absent: none. */
+  readonly inspectable?: ReadonlySet<number>
+  /** The voters in a running broker's configuration. They are read only where no quorum reports them. */
+  readonly configuredVoters?: readonly number[]
+  /** How long a protective stop must be seen to hold. Absent: the default. ms */
+  readonly holdMs?: number
+}

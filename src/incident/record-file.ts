@@ -1,0 +1,269 @@
+import { z } from 'zod'
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import type { Broker, PartitionState } from '../kafka/cluster/snapshot.js'
+import type { Stored } from '../lib/files/node-cluster-store.js'
+import { chunks } from '../lib/groups.js'
+import { brokerLists, orNone } from '../lib/shared-lists.js'
+import { runAtOnce } from '../lib/slices.js'
+import {
+  type CopyTarget,
+  type FailedDir,
+  type HandledDisk,
+  type Hold,
+  type Progress,
+  type SeenLog,
+  STEP_RESULTS,
+  type StepSummary,
+  type TimelineEntry,
+  type Voter,
+  type WatchedPartition,
+} from './record.js'
+
+export const PROGRESS_FORMAT = 1
+
+/** A schema for every field of T. Zod drops unknown keys, so a forgotten optional field has to be a type error. */
+type Fields<T> = Record<keyof T, z.ZodType>
+
+const date = z.iso.datetime().transform((at) => new Date(at))
+const ids = z.array(z.int())
+const flag = z.literal(true).exactOptional()
+const ranges = z.array(
+  z.object({ from: z.int().min(0), to: z.int(), epoch: z.int().nullable() }).refine(({ from, to }) => from <= to),
+)
+const topicPartition = { topic: z.string(), partition: z.int() }
+
+const broker = z.object({
+  id: z.int(),
+  host: z.string().nullable(),
+  port: z.int().nullable(),
+  rack: z.string().nullable(),
+  state: z.enum(['up', 'fenced', 'down', 'unreachable']),
+  error: z.string().nullable(),
+} satisfies Fields<Broker>)
+
+const state = z.object({
+  ...topicPartition,
+  topicId: z.string().nullable(),
+  leader: z.union([z.int(), z.literal('notOnListener'), z.null()]),
+  leaderEpoch: z.int(),
+  replicas: ids,
+  isr: ids,
+  elr: ids.nullable(),
+  lastKnownElr: ids.nullable(),
+  offlineReplicas: ids,
+} satisfies Fields<PartitionState>)
+
+const log = z.object({
+  kind: z.literal('read'),
+  broker: z.int(),
+  logStartOffset: z.int(),
+  logEndOffset: z.int(),
+  lastWrittenEpoch: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('epoch'), epoch: z.int() }),
+    z.object({ kind: z.literal('none') }),
+    z.object({ kind: z.literal('unknown') }),
+  ]),
+  epochs: z.array(z.object({ epoch: z.int(), startOffset: z.int() })),
+  epochCoverage: z.enum(['whole', 'partial', 'none']),
+  highWatermark: z.int().nullable(),
+  sizeBytes: z.number().nullable(),
+  logDir: z.string().nullable(),
+} satisfies Fields<ReplicaLog>)
+
+const seenLog = z.object({
+  log,
+  leaderEpoch: z.int(),
+  source: z.enum(['broker', 'disk']),
+  isGrowing: flag,
+  hasShrunk: flag,
+  isDamaged: flag,
+  salvageable: log.exactOptional(),
+} satisfies Fields<SeenLog>)
+
+const watched = z.object({
+  ...topicPartition,
+  state: state.nullable(),
+  logs: z.array(seenLog),
+  held: ranges,
+  cut: ranges,
+  saved: z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges })),
+  givenUp: ranges,
+  produced: ranges,
+  producedRecords: z.int().min(0),
+  unknownOn: ids,
+  lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
+  isUnwritten: flag,
+} satisfies Fields<WatchedPartition>)
+
+const step = z.object({
+  id: z.string(),
+  kind: z.string(),
+  title: z.string(),
+  reason: z.string(),
+  broker: z.int().nullable(),
+  partitions: z.array(z.object(topicPartition)),
+} satisfies Fields<StepSummary>)
+
+const entry = z.object({
+  at: date,
+  text: z.string(),
+  step: step.extend({ result: z.enum(STEP_RESULTS) }).nullable(),
+} satisfies Fields<TimelineEntry>)
+
+const failedDir = z.object({
+  broker: z.int(),
+  path: z.string(),
+  partitions: z.array(z.string()),
+} satisfies Fields<FailedDir>)
+
+const disk = z.object({
+  broker: z.int(),
+  read: z.array(z.string()),
+  isGivenUp: z.boolean(),
+  readAt: date.exactOptional(),
+  inspectedAt: date.exactOptional(),
+  brokerEpoch: z.int().exactOptional(),
+  stop: z.enum(['clean', 'unclean']).exactOptional(),
+} satisfies Fields<HandledDisk>)
+
+const copy = z.object({
+  broker: z.int(),
+  dirs: z.array(z.string()),
+  partitions: z.array(z.string()),
+  folder: z.string().exactOptional(),
+  phase: z.enum(['named', 'tried', 'past']),
+} satisfies Fields<CopyTarget>)
+
+const voter = z.object({ id: z.int(), isAsked: flag, aloneSince: date.exactOptional() } satisfies Fields<Voter>)
+
+const hold = z.object({
+  broker: z.int(),
+  quietSince: date.nullable(),
+  offset: z.int().nullable(),
+  returns: z.int().min(0),
+} satisfies Fields<Hold>)
+
+const progressFields = {
+  id: z.iso.datetime().nullable(),
+  finishedAt: date.nullable(),
+  servers: z.array(z.string()),
+  brokers: z.array(broker),
+  failedDirs: z.array(failedDir),
+  partitions: z.array(watched),
+  disks: z.array(disk),
+  unreadBrokers: ids,
+  truncatedBrokers: ids.exactOptional(),
+  ranAfter: z.array(z.object({ broker: z.int(), at: date })).exactOptional(),
+  copies: z.array(copy).exactOptional(),
+  silent: z.array(z.object({ broker: z.int(), since: date })),
+  settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
+  isUncleanOffByDefault: flag,
+  voters: z.array(voter).exactOptional(),
+  holds: z.array(hold).exactOptional(),
+  asked: z.object({ step, at: date }).nullable(),
+  timeline: z.array(entry),
+} satisfies Fields<Progress>
+
+const contents = z.object({ format: z.literal(PROGRESS_FORMAT), clusterId: z.string(), ...progressFields })
+
+/** A line is made, parsed and dropped as one: the text of a large record takes more memory than the record. */
+const PARTITIONS_IN_A_LINE = 50
+const LAST_LINE = ']}'
+const NEWLINE = 0x0a
+
+/** One JSON object, whose partitions come last and on lines of their own. */
+export function* progressLines(clusterId: string, { partitions, ...rest }: Progress): Generator<string> {
+  const head = JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...rest, partitions: [] })
+  yield head.slice(0, -LAST_LINE.length)
+  let separator = '\n'
+  for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
+    yield separator + JSON.stringify(some).slice(1, -1)
+    separator = ',\n'
+  }
+  yield `\n${LAST_LINE}\n`
+}
+
+export function progressText(clusterId: string, progress: Progress): string {
+  return [...progressLines(clusterId, progress)].join('')
+}
+
+/** Null: some part of the file cannot be understood. The rest is not returned, since it would look complete. */
+export function progressOf(bytes: Uint8Array): Stored<Progress> | null {
+  return runAtOnce(parsingProgress(bytes))
+}
+
+/** `progressOf`, yielding where a caller can pause. */
+export function* parsingProgress(bytes: Uint8Array): Generator<void, Stored<Progress> | null> {
+  return (yield* parsingLines(bytes)) ?? storedOf(jsonOrNull(new TextDecoder().decode(bytes)))
+}
+
+/** Null: it is damaged, or not laid out as `progressLines` does it. */
+function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | null> {
+  const decoder = new TextDecoder()
+  let start = 0
+  const nextLine = (): string => {
+    const end = bytes.indexOf(NEWLINE, start)
+    const line = end === -1 ? '' : decoder.decode(bytes.subarray(start, end))
+    start = end === -1 ? bytes.length : end + 1
+    return line
+  }
+  const first = nextLine()
+  const head = first.endsWith(',"partitions":[') ? storedOf(jsonOrNull(first + LAST_LINE)) : null
+  if (head === null) return null
+  const partitions: WatchedPartition[] = []
+  for (let goesOn = true; goesOn; ) {
+    const line = nextLine()
+    goesOn = line.endsWith(',')
+    const some = watchedList().safeParse(jsonOrNull(`[${goesOn ? line.slice(0, -1) : line}]`))
+    if (!some.success || some.data.length === 0) return null
+    for (const partition of some.data) partitions.push(sharingParts(partition))
+    yield
+  }
+  const isWhole = nextLine() === LAST_LINE && start === bytes.length
+  return isWhole ? { ...head, value: { ...head.value, partitions } } : null
+}
+
+let compiled: typeof progressFields.partitions | undefined
+
+/** Compiled on first use, which makes it several times faster. */
+function watchedList(): typeof progressFields.partitions {
+  compiled ??= z.compile(progressFields.partitions)
+  return compiled
+}
+
+/** Parsing gives each partition its own copy of lists that most have in common. */
+function sharingParts(parsed: z.infer<typeof watched>): WatchedPartition {
+  const { state: seen } = parsed
+  const brokers = (list: readonly number[] | null): readonly number[] | null => list && brokerLists.of(list)
+  return {
+    ...parsed,
+    state: seen && {
+      ...seen,
+      replicas: brokerLists.of(seen.replicas),
+      isr: brokerLists.of(seen.isr),
+      elr: brokers(seen.elr),
+      lastKnownElr: brokers(seen.lastKnownElr),
+      offlineReplicas: brokerLists.of(seen.offlineReplicas),
+    },
+    cut: orNone(parsed.cut),
+    saved: orNone(parsed.saved),
+    givenUp: orNone(parsed.givenUp),
+    produced: orNone(parsed.produced),
+    unknownOn: orNone(parsed.unknownOn),
+  }
+}
+
+function storedOf(json: unknown): Stored<Progress> | null {
+  const parsed = contents.safeParse(json)
+  if (!parsed.success) return null
+  const { format: _, clusterId, ...value } = parsed.data
+  return { clusterId, value }
+}
+
+function jsonOrNull(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return null
+  }
+}

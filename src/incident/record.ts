@@ -1,0 +1,211 @@
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import type { Broker, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { LostRange } from '../kafka/replication/ranges.js'
+import type { StopKind } from '../kafka/replication/return-effect.js'
+import type { Remembered } from './detectors/remembered.js'
+
+/**
+ * All that is known of an incident beyond the present state of the cluster. The parts are stored apart because every
+ * command reads the small one, and only the guided recovery reads the large one.
+ */
+export interface Incident {
+  /** Emptied logs, unsaved disks and declarations: the facts that decide alarms. */
+  readonly remembered: Remembered
+  readonly progress: Progress
+}
+
+/** The course of one incident, from its first step to its last. */
+export interface Progress {
+  /** The time at which it began, in ISO form. Null: there is no incident. */
+  readonly id: string | null
+  /** When no step was left. Null: some step is. */
+  readonly finishedAt: Date | null
+  /** `host:port` of the cluster, ascending: they identify it while no broker answers. */
+  readonly servers: readonly string[]
+  /** The brokers as they were last seen. */
+  readonly brokers: readonly Broker[]
+  readonly failedDirs: readonly FailedDir[]
+  /** By topic, then partition. */
+  readonly partitions: readonly WatchedPartition[]
+  /** What became of the disks of brokers that are still unavailable. */
+  readonly disks: readonly HandledDisk[]
+  /** Brokers that were unavailable and whose disks were never read: what they had not replicated is unknown. */
+  readonly unreadBrokers: readonly number[]
+  /** Of those, the ones that have returned and followed other leaders: no later reading shows what they truncated. */
+  readonly truncatedBrokers?: readonly number[]
+  /** Brokers that have run again in this incident: an inspection that was made up to `at` is outdated. */
+  readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
+  /** The surviving brokers that were named to take logs from a readable disk. Absent: none. */
+  readonly copies?: readonly CopyTarget[]
+  /** Brokers that the controller counts on and that do not report their logs. */
+  readonly silent: readonly { readonly broker: number; readonly since: Date }[]
+  /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
+  readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
+  /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
+  readonly isUncleanOffByDefault?: true
+  /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
+  readonly voters?: readonly Voter[]
+  /** The protective stops that were advised. Absent: none. */
+  readonly holds?: readonly Hold[]
+  /** The step that the operator was last asked to do on a broker's host. */
+  readonly asked: { readonly step: StepSummary; readonly at: Date } | null
+  /** Oldest first. */
+  readonly timeline: readonly TimelineEntry[]
+}
+
+export const NO_PROGRESS: Progress = {
+  id: null,
+  finishedAt: null,
+  servers: [],
+  brokers: [],
+  failedDirs: [],
+  partitions: [],
+  disks: [],
+  unreadBrokers: [],
+  silent: [],
+  settings: [],
+  asked: null,
+  timeline: [],
+}
+
+/** Whether a reading of the broker's logs can still show all that it held when it became unavailable. */
+export function isUntruncated({ truncatedBrokers = [] }: Progress, broker: number): boolean {
+  return !truncatedBrokers.includes(broker)
+}
+
+export interface Voter {
+  readonly id: number
+  /** A step has asked for it to run as a controller only, and its broker has not been up since. */
+  readonly isAsked?: true
+  /** Since when it is seen to vote while its broker is down. */
+  readonly aloneSince?: Date
+}
+
+/** A broker that has to stay down, because its log would make others truncate theirs, or is being replaced. */
+export interface Hold {
+  readonly broker: number
+  /** Its last sign of life after the stop. Null: it is not stopped yet. */
+  readonly quietSince: Date | null
+  /** The highest metadata offset that it was seen to fetch or register at. Null: none was reported. */
+  readonly offset: number | null
+  /** How often it has come back although no step started it. */
+  readonly returns: number
+}
+
+/** A log directory that was seen offline. A stopped broker reports neither the failure nor the contents. */
+export interface FailedDir {
+  readonly broker: number
+  readonly path: string
+  /** partitionName of the broker's offline replicas. With several failed directories, each lists all of them. */
+  readonly partitions: readonly string[]
+}
+
+export function isSameDir(a: Pick<FailedDir, 'broker' | 'path'>, b: Pick<FailedDir, 'broker' | 'path'>): boolean {
+  return a.broker === b.broker && a.path === b.path
+}
+
+export interface HandledDisk {
+  readonly broker: number
+  /** Mounted paths whose logs were read. */
+  readonly read: readonly string[]
+  /** The operator has given up what only this broker's disks hold. */
+  readonly isGivenUp: boolean
+  /** When its logs were last read, from a mount or an inspection. Absent: never, or the broker has run since. */
+  readonly readAt?: Date
+  /** When the inspection that was imported last was made, by the clock of the host that made it. */
+  readonly inspectedAt?: Date
+  /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
+  readonly brokerEpoch?: number
+  /** The kind of stop that its directories show. Absent: unknown. */
+  readonly stop?: StopKind
+}
+
+/** Whether its logs were read, from a mount or an inspection. */
+export function wasRead({ readAt, read }: HandledDisk): boolean {
+  return readAt !== undefined || read.length > 0
+}
+
+/** A broker whose logs are replaced by those of a readable disk. */
+export interface CopyTarget {
+  readonly broker: number
+  /** Its log directories, as this machine writes them. */
+  readonly dirs: readonly string[]
+  /** partitionName of the logs. */
+  readonly partitions: readonly string[]
+  /** The journal and the displaced logs of a run that has begun. Absent: none has. */
+  readonly folder?: string
+  /** named: they are still to be copied. tried: they were, or were refused. past: the broker has started since. */
+  readonly phase: 'named' | 'tried' | 'past'
+}
+
+/** A replica's log as it was last read. */
+export interface SeenLog {
+  readonly log: ReplicaLog
+  /** The partition's leader epoch at that time. */
+  readonly leaderEpoch: number
+  /** broker: over the network, so it may have changed before the broker stopped. disk: from the stopped broker's disk. */
+  readonly source: 'broker' | 'disk'
+  /** Producers were seen writing to it. */
+  readonly isGrowing?: true
+  /** It lacks committed records that it held earlier. */
+  readonly hasShrunk?: true
+  /** Its disk shows damage: the log may have held more, and a broker that loads it may keep less. */
+  readonly isDamaged?: true
+  /** What can be saved from its disk, where a starting broker loads less: a stray, or batches behind damage. */
+  readonly salvageable?: ReplicaLog
+}
+
+/** A partition whose records may be cut in this incident. */
+export interface WatchedPartition extends TopicPartition {
+  /** As it was last seen. Null: only a salvage has named it so far. */
+  readonly state: PartitionState | null
+  /** Empty once every replica is in sync. */
+  readonly logs: readonly SeenLog[]
+  /** Every offset that any replica was seen with, by leader epoch. */
+  readonly held: readonly LostRange[]
+  /** Of `held`, what the log of the last leader that was read lacks. */
+  readonly cut: readonly LostRange[]
+  /** One entry for each salvage that holds records of it. `leaderEpoch`: the partition's, when it was saved. */
+  readonly saved: readonly {
+    readonly folder: string
+    readonly leaderEpoch: number
+    readonly ranges: readonly LostRange[]
+  }[]
+  /** Offsets that could not be saved, and that the operator has given up. */
+  readonly givenUp: readonly LostRange[]
+  /** Saved offsets that a finished run of produce has dealt with. */
+  readonly produced: readonly LostRange[]
+  /** The number of records that were produced again. */
+  readonly producedRecords: number
+  /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
+  readonly unknownOn: readonly number[]
+  /**
+   * No replica has a record from before `leaderEpoch`, or will bring one back. `at`: when that was first seen.
+   * `brokers`: those that had lost their data. Absent: some replica has one, or may.
+   */
+  readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
+  /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
+  readonly isUnwritten?: true
+}
+
+/** What identifies and describes a step, also after it is done. */
+export interface StepSummary {
+  readonly id: string
+  readonly kind: string
+  readonly title: string
+  readonly reason: string
+  readonly broker: number | null
+  readonly partitions: readonly TopicPartition[]
+}
+
+/** begun: written before the step's first write, so that a killed run leaves a trace. */
+export const STEP_RESULTS = ['begun', 'done', 'failed', 'skipped'] as const
+export type StepResult = (typeof STEP_RESULTS)[number]
+
+export interface TimelineEntry {
+  readonly at: Date
+  /** One sentence for the account. */
+  readonly text: string
+  /** Null: something that was observed, and no step. */
+  readonly step: (StepSummary & { readonly result: StepResult }) | null
+}

@@ -1,0 +1,87 @@
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
+import type { ClusterStore } from '../lib/files/cluster-store.js'
+
+/**
+ * What was seen of log directories while they could be asked. A failed directory reports no replicas, and once its broker is stopped nothing shows which it had (measured on 4.4.0): so it is noted before. A hint from the past, never a proof of what is now.
+ */
+export interface SeenCluster {
+  readonly brokers: readonly SeenBroker[]
+  /** By broker, then path. */
+  readonly directories: readonly SeenDirectory[]
+}
+
+/** A broker's own configuration: it cannot be asked for while the broker is stopped. */
+export interface SeenBroker {
+  readonly broker: number
+  readonly seenAt: Date
+  readonly logDirs: readonly string[]
+  readonly metadataLogDir: string | null
+  readonly processRoles: readonly string[]
+}
+
+export interface SeenReplica extends TopicPartition {
+  readonly topicId: string | null
+  /** Of this replica on this disk. Null: not reported. */
+  readonly sizeBytes: number | null
+  /** The furthest log end that any replica of the partition was read with. Null: none was read. */
+  readonly logEndOffset: number | null
+}
+
+export interface SeenDirectory {
+  readonly broker: number
+  readonly path: string
+  /** When its replicas were reported last. */
+  readonly seenAt: Date
+  /** Null: too many to keep. */
+  readonly replicas: readonly SeenReplica[] | null
+  /** What it held when it was first seen failed, or gone from its broker's answer; kept until all of that is in sync again. */
+  readonly lost: LostReplicas | null
+  /** Of the file system, when its replicas were reported last. Null or left out: not known. */
+  readonly room?: Room | null
+}
+
+export interface Room {
+  readonly totalBytes: number
+  readonly usableBytes: number
+}
+
+export interface LostReplicas {
+  readonly since: Date
+  /** False: several directories of the broker failed, and some of these may have been in another one. */
+  readonly exact: boolean
+  readonly replicas: readonly SeenReplica[]
+}
+
+/** Keeps it between runs, for each cluster. A port. */
+export type SeenPlacementsStorage = ClusterStore<SeenCluster>
+
+export const NOTHING_SEEN: SeenCluster = { brokers: [], directories: [] }
+
+export function findSeen(seen: SeenCluster, broker: number, path: string): SeenDirectory | null {
+  return seen.directories.find((dir) => dir.broker === broker && dir.path === path) ?? null
+}
+
+/**
+ * Replicas of an alive broker that are on none of the directories it reported of as good: those of its failed ones. The metadata calls them
+ * offline, or does not yet; where placements were read that is found anyway.
+ */
+export function replicasOffDisk(broker: number, snapshot: ClusterSnapshot): PartitionState[] {
+  const dirs = (snapshot.logDirs ?? []).filter((dir) => dir.broker === broker)
+  const good = dirs.filter(({ state }) => state === 'online')
+  const placed =
+    good.length === 0 || good.some(({ replicas }) => replicas === null)
+      ? null
+      : new Set(
+          good.flatMap(({ replicas }) => replicas ?? []).flatMap((one) => (one.isFuture ? [] : partitionName(one))),
+        )
+  return snapshot.partitions.filter(
+    (state) =>
+      state.replicas.includes(broker) &&
+      (state.offlineReplicas.includes(broker) || (placed !== null && !placed.has(partitionName(state)))),
+  )
+}

@@ -1,0 +1,88 @@
+import type { TopicPartition } from '../kafka/cluster/snapshot.js'
+import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
+import type { Progress } from './record.js'
+import { isLostEntirely } from './total-losses.js'
+
+/** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
+interface Totals {
+  /** Seen on some replica, and missing from the leader's log. */
+  readonly cut: number
+  /** Of `cut`, held by a salvage. */
+  readonly saved: number
+  /** Records that were produced again. */
+  readonly produced: number
+}
+
+interface PartitionTotals extends TopicPartition, Totals {
+  /** Brokers that may have held more, and whose logs were not read. */
+  readonly unknownOn: readonly number[]
+  /** The salvages that hold what was cut. */
+  readonly folders: readonly string[]
+}
+
+/** A partition that has lost its whole log, or has no replica left that could bring it back. */
+export interface TotalLoss extends TopicPartition {
+  /** When a reading first showed it. */
+  readonly at: Date
+  /** The replicas whose disks were declared lost. Empty: the others truncated to an empty leader. */
+  readonly brokers: readonly number[]
+  /** It had no leader at the last reading. Otherwise it has begun again at offset 0. */
+  readonly isOffline: boolean
+}
+
+export interface IncidentTotals extends Totals {
+  /** Without those of which all that was seen is saved. They are in `partitions`, too. By topic, then partition. */
+  readonly lostEntirely: readonly TotalLoss[]
+  /** Partitions that lost records, or may have. By topic, then partition. */
+  readonly partitions: readonly PartitionTotals[]
+  /** The number of partitions whose loss is unknown. */
+  readonly unknown: number
+  /** Brokers whose disks were never read: what they truncated when they started is in no total. */
+  readonly unreadBrokers: readonly number[]
+}
+
+/** How long after its last step an incident's total losses still stand above the state of the cluster. ms */
+const SHOWN_MS = 12 * 3_600_000
+
+/** The total losses that the state of the cluster at this time is shown with. */
+export function recentTotalLosses({ finishedAt, partitions }: Progress, now: Date): TotalLoss[] {
+  return finishedAt !== null && now.getTime() - finishedAt.getTime() > SHOWN_MS ? [] : totalLossesOf(partitions)
+}
+
+function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
+  return watched
+    .filter(isLostEntirely)
+    .flatMap(({ topic, partition, state, lost }) =>
+      lost === undefined
+        ? []
+        : { topic, partition, at: lost.at, brokers: lost.brokers, isOffline: state?.leader === null },
+    )
+}
+
+export function totalsOf({ partitions: watched, unreadBrokers }: Progress): IncidentTotals {
+  const partitions = watched
+    .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
+    .map(({ topic, partition, cut, saved, producedRecords, unknownOn }): PartitionTotals => {
+      const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
+      const savedRanges = holding.flatMap(({ ranges }) => ranges)
+      return {
+        topic,
+        partition,
+        cut: offsetsIn(cut),
+        saved: offsetsIn(commonRanges(cut, savedRanges)),
+        produced: producedRecords,
+        unknownOn,
+        folders: holding.map(({ folder }) => folder),
+      }
+    })
+  const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
+  return {
+    lostEntirely: totalLossesOf(watched),
+    cut: sum('cut'),
+    saved: sum('saved'),
+    produced: sum('produced'),
+    partitions,
+    unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
+    unreadBrokers,
+  }
+}

@@ -1,0 +1,198 @@
+import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
+import {
+  hasRole,
+  knownLeader,
+  lastLeader,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
+import { hasRecords } from './detectors/all-empty.js'
+import { declaredBrokers } from './detectors/declarations.js'
+import { hasOlderThan, readLog } from './detectors/held-logs.js'
+import { LEAST_EPOCH } from './detectors/led-to-read.js'
+import { isSurelyEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
+import { type BrokerDisks, disksIn } from './disks.js'
+import type { Reading } from './reading.js'
+import { type Incident, isUntruncated, type WatchedPartition } from './record.js'
+
+/** What the record and a view say about the disks behind the logs. */
+export interface Knowledge {
+  readonly disks: (broker: number) => BrokerDisks
+  /** `log`: the replica's log now, if it was read. A broker can lose one directory and keep another. */
+  readonly wasEmptied: (broker: number, partition: TopicPartition, log: ReplicaLog | null) => boolean
+  /** Whether the log's directory was declared intact, or holds old records of which its broker is the leader. */
+  readonly isOriginal: (log: ReplicaLog, partition: TopicPartition) => boolean
+  /** The second of these alone: it takes no one's word. */
+  readonly hasHistory: (log: ReplicaLog, partition: TopicPartition) => boolean
+  /** Whether the data of the log's directory, or of its whole broker, was declared lost. */
+  readonly isInLostDir: (log: ReplicaLog) => boolean
+  /** Whether the controllers saw the broker start without this replica's directory. */
+  readonly wasReplaced: (broker: number, partition: TopicPartition) => boolean
+  /** Whether the broker has followed other leaders without having been read. */
+  readonly hasTruncated: (broker: number) => boolean
+  /** The leader epoch from which an emptied log began again. Undefined: it was not seen emptied. */
+  readonly seenEmptyIn: (broker: number, partition: TopicPartition) => number | undefined
+  /** Whether the partition's wipe was reported, or chosen by an election. */
+  readonly lossKnownIn: (state: PartitionState) => boolean
+}
+
+export function knowledgeOf(incident: Incident, view: Reading): Knowledge {
+  const { seenEmpty, wiped, declarations = [] } = incident.remembered
+  const emptyLog = seenEmptyIndex(seenEmpty)
+  const { emptied } = declaredBrokers(declarations)
+  const intact = new Set(
+    declarations.filter(({ disks, phase }) => disks === 'intact' && phase !== 'past').map(({ broker }) => broker),
+  )
+  let original: ReadonlySet<string> | undefined
+  const hasHistory = (log: ReplicaLog, partition: TopicPartition): boolean => {
+    original ??= directoriesWithHistory(incident, view)
+    return original.has(directoryOf(log, partition))
+  }
+  const wipedNames = new Set(wiped.map(partitionName))
+  return {
+    disks: disksIn(incident),
+    wasEmptied: (broker, partition, log) =>
+      isSurelyEmpty(emptyLog(broker, partition)) ||
+      (emptied.has(broker) && (log === null || (log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)))),
+    isOriginal: (log, partition) => (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
+    hasHistory,
+    isInLostDir: (log) =>
+      declarations.some(
+        ({ broker, disks, logDir }) =>
+          broker === log.broker &&
+          (logDir === null ? disks === 'emptied' : logDir === log.logDir && (disks === 'emptied' || disks === 'gone')),
+      ),
+    wasReplaced(broker, partition) {
+      const replicas = view.snapshot.controllers?.history?.partitions.get(partitionName(partition))?.replicas
+      return replicas?.some((replica) => replica.broker === broker && replica.emptied !== null) === true
+    },
+    hasTruncated: (broker) => !isUntruncated(incident.progress, broker),
+    seenEmptyIn(broker, partition) {
+      const seen = emptyLog(broker, partition)
+      return isSurelyEmpty(seen) ? seen?.leaderEpoch : undefined
+    },
+    lossKnownIn: (state) =>
+      wipedNames.has(partitionName(state)) ||
+      state.replicas.some((broker) => emptyLog(broker, state)?.lossKnownEpoch !== undefined),
+  }
+}
+
+/** A log that was read from a disk names its own folder, and not the log directory around it. */
+function directoryOf({ broker, logDir }: ReplicaLog, partition: TopicPartition): string {
+  const folder = `/${partitionName(partition)}`
+  return `${broker} ${logDir?.endsWith(folder) === true ? logDir.slice(0, -folder.length) : logDir}`
+}
+
+/** A follower's records prove nothing: a new disk copies them from the leader. */
+function directoriesWithHistory({ progress }: Incident, { logs }: Reading): ReadonlySet<string> {
+  const found = new Set<string>()
+  const note = (state: PartitionState, log: ReplicaLog | null): void => {
+    if (log !== null && hasOlderThan(state.leaderEpoch, log)) found.add(directoryOf(log, state))
+  }
+  for (const evidence of logs.values()) note(evidence.state, leadingLog(evidence.state, evidence, []))
+  for (const { state, logs: seen } of progress.partitions)
+    if (state !== null) note(state, leadingLog(state, undefined, seen))
+  return found
+}
+
+/** The log of the leader or the last leader, as its broker reports it or its mounted disk holds it. */
+function leadingLog(
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  seen: WatchedPartition['logs'],
+): ReplicaLog | null {
+  const broker = knownLeader(state.leader) ?? lastLeader(state)
+  if (broker === null) return null
+  const onDisk =
+    state.leader === null ? seen.find(({ log, source }) => log.broker === broker && source === 'disk') : undefined
+  return readLog(broker, evidence) ?? onDisk?.log ?? null
+}
+
+/**
+ * Whether nothing was ever written to the partition: the original disk of its leader or last leader has an empty log at
+ * offset 0. That stays known over one change of leader, and a handover to the preferred replica. More changes leave
+ * room for writes and a wipe between readings.
+ */
+export function isUnwritten(
+  { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { disks, wasEmptied, isOriginal, hasHistory, isInLostDir, hasTruncated }: Knowledge,
+): boolean {
+  if (held.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
+  const log = leadingLog(state, evidence, logs)
+  if (log === null || log.logEndOffset > 0) return false
+  const isOnDisk = readLog(log.broker, evidence) === null
+  // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
+  if (unknownOn.some((id) => id !== log.broker || !isOnDisk || hasTruncated(id))) return false
+  const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
+  const last = before?.leader === null ? lastLeader(before) : null
+  const isHandedOver = changes === 2 && state.leader === state.replicas[0] && last !== null && state.isr.includes(last)
+  if ((changes === 1 && state.leader !== null) || isHandedOver) return true
+  if (changes === 0 && (state.isr.length > 1 || !isInLostDir(log))) return true
+  // A stale replica that was elected is empty whatever was written.
+  if (wasEmptied(log.broker, state, log) || (before !== null && !hasRole(log.broker, before))) return false
+  if (isOnDisk) {
+    return isOriginal(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
+  }
+  // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
+  const isSettled = (id: number): boolean =>
+    readLog(id, evidence) !== null || disks(id).fateOf(state, undefined) === 'lost'
+  return state.replicas.every(isSettled) && !isPassed(log, state, evidence) && hasHistory(log, state)
+}
+
+/** With its original disk, a last leader that is up would have been elected at once. */
+function isPassed({ broker }: ReplicaLog, state: PartitionState, evidence: PartitionEvidence | undefined): boolean {
+  const isAlone = (state.elr ?? []).every((id) => id === broker)
+  return state.leader === null && readLog(broker, evidence)?.logEndOffset === 0 && isAlone
+}
+
+/**
+ * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
+ * operator, a broker's start or Kafka's timer elected it.
+ */
+export function passedOver(
+  { state: before, logs }: WatchedPartition,
+  now: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { disks, wasEmptied }: Knowledge,
+): readonly number[] {
+  const leader = now.leader === null ? lastLeader(now) : knownLeader(now.leader)
+  if (before === null || before.leader !== null || leader === null) return []
+  const last = lastLeader(before)
+  const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
+  if (!hasBeenLed) return []
+  const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before, readLog(leader, evidence))
+  const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
+  return rivals.filter((id) => {
+    const seen = logs.find(({ log }) => log.broker === id)
+    // A log that was read while it took writes may have taken more before its broker stopped.
+    const isLedThen =
+      seen?.source === 'broker' &&
+      seen.leaderEpoch < before.leaderEpoch &&
+      hasRole(id, before) &&
+      seen.log.logEndOffset > 0
+    return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
+  })
+}
+
+/** The leader or last leader, if its log may not be the one with which it led: that one may have held more. */
+export function emptiedLeaders(
+  { state: before, held, logs }: WatchedPartition,
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { wasEmptied, isOriginal }: Knowledge,
+): number[] {
+  const log = leadingLog(state, evidence, logs)
+  if (log === null) return []
+  // A log without a record from before the outage was emptied, unless nothing was ever written to the partition.
+  const outage = [before, state].find((at) => at?.leader === null)
+  const hasBegunAgain =
+    outage != null &&
+    hasRole(log.broker, outage) &&
+    log.logStartOffset === 0 &&
+    (log.logEndOffset === 0 || (log.epochs[0]?.epoch ?? 0) >= outage.leaderEpoch) &&
+    (held.length > 0 || !isOriginal(log, state))
+  return isPassed(log, state, evidence) || hasBegunAgain || wasEmptied(log.broker, state, log) ? [log.broker] : []
+}

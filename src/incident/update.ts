@@ -1,0 +1,196 @@
+import { isCountedOn } from '../kafka/cluster/snapshot.js'
+import { mergeRanges } from '../kafka/replication/ranges.js'
+import { runAtOnce } from '../lib/slices.js'
+import { changed } from './change-watched.js'
+import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
+import { type Declaration, isPending } from './detectors/declarations.js'
+import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
+import type { IncidentEvent } from './event.js'
+import { observeBrokers } from './observe-brokers.js'
+import { advisedNodes } from './observe-nodes.js'
+import { observingPartitions } from './observe-partitions.js'
+import { withoutOutdatedReads } from './outdated-reads.js'
+import type { Reading } from './reading.js'
+import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
+
+/** Trouble within this time after the last step belongs to the same incident. ms */
+const SAME_INCIDENT_MS = 12 * 3_600_000
+/** How often the time at which a step was asked for is renewed: each renewal is a write. ms */
+const RENEW_ASKED_MS = 600_000
+/** Maximum partitions that the timeline names for one step. */
+const NAMED_IN_TIMELINE = 200
+
+type EventOf<Type extends IncidentEvent['type']> = IncidentEvent & { readonly type: Type }
+
+/** The record after an event. Pure. */
+export function update(incident: Incident, event: IncidentEvent): Incident {
+  const { remembered, progress } = incident
+  const withProgress = (changes: Partial<Progress>): Incident => ({ remembered, progress: { ...progress, ...changes } })
+  switch (event.type) {
+    case 'observed':
+      return runAtOnce(observing(incident, event))
+    case 'advised':
+      return advised(incident, event)
+    case 'declared':
+      return declared(incident, event)
+    case 'step': {
+      const { at, text, step, result } = event
+      return withProgress({ timeline: [...progress.timeline, { at, text, step: { ...summaryOf(step), result } }] })
+    }
+    case 'saved':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
+          ...watched,
+          held: mergeRanges([...watched.held, ...ranges.filter(({ epoch }) => epoch !== null)]),
+          saved: [
+            ...watched.saved.filter(({ folder }) => folder !== event.folder),
+            { folder: event.folder, leaderEpoch: watched.state?.leaderEpoch ?? 0, ranges },
+          ],
+          // The partition is read again, to see which of these offsets its leader lacks.
+          state: watched.logs.length === 0 ? null : watched.state,
+        })),
+      })
+    case 'recordsGivenUp':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
+          ...watched,
+          givenUp: mergeRanges([...watched.givenUp, ...ranges]),
+        })),
+      })
+    case 'produced':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { ranges, records = 0 }) => ({
+          ...watched,
+          produced: mergeRanges([...watched.produced, ...ranges]),
+          producedRecords: Math.max(watched.producedRecords, records),
+        })),
+      })
+    case 'diskRead':
+      return diskRead(incident, event)
+    case 'diskSaved': {
+      const partitions = changed(progress, event.partitions, (watched) =>
+        withoutUnknown(watched, event.broker, progress),
+      )
+      return {
+        remembered: withoutUnread(incident, event.broker, event.partitions),
+        progress: { ...progress, partitions },
+      }
+    }
+    case 'diskGivenUp':
+      return {
+        remembered: {
+          ...remembered,
+          unreadDisks: remembered.unreadDisks.filter(({ broker }) => broker !== event.broker),
+        },
+        progress: { ...progress, disks: withDisk(progress, event.broker, (disk) => ({ ...disk, isGivenUp: true })) },
+      }
+    case 'copyNamed':
+      return { remembered, progress: withCopyNamed(progress, event.target) }
+    case 'logsReplaced':
+      return { remembered, progress: withLogsReplaced(progress, event) }
+    case 'copyTried':
+      return withProgress({ copies: copiesAfterTry(progress.copies ?? [], event.broker, event.partitions) })
+    case 'settingsChanged': {
+      // A run that was killed after its write has noted the original value.
+      const fresh = event.settings.filter(({ topic }) => !progress.settings.some((noted) => noted.topic === topic))
+      return withProgress({ settings: [...progress.settings, ...fresh] })
+    }
+    case 'settingsRestored':
+      return withProgress({ settings: progress.settings.filter(({ topic }) => !event.topics.includes(topic)) })
+  }
+}
+
+/** Whether steps were left when the cluster was last read. */
+export function isOpen({ id, finishedAt }: Progress): boolean {
+  return id !== null && finishedAt === null
+}
+
+/** The record that an event at this time belongs to: the present one, or a new one. */
+function begun(incident: Incident, at: Date): Incident {
+  const { id, finishedAt } = incident.progress
+  if (id !== null && (finishedAt === null || at.getTime() - finishedAt.getTime() < SAME_INCIDENT_MS)) return incident
+  return { ...incident, progress: { ...(id === null ? incident.progress : NO_PROGRESS), id: at.toISOString() } }
+}
+
+/** `update` for a reading, which takes long in a large outage: it yields where a caller can pause. */
+export function* observing(incident: Incident, { view, servers, at }: EventOf<'observed'>): Generator<void, Incident> {
+  const before = begun(incident, at)
+  const withBrokers = withoutOutdatedReads(before, observeBrokers(before, view, at), view, at)
+  if (!view.isLive) return withBrokers
+  const { remembered, progress } = yield* observingPartitions(withBrokers, view)
+  const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
+  const offline = view.snapshot.partitions.filter(({ leader }) => leader === null).length
+  const first = { at, text: `Partitions offline: ${offline} of ${view.snapshot.partitions.length}.`, step: null }
+  return {
+    remembered,
+    progress: {
+      ...progress,
+      servers: [...new Set([...progress.servers, ...servers, ...addresses])].sort(),
+      timeline: progress.servers.length === 0 ? [first, ...progress.timeline] : progress.timeline,
+      ...(showsUncleanOff(view) ? { isUncleanOffByDefault: true } : {}),
+    },
+  }
+}
+
+/** Controllers that allow unclean elections leave no partition offline beside a live replica. */
+function showsUncleanOff({ snapshot, planning }: Reading): boolean {
+  return snapshot.partitions.some(
+    ({ topic, leader, replicas, offlineReplicas }) =>
+      leader === null &&
+      snapshot.topicConfigs.get(topic)?.uncleanLeaderElectionOfBroker === true &&
+      replicas.some((id) => isCountedOn(planning.brokers.get(id)) && !offlineReplicas.includes(id)),
+  )
+}
+
+function advised({ remembered, progress }: Incident, { next, nodes, at }: EventOf<'advised'>): Incident {
+  if (next === null) {
+    if (!isOpen(progress)) return { remembered, progress }
+    const { declarations = [], ...rest } = remembered
+    // Only a broker that will not return outlasts the incident.
+    const lasting = declarations.filter(isPending)
+    const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
+    return {
+      remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },
+      progress: { ...progress, finishedAt: at, asked: null, timeline },
+    }
+  }
+  const { asked } = progress
+  const isAskedAlready = asked?.step.id === next.id && at.getTime() - asked.at.getTime() < RENEW_ASKED_MS
+  const isAsked = (next.kind === 'stop' || next.kind === 'start') && !isAskedAlready
+  return {
+    remembered,
+    progress: {
+      ...progress,
+      ...(nodes && advisedNodes(progress, nodes)),
+      finishedAt: null,
+      asked: isAsked ? { step: summaryOf(next), at } : asked,
+    },
+  }
+}
+
+function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'declared'>): Incident {
+  const { remembered, progress } = incident
+  const brokers = new Set(declarations.map(({ broker }) => broker))
+  const isReplaced = (old: Declaration): boolean =>
+    declarations.some(({ broker, logDir }) => {
+      if (old.broker !== broker) return false
+      // That a disk was lost earlier in the incident still explains short logs.
+      if (old.phase === 'past') return old.disks === 'intact' || isOldDiskBack
+      if (logDir === null) return true
+      return old.logDir === logDir || (old.logDir === null && old.phase !== 'returned' && old.disks !== 'intact')
+    })
+  const seenEmpty = remembered.seenEmpty.filter(({ broker }) => !isOldDiskBack || !brokers.has(broker))
+  const kept = (remembered.declarations ?? []).filter((old) => !isReplaced(old))
+  const mounts = new Set(declarations.flatMap((fact) => fact.mounts))
+  // A path that is declared again may have been repaired, or hold another volume now.
+  const disks = progress.disks.map((disk) => ({ ...disk, read: disk.read.filter((path) => !mounts.has(path)) }))
+  return {
+    remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
+    progress: { ...withoutNamedCopy(progress, brokers), disks },
+  }
+}
+
+function summaryOf({ id, kind, title, reason, broker, partitions }: StepSummary): StepSummary {
+  const named = partitions.slice(0, NAMED_IN_TIMELINE).map(({ topic, partition }) => ({ topic, partition }))
+  return { id, kind, title, reason, broker, partitions: named }
+}

@@ -1,0 +1,182 @@
+import { sharedSlices } from '../../../../lib/slices.js'
+import { ErrorCode } from '../../../protocol/error-codes.js'
+import { decodeMetadataRecord, snapshotTime } from '../../../protocol/metadata-log/record-frame.js'
+import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
+import type { RecordBatch } from '../../../records/batch.js'
+import { batchesIn, isIntact } from '../../../records/read-batches.js'
+import { recordsOf } from '../../../records/read-records.js'
+import { MetadataReplay } from '../replay/replay.js'
+import type { ReplayedPartition } from '../replay/replayed-partition.js'
+import { LOG_BEGINNING, type LogPosition, LogRefusedError, type LogRequests } from './log-requests.js'
+
+/** The log before the newest snapshot is read up to this length. An idle quorum writes 1.2 million records a week. */
+const MAX_EARLIER_OFFSETS = 2_000_000
+/** Time for that log; then the history starts at the newest snapshot. ms */
+const EARLIER_LOG_MS = 10_000
+/** The oldest snapshot's epoch is not reported. It is looked for this far below the epoch of the log's first batch. */
+const EPOCHS_TRIED = 4
+/** Kafka's largest metadata batch has 8 MB. A length far above it is damage, and is not buffered. */
+const MAX_BATCH_BYTES = 64 * 1024 * 1024
+/** Snapshots loaded in one read, at most: a log that is trimmed faster than it is read would never end. */
+const MAX_RESTARTS = 3
+const RECORDS_BETWEEN_PAUSES = 64
+
+export type LogSource = Pick<LogRequests, 'fetch' | 'snapshotPart'>
+
+/** A replay, and how far it has read. */
+interface Cursor {
+  readonly replay: MetadataReplay
+  position: LogPosition
+  /** Where its snapshot ends; 0: it has none. */
+  readonly start: number
+  /** The partitions that were not fully in sync in its snapshot: their history began earlier. */
+  readonly degradedAtStart: Set<ReplayedPartition>
+}
+
+/** Keeps a replay at the high watermark of the metadata log. It holds one response at a time, never the log. */
+export class LogFollower {
+  #cursor: Cursor | null = null
+
+  /**
+   * Reads what was committed since the last call. One call at a time.
+   * @param clusterId if given, a controller of another cluster refuses
+   * @throws LogRefusedError, TransportError; UnknownRecordError, MalformedMessageError, MalformedBatchError
+   */
+  async catchUp(requests: LogSource, clusterId: string | null): Promise<MetadataReplay> {
+    for (let restarts = 0; restarts <= MAX_RESTARTS; restarts++) {
+      const cursor = this.#cursor ?? emptyCursor(LOG_BEGINNING)
+      this.#cursor = cursor
+      const end = await readLog(requests, cursor, { clusterId }).catch((error: unknown) => {
+        // Only a batch that is half applied makes the replay useless. A failed request leaves it whole.
+        if (cursor.position === HALF_APPLIED) this.#cursor = null
+        throw error
+      })
+      if (end.kind === 'current') {
+        this.#cursor = (await withEarlierHistory(requests, cursor, end.logStartOffset)) ?? cursor
+        return this.#cursor.replay
+      }
+      this.#cursor = null
+      if (end.snapshot !== null) this.#cursor = await readSnapshot(requests, end.snapshot)
+    }
+    throw new LogRefusedError(ErrorCode.OFFSET_OUT_OF_RANGE)
+  }
+}
+
+const HALF_APPLIED: LogPosition = { offset: -1, epoch: -1 }
+
+function emptyCursor(position: LogPosition): Cursor {
+  return { replay: new MetadataReplay(), position, start: 0, degradedAtStart: new Set() }
+}
+
+type LogEnd =
+  | { readonly kind: 'current'; readonly logStartOffset: number }
+  /** The controller no longer has the position, or the time is up. */
+  | { readonly kind: 'lost'; readonly snapshot: LogPosition | null }
+
+interface LogReading {
+  readonly clusterId?: string | null
+  /** Up to this offset the position's epoch is not sent: the controller refuses epochs below its oldest snapshot's. */
+  readonly anyEpochUpTo?: number
+  /** Monotonic, ms. */
+  readonly until?: number
+}
+
+/** Applies the committed batches up to the high watermark of the first response. */
+async function readLog(requests: LogSource, cursor: Cursor, reading: LogReading): Promise<LogEnd> {
+  const { clusterId = null, anyEpochUpTo = -1, until = Number.POSITIVE_INFINITY } = reading
+  let target: number | null = null
+  while (performance.now() < until) {
+    const { offset, epoch } = cursor.position
+    const fetched = await requests.fetch(offset, offset <= anyEpochUpTo ? null : epoch, clusterId)
+    const { highWatermark, snapshot, logStartOffset } = fetched
+    if (snapshot !== null || fetched.diverges) return { kind: 'lost', snapshot }
+    if (highWatermark === null) throw new LogRefusedError(ErrorCode.LEADER_NOT_AVAILABLE)
+    target ??= highWatermark
+    for (const batch of batchesIn(fetched.records)) {
+      if (batch.lastOffset >= highWatermark) break
+      const next = cursor.position.offset
+      if (batch.lastOffset < next) continue
+      if (batch.baseOffset > next)
+        throw new MalformedMessageError(`offsets ${next} to ${batch.baseOffset - 1} are missing`)
+      cursor.position = HALF_APPLIED
+      for (const _ of applyBatch(cursor.replay, batch, true)) if (sharedSlices.due()) await sharedSlices.pause()
+      cursor.position = { offset: batch.lastOffset + 1, epoch: batch.leaderEpoch }
+    }
+    if (cursor.position.offset >= target) return { kind: 'current', logStartOffset }
+    if (cursor.position.offset === offset) throw new MalformedMessageError(`no whole batch came for offset ${offset}`)
+  }
+  return { kind: 'lost', snapshot: null }
+}
+
+async function readSnapshot(requests: LogSource, id: LogPosition): Promise<Cursor> {
+  const replay = new MetadataReplay()
+  let rest: Buffer = Buffer.alloc(0)
+  for (let position = 0, size = 1; position < size; ) {
+    const part = await requests.snapshotPart(id, position)
+    if (part.bytes.length === 0 || rest.length > MAX_BATCH_BYTES) break
+    size = part.size
+    position += part.bytes.length
+    rest = Buffer.concat([rest, part.bytes])
+    for (const batch of batchesIn(rest)) {
+      for (const _ of applyBatch(replay, batch, false)) if (sharedSlices.due()) await sharedSlices.pause()
+      rest = rest.subarray(batch.bytes.length)
+    }
+    if (position === size && rest.length === 0 && replay.since !== null) {
+      return { replay, position: id, start: id.offset, degradedAtStart: replay.degraded() }
+    }
+  }
+  throw new MalformedMessageError(`the snapshot at offset ${id.offset} is incomplete`)
+}
+
+/** Yields where the caller may pause. Control batches belong to the quorum; only a snapshot's header is of use. */
+function* applyBatch(replay: MetadataReplay, batch: RecordBatch, isLog: boolean): Generator<void> {
+  if (!isIntact(batch)) throw new MalformedMessageError(`the batch at offset ${batch.baseOffset} fails its checksum`)
+  if (batch.isControl && isLog) return
+  const at = isLog ? (batch.maxTimestamp ?? 0) : null
+  if (at !== null) replay.advanceTo(at)
+  for (const record of recordsOf(batch)) {
+    if (batch.isControl) replay.since ??= snapshotTime(record)
+    else {
+      const decoded = decodeMetadataRecord(record.value ?? Buffer.alloc(0))
+      if (decoded !== null) replay.apply(decoded, at)
+    }
+    if (record.offset % RECORDS_BETWEEN_PAUSES === 0) yield
+  }
+}
+
+/**
+ * A controller sends its newest snapshot, which it writes every hour, and keeps the log before it for days. Where an
+ * outage began before that snapshot, this replays the log from its start. Tried once for each cursor.
+ * @returns null: nothing is gained, or the earlier log could not be read
+ */
+async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart: number): Promise<Cursor | null> {
+  const isNeeded = [...cursor.degradedAtStart].some((partition) => !partition.isInSync)
+  cursor.degradedAtStart.clear()
+  if (!isNeeded || logStart >= cursor.start || cursor.start - logStart > MAX_EARLIER_OFFSETS) return null
+  const until = performance.now() + EARLIER_LOG_MS
+  try {
+    // Offset 0 always redirects to the snapshot. It holds the first leader's control record, so nothing is missed.
+    const earlier = logStart === 0 ? emptyCursor({ offset: 1, epoch: 0 }) : await readOldestSnapshot(requests, logStart)
+    if (earlier === null) return null
+    earlier.degradedAtStart.clear()
+    const end = await readLog(requests, earlier, { until, anyEpochUpTo: logStart === 0 ? cursor.start : -1 })
+    return end.kind === 'current' ? earlier : null
+  } catch {
+    // The image is complete without it, and `since` says where the history starts.
+    return null
+  }
+}
+
+/** The log starts where the oldest snapshot ends. */
+async function readOldestSnapshot(requests: LogSource, logStart: number): Promise<Cursor | null> {
+  const [first] = batchesIn((await requests.fetch(logStart + 1, null)).records)
+  const newest = first?.leaderEpoch ?? -1
+  for (let epoch = newest; epoch >= 0 && epoch > newest - EPOCHS_TRIED; epoch--) {
+    try {
+      return await readSnapshot(requests, { offset: logStart, epoch })
+    } catch (error) {
+      if (!(error instanceof LogRefusedError) || error.code !== ErrorCode.SNAPSHOT_NOT_FOUND) throw error
+    }
+  }
+  return null
+}

@@ -1,0 +1,247 @@
+import { SharedLists } from '../../../../lib/shared-lists.js'
+import { runAtOnce } from '../../../../lib/slices.js'
+import type { DecodedMetadataLog, MetadataRecord, RecordData } from '../../../protocol/metadata-log/record-schemas.js'
+import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
+import type { PendingMove } from '../../cluster.js'
+import { type PartitionState, partitionName, type TopicConfig } from '../../snapshot.js'
+import type { PartitionHistory } from '../facts.js'
+import type { MetadataImage } from './image.js'
+import { isRealDirectory, ReplayedBroker } from './replayed-broker.js'
+import { isKeptConfig, ReplayedConfigs } from './replayed-configs.js'
+import { ReplayedPartition } from './replayed-partition.js'
+
+const ELR_FEATURE = 'eligible.leader.replicas.version'
+/** A broker reports a replica's new directory within seconds of being unfenced. After this long it will not. ms */
+const REPORTED_WITHIN_MS = 60_000
+const PARTITIONS_BETWEEN_PAUSES = 256
+
+interface ReplayedTopic {
+  readonly name: string
+  readonly id: string
+  readonly partitions: Map<number, ReplayedPartition>
+}
+
+/** Turns metadata records into an image of the cluster. Pure: it reads no socket and no clock. */
+export class MetadataReplay {
+  readonly configs = new ReplayedConfigs()
+  /** When the snapshot ends, ms since 1970. Null: the records go back to the cluster's creation. */
+  since: number | null = null
+  readonly #brokers = new Map<number, ReplayedBroker>()
+  /** By topic id. */
+  readonly #topics = new Map<string, ReplayedTopic>()
+  readonly #directoryIndexes = new Map<string, number>()
+  readonly #directoryLists = new SharedLists<string>((directory) => {
+    const index = this.#directoryIndexes.get(directory) ?? this.#directoryIndexes.size
+    this.#directoryIndexes.set(directory, index)
+    return index
+  })
+  #elr = false
+  /** The time of the last change. The changes of one batch share this object. */
+  #changedAt = new Date(0)
+  /** The records of an open metadata transaction (KIP-868): they count only once it ends. */
+  #transaction: [MetadataRecord, number | null][] | null = null
+  /** Brokers that started with a new directory, and since when they are unfenced (null: they are fenced). */
+  readonly #expectedToReport = new Map<number, number | null>()
+  #last: { readonly image: MetadataImage; readonly unclean: boolean | null } | null = null
+
+  /**
+   * @param at when the record was written, ms since 1970; null: it is from the snapshot
+   * @throws MalformedMessageError for a record about a topic or partition that does not exist
+   */
+  apply(record: MetadataRecord, at: number | null): void {
+    if (record.type === 'Config' && !isKeptConfig(record.data)) return
+    if (record.type === 'BeginTransaction') this.#transaction = []
+    else if (record.type === 'AbortTransaction') this.#transaction = null
+    else if (record.type === 'EndTransaction') {
+      const records = this.#transaction ?? []
+      this.#transaction = null
+      for (const [held, heldAt] of records) this.apply(held, heldAt)
+    } else if (this.#transaction !== null) this.#transaction.push([record, at])
+    else {
+      this.#last = null
+      this.#change(record, at)
+    }
+  }
+
+  /** The log has reached this time, ms since 1970. */
+  advanceTo(at: number): void {
+    if (this.#expectedToReport.size === 0) return
+    for (const [id, unfencedAt] of this.#expectedToReport) {
+      if (unfencedAt === null || at - unfencedAt < REPORTED_WITHIN_MS) continue
+      this.#expectedToReport.delete(id)
+      this.#last = null
+      for (const partition of this.#partitions()) partition.pastOf(id)?.notTakenIn()
+    }
+  }
+
+  /** The partitions that are not fully in sync now. */
+  degraded(): Set<ReplayedPartition> {
+    const found = new Set<ReplayedPartition>()
+    for (const partition of this.#partitions()) if (!partition.isInSync) found.add(partition)
+    return found
+  }
+
+  /**
+   * Yields where a caller may pause; no record may be applied meanwhile. Without a change it returns the same object.
+   * @param unclean ControllerFacts.uncleanLeaderElection, for topics without an override
+   */
+  *image(unclean: boolean | null): Generator<void, MetadataImage> {
+    if (this.#last?.unclean === unclean) return this.#last.image
+    const partitions: PartitionState[] = []
+    const topicConfigs = new Map<string, TopicConfig>()
+    const pendingMoves = new Map<string, PendingMove>()
+    const histories = new Map<string, PartitionHistory>()
+    for (const topic of [...this.#topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      topicConfigs.set(topic.name, this.configs.topicConfig(topic.name, unclean))
+      for (const partition of [...topic.partitions.values()].sort((a, b) => a.state.partition - b.state.partition)) {
+        const state = partition.stateFor(this.#brokers)
+        const move = partition.pendingMove
+        if (move !== null) pendingMoves.set(partitionName(state), move)
+        if (!partition.isInSync) histories.set(partitionName(state), partition.history(this.#brokers))
+        if (partitions.push(state) % PARTITIONS_BETWEEN_PAUSES === 0) yield
+      }
+    }
+    const brokers = [...this.#brokers].filter(([, { registration }]) => registration !== null).sort(([a], [b]) => a - b)
+    const image: MetadataImage = {
+      brokers: brokers.flatMap(([, { registration }]) => registration ?? []),
+      partitions,
+      topicConfigs,
+      elr: this.#elr,
+      pendingMoves,
+      history: {
+        since: this.since === null ? null : new Date(this.since),
+        brokers: new Map(brokers.map(([id, { history }]) => [id, history])),
+        partitions: histories,
+      },
+    }
+    this.#last = { image, unclean }
+    return image
+  }
+
+  #change({ type, data }: MetadataRecord, at: number | null): void {
+    switch (type) {
+      case 'RegisterBroker':
+        this.#register(data, at)
+        break
+      case 'UnregisterBroker':
+        this.#broker(data.brokerId).registration = null
+        this.#expectedToReport.delete(data.brokerId)
+        break
+      case 'BrokerRegistrationChange':
+        if (data.fenced !== 0) this.#setFenced(data.brokerId, data.fenced > 0, at)
+        if (data.logDirs.length > 0) this.#broker(data.brokerId).online = data.logDirs
+        break
+      case 'FenceBroker':
+      case 'UnfenceBroker':
+        this.#setFenced(data.id, type === 'FenceBroker', at)
+        break
+      case 'Topic':
+        this.#topics.set(data.topicId, { name: data.name, id: data.topicId, partitions: new Map() })
+        break
+      case 'RemoveTopic':
+        this.configs.removeTopic(this.#topic(data.topicId).name)
+        this.#topics.delete(data.topicId)
+        break
+      case 'Partition':
+        this.#addPartition(data)
+        break
+      case 'PartitionChange':
+        this.#changePartition(data, at)
+        break
+      case 'ClearElr':
+        for (const { name, partitions } of this.#topics.values()) {
+          if (data.topicName === '' || data.topicName === name) for (const each of partitions.values()) each.clearElr()
+        }
+        break
+      case 'Config':
+        this.configs.set(data)
+        break
+      case 'FeatureLevel':
+        if (data.name === ELR_FEATURE) this.#elr = data.featureLevel > 0
+    }
+  }
+
+  #register(record: RecordData<'RegisterBroker'>, at: number | null): void {
+    const { brokerId: id, logDirs } = record
+    const broker = this.#broker(id)
+    const missing = new Set(broker.history.directories.filter((directory) => !logDirs.includes(directory)))
+    const fresh = broker.register(record, at)
+    if (fresh === null || at === null || logDirs.length === 0) return
+    const { registeredAt } = broker.history
+    for (const { partition, from, to, leaderEpoch } of broker.earlyReports.take()) {
+      if (partition.directoryOn(id) !== to || (logDirs.includes(from) && logDirs.includes(to))) continue
+      partition.ensurePast(id).reassigned({ directory: from, at: registeredAt, leaderEpoch }, to)
+    }
+    const homeless: [ReplayedPartition, string][] = []
+    for (const partition of this.#partitions()) {
+      const directory = partition.directoryOn(id)
+      if (!isRealDirectory(directory)) continue
+      const past = partition.pastOf(id)
+      if (past?.startedWith(logDirs, directory) ?? logDirs.includes(directory)) continue
+      homeless.push([partition, directory])
+      if (past?.emptied?.unreported !== true) missing.add(directory)
+    }
+    // With fewer new directories than missing ones, one may only have failed. Kafka then creates no log again.
+    const isReplaced = fresh.length > 0 && fresh.length >= missing.size
+    for (const directory of missing) broker.noteLeftOut(directory, registeredAt)
+    for (const [partition, directory] of homeless) {
+      const start = { directory, at: registeredAt, leaderEpoch: partition.state.leaderEpoch }
+      partition.ensurePast(id).startedWithout(start, isReplaced)
+    }
+    if (isReplaced || this.#expectedToReport.has(id)) this.#expectedToReport.set(id, record.fenced ? null : at)
+  }
+
+  #setFenced(id: number, fenced: boolean, at: number | null): void {
+    this.#broker(id).setFenced(fenced)
+    if (this.#expectedToReport.has(id)) this.#expectedToReport.set(id, fenced ? null : at)
+  }
+
+  #addPartition(record: RecordData<'Partition'>): void {
+    const { name, id, partitions } = this.#topic(record.topicId)
+    const directories = this.#directoryLists.of(record.directories)
+    for (const [index, broker] of record.replicas.entries()) {
+      const directory = directories[index]
+      if (directory !== undefined) this.#broker(broker).noteDirectory(directory)
+    }
+    partitions.set(record.partitionId, new ReplayedPartition(name, id, record, directories))
+  }
+
+  #changePartition(record: RecordData<'PartitionChange'>, at: number | null): void {
+    const { name, partitions } = this.#topic(record.topicId)
+    const partition = partitions.get(record.partitionId)
+    if (partition === undefined || at === null) {
+      throw new MalformedMessageError(`a record changes ${name}-${record.partitionId}, which no record created`)
+    }
+    const directories = record.directories === null ? null : this.#directoryLists.of(record.directories)
+    if (this.#changedAt.getTime() !== at) this.#changedAt = new Date(at)
+    partition.change(record, directories, this.#changedAt, this.#brokers)
+  }
+
+  #broker(id: number): ReplayedBroker {
+    const broker = this.#brokers.get(id) ?? new ReplayedBroker()
+    this.#brokers.set(id, broker)
+    return broker
+  }
+
+  #topic(id: string): ReplayedTopic {
+    const topic = this.#topics.get(id)
+    if (topic === undefined) throw new MalformedMessageError(`a record names topic id ${id}, which no record created`)
+    return topic
+  }
+
+  *#partitions(): Generator<ReplayedPartition> {
+    for (const { partitions } of this.#topics.values()) yield* partitions.values()
+  }
+}
+
+/** The image of a whole log, at once. @param unclean ControllerFacts.uncleanLeaderElection */
+export function replayMetadata({ snapshot, log }: DecodedMetadataLog, unclean: boolean | null = null): MetadataImage {
+  const replay = new MetadataReplay()
+  replay.since = snapshot?.at ?? null
+  for (const record of snapshot?.records ?? []) replay.apply(record, null)
+  for (const { at, record } of log) {
+    replay.advanceTo(at)
+    replay.apply(record, at)
+  }
+  return runAtOnce(replay.image(unclean))
+}

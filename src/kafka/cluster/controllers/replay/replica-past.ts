@@ -1,0 +1,97 @@
+import { NONE } from '../../../../lib/shared-lists.js'
+import type { ReplicaHistory } from '../facts.js'
+
+/** A start of a broker without the directory that held a replica. */
+interface StartWithout {
+  readonly directory: string
+  /** Null: before the snapshot. */
+  readonly at: Date | null
+  readonly leaderEpoch: number
+}
+
+/**
+ * What happened to one replica since its partition was last fully in sync. These rules decide `emptied`: it takes a
+ * start without the replica's directory, and then another directory that takes the replica.
+ */
+export class ReplicaPast {
+  leftIsrAt: Date | null = null
+  passedOver: ReplicaHistory['passedOver']
+  /** As in `ReplicaHistory`. */
+  isSucceeded = false
+  /** The broker runs without the assigned directory, and has reported no other. */
+  #missing: StartWithout | null = null
+  /** A new directory stands in for the missing one, so the broker creates the log there before it reports that. */
+  #isReplaced = false
+  /** Each directory that the replica had to leave, oldest first. */
+  #left: readonly StartWithout[] = NONE
+  /** The assigned directory is missing, and the replica caught up elsewhere before its broker reported where. */
+  #refilledFrom: string | null = null
+
+  constructor(readonly broker: number) {}
+
+  /** @param isReplaced the broker has a new directory for each one that is missing */
+  startedWithout(start: StartWithout, isReplaced: boolean): void {
+    if (isReplaced) this.#refilledFrom = null
+    if (this.#refilledFrom === start.directory || (this.#isReplaced && !isReplaced)) return
+    this.#missing = start
+    this.#isReplaced = isReplaced
+  }
+
+  /**
+   * The broker started with these directories. One that the replica had left still holds its earlier log.
+   * @returns whether one of them holds a log of the replica
+   */
+  startedWith(directories: readonly string[], assigned: string): boolean {
+    const hasAssigned = directories.includes(assigned)
+    const returned = hasAssigned ? -1 : this.#left.findIndex(({ directory }) => directories.includes(directory))
+    if (returned >= 0) this.#left = this.#left.slice(0, returned)
+    if (returned < 0 && !hasAssigned) return false
+    this.#forgetMissing()
+    this.#refilledFrom = hasAssigned ? null : assigned
+    return true
+  }
+
+  /** The broker has served for long and did not report the replica: the missing directory failed beside an added one. */
+  notTakenIn(): void {
+    this.#isReplaced = false
+  }
+
+  /**
+   * The broker reported the replica in the directory `to`.
+   * @param start null: the broker started with the earlier directory, so it moved the log
+   */
+  reassigned(start: StartWithout | null, to: string): void {
+    if (start !== null && this.#refilledFrom !== start.directory) {
+      const returned = this.#left.findIndex(({ directory }) => directory === to)
+      this.#left = returned >= 0 ? this.#left.slice(0, returned) : [...this.#left, this.#missing ?? start]
+    }
+    this.#forgetMissing()
+    this.#refilledFrom = null
+  }
+
+  /** The replica holds what another leader holds. */
+  caughtUp(): void {
+    this.#refilledFrom = this.#missing?.directory ?? this.#refilledFrom
+    this.#left = NONE
+    this.#forgetMissing()
+  }
+
+  /** A later report of its directory must find this object, even if the partition is fully in sync. */
+  get awaitsReport(): boolean {
+    return this.#refilledFrom !== null
+  }
+
+  get emptied(): ReplicaHistory['emptied'] {
+    const missing = this.#missing
+    if (missing !== null && this.#isReplaced) {
+      return { at: missing.at, leaderEpoch: missing.leaderEpoch, unreported: true }
+    }
+    const last = this.#left.at(-1)
+    return last === undefined ? null : { at: last.at, leaderEpoch: last.leaderEpoch }
+  }
+
+  #forgetMissing(): void {
+    this.#missing = null
+    this.#isReplaced = false
+  }
+}

@@ -1,0 +1,53 @@
+import { chunks } from '../../lib/groups.js'
+import { DEBUGGING_REPLICA_ID, EARLIEST_LOCAL_TIMESTAMP, ListOffsets } from '../protocol/rpc/list-offsets.js'
+import type { BrokerLink } from './broker-link.js'
+import { PARTITIONS_PER_REQUEST } from './log-reading.js'
+import type { TopicPartition } from './snapshot.js'
+import { groupByTopic } from './snapshot.js'
+
+/** ListOffsets 7 is what was measured to answer from the local log. */
+const VERSION = 7
+const VERSION_WITH_LOCAL_START = 8
+
+/** One partition of an answer to ListOffsets, as it came. */
+export interface ListedOffset {
+  readonly partition: TopicPartition
+  readonly errorCode: number
+  readonly offset: bigint
+  /** Of the record at that offset; negative: none is kept. */
+  readonly leaderEpoch: number
+}
+
+/**
+ * Asks one broker for the start or the end of its logs (EARLIEST_TIMESTAMP, LATEST_TIMESTAMP), of followers too; at most 2,000 in one request.
+ * `onAnswer` is called for each partition that was answered.
+ * @throws TransportError
+ */
+export async function listOffsets(
+  link: BrokerLink,
+  partitions: readonly TopicPartition[],
+  timestamp: bigint,
+  timeoutMs: () => number,
+  onAnswer: (answer: ListedOffset) => void,
+): Promise<void> {
+  const requests = [...chunks(partitions, PARTITIONS_PER_REQUEST)].map(async (chunk) => {
+    const topics = [...groupByTopic(chunk)].map(([name, group]) => ({
+      name,
+      partitions: group.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
+    }))
+    const { body } = await link.request(
+      ListOffsets,
+      { replicaId: DEBUGGING_REPLICA_ID, topics },
+      {
+        timeoutMs: timeoutMs(),
+        maxVersion: timestamp === EARLIEST_LOCAL_TIMESTAMP ? VERSION_WITH_LOCAL_START : VERSION,
+      },
+    )
+    for (const topic of body.topics) {
+      for (const { partitionIndex, errorCode, offset, leaderEpoch } of topic.partitions) {
+        onAnswer({ partition: { topic: topic.name, partition: partitionIndex }, errorCode, offset, leaderEpoch })
+      }
+    }
+  })
+  await Promise.all(requests)
+}

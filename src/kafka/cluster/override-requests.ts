@@ -1,0 +1,70 @@
+import { chunks } from '../../lib/groups.js'
+import { errorName, isRetriable } from '../protocol/error-codes.js'
+import { DescribeConfigs, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
+import type { IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
+import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
+import type { BrokerLink } from './broker-link.js'
+import type { OverrideRead, TopicAnswer } from './cluster.js'
+import { TOPICS_PER_REQUEST } from './read-topic-configs.js'
+
+// Brokers and controllers take the same requests for a topic's unclean.leader.election.enable.
+
+export const UNCLEAN_SETTING = 'unclean.leader.election.enable'
+/** ConfigSource of KIP-226: set on the topic itself. */
+const DYNAMIC_TOPIC_CONFIG = 1
+/** AlterConfigOp of KIP-339. */
+const SET = 0
+const DELETE = 1
+
+/** Kafka reads a boolean setting in any case, and with spaces around it. */
+export function booleanSetting(text: string | null | undefined): boolean | null {
+  return text === null || text === undefined ? null : text.trim().toLowerCase() === 'true'
+}
+
+/** Every topic is in the result. @throws TransportError */
+export async function readOverrides(
+  link: BrokerLink,
+  topics: readonly string[],
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, OverrideRead>> {
+  const found = new Map<string, OverrideRead>(topics.map((topic) => [topic, { error: 'no answer' }]))
+  for (const some of chunks([...found.keys()], TOPICS_PER_REQUEST)) {
+    const resources = some.map((resourceName) => ({
+      resourceType: TOPIC_RESOURCE,
+      resourceName,
+      configurationKeys: [UNCLEAN_SETTING],
+    }))
+    const { body } = await link.request(DescribeConfigs, { resources }, { timeoutMs })
+    for (const { resourceName, errorCode, configs } of body.results) {
+      const own = configs.find(
+        ({ name, configSource }) => name === UNCLEAN_SETTING && configSource === DYNAMIC_TOPIC_CONFIG,
+      )
+      found.set(resourceName, errorCode === 0 ? { value: booleanSetting(own?.value) } : { error: errorName(errorCode) })
+    }
+  }
+  return found
+}
+
+/** @param values by topic; null deletes the override */
+export function overridesRequest(
+  values: ReadonlyMap<string, boolean | null>,
+): RequestInput<typeof IncrementalAlterConfigs> {
+  const resources = [...values].map(([resourceName, value]) => ({
+    resourceType: TOPIC_RESOURCE,
+    resourceName,
+    configs: [
+      { name: UNCLEAN_SETTING, configOperation: value === null ? DELETE : SET, value: value?.toString() ?? null },
+    ],
+  }))
+  return { resources, validateOnly: false }
+}
+
+export function overridesAnswers({ responses }: ResponseOf<typeof IncrementalAlterConfigs>): TopicAnswer[] {
+  return responses.map(({ resourceName, errorCode, errorMessage }) => ({
+    topic: resourceName,
+    code: errorCode,
+    name: errorName(errorCode),
+    message: errorMessage,
+    retriable: isRetriable(errorCode),
+  }))
+}

@@ -1,0 +1,73 @@
+import type { TopicPartition } from './snapshot.js'
+import { byTopicPartition, type PartitionLeader } from './snapshot.js'
+
+/**
+ * A map by topic, then partition number. A Map by partitionName would keep a string of its own for each of some 100,000 partitions on each broker, and
+ * make it again at each look-up.
+ */
+export class PartitionMap<Value> {
+  readonly #topics = new Map<string, Map<number, Value>>()
+
+  get({ topic, partition }: TopicPartition): Value | undefined {
+    return this.#topics.get(topic)?.get(partition)
+  }
+
+  set({ topic, partition }: TopicPartition, value: Value): void {
+    const partitions = this.#topics.get(topic)
+    if (partitions === undefined) this.#topics.set(topic, new Map([[partition, value]]))
+    else partitions.set(partition, value)
+  }
+
+  /** @returns whether it was there */
+  delete({ topic, partition }: TopicPartition): boolean {
+    return this.#topics.get(topic)?.delete(partition) === true
+  }
+
+  /** What is there of one topic. */
+  ofTopic(topic: string): ReadonlyMap<number, Value> | undefined {
+    return this.#topics.get(topic)
+  }
+
+  /** In the order in which topics, and in them partitions, were set first. Deleting the present one is allowed. */
+  *values(): Generator<Value> {
+    for (const partitions of this.#topics.values()) yield* partitions.values()
+  }
+
+  get size(): number {
+    let size = 0
+    for (const partitions of this.#topics.values()) size += partitions.size
+    return size
+  }
+}
+
+/** Entries by the partition of their state; of several for one partition the last counts. */
+export function byPartition<Entry extends { readonly state: TopicPartition }>(
+  entries: readonly Entry[],
+): PartitionMap<Entry> {
+  const found = new PartitionMap<Entry>()
+  for (const entry of entries) found.set(entry.state, entry)
+  return found
+}
+
+/** Finds a partition in a list that is ordered by topic, then partition. */
+export function findPartition<T extends TopicPartition>(ordered: readonly T[], wanted: TopicPartition): T | undefined {
+  let low = 0
+  let high = ordered.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    const candidate = ordered[middle]
+    if (candidate !== undefined && byTopicPartition(candidate, wanted) < 0) low = middle + 1
+    else high = middle
+  }
+  const found = ordered[low]
+  return found !== undefined && byTopicPartition(found, wanted) === 0 ? found : undefined
+}
+
+/** Some broker leads it, as the snapshot shows. */
+export function hasLeader(
+  partition: TopicPartition,
+  { partitions }: { readonly partitions: readonly (TopicPartition & { readonly leader: PartitionLeader })[] },
+): boolean {
+  const leader = findPartition(partitions, partition)?.leader ?? null
+  return leader !== null
+}

@@ -1,0 +1,191 @@
+import { answeredWithin } from '../../lib/deadline.js'
+import { eachInSlices, sharedSlices } from '../../lib/slices.js'
+import { ErrorCode, errorName, isNotAllowed } from '../protocol/error-codes.js'
+import { Fetch } from '../protocol/rpc/fetch.js'
+import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
+import type { BrokerLink } from './broker-link.js'
+import { EpochSearch } from './epoch-search.js'
+import { searchEpochs } from './fetch-epochs.js'
+import { searchEpochsInRecords } from './fetch-record-epochs.js'
+import { listOffsets } from './list-offsets.js'
+import {
+  BEYOND_EVERY_LOG,
+  type BrokerReadOptions,
+  type Fail,
+  type LogReadings,
+  type ReplicaLogFailure,
+  type ReplicaLogResults,
+  remainingTime,
+} from './log-reading.js'
+import { offsetFromWire } from './offset.js'
+import { PartitionMap } from './partition-map.js'
+import type { ReplicaNotRead } from './replica-log.js'
+import type { IdentifiedPartition } from './replica-log-info.js'
+import type { PartitionState } from './snapshot.js'
+
+/** How often a log that is truncated meanwhile is read again before it is called moving. */
+const ATTEMPTS_AT_MOVING_LOGS = 3
+/** So long GetReplicaLogInfo may take beside ListOffsets: it is only a short cut. ms */
+const REPLICA_LOG_INFO_SOON_MS = 500
+
+/**
+ * Reads the logs of one broker's replicas, as docs/kafka.md measured it: log end and start by ListOffsets, the epochs by fetches
+ * far beyond the end. All partitions share each round: one request to the broker (of at most 2,000 partitions).
+ * Afterwards every partition is in `results`.
+ * @throws TransportError when the broker fails as a whole; results so far are in `results`
+ */
+export async function readBrokerLogs(
+  link: BrokerLink,
+  partitions: readonly PartitionState[],
+  options: BrokerReadOptions,
+  results: ReplicaLogResults,
+): Promise<void> {
+  const { broker } = options
+  let remaining: readonly PartitionState[] = partitions
+  for (let attempt = 0; attempt < ATTEMPTS_AT_MOVING_LOGS && remaining.length > 0; attempt++) {
+    remaining = await readOnce(link, remaining, options, results)
+  }
+  const reason = `broker ${broker}: the log kept changing while it was read`
+  for (const partition of remaining) results.set(partition, { kind: 'notRead', broker, cause: 'moving', reason })
+}
+
+/** @returns the partitions whose log moved meanwhile */
+async function readOnce(
+  link: BrokerLink,
+  partitions: readonly PartitionState[],
+  options: BrokerReadOptions,
+  results: ReplicaLogResults,
+): Promise<PartitionState[]> {
+  const { broker } = options
+  const readings: LogReadings = new PartitionMap()
+  await eachInSlices(partitions, sharedSlices, 64, (partition) => {
+    readings.set(partition, {
+      partition,
+      start: null,
+      firstEpoch: null,
+      end: null,
+      lastWritten: undefined,
+      highWatermark: null,
+      asked: false,
+      search: null,
+      recordSearch: null,
+    })
+  })
+  // Whole directories fail with one code: one shared object says so for all of them.
+  const failures = new Map<number | ReplicaLogFailure, ReplicaNotRead>()
+  const fail: Fail = (partition, cause) => {
+    const failure = failures.get(cause) ?? {
+      kind: 'notRead',
+      broker,
+      ...(typeof cause === 'number' ? failureOf(cause, broker) : cause),
+    }
+    failures.set(cause, failure)
+    results.set(partition, failure)
+    readings.delete(partition)
+  }
+  await Promise.all([
+    readOffsets(link, readings, EARLIEST_TIMESTAMP, options, fail),
+    readOffsets(link, readings, LATEST_TIMESTAMP, options, fail),
+    askReplicaLogInfo(link, readings, options),
+  ])
+  const leftOut: ReplicaLogFailure = {
+    cause: 'error',
+    reason: `broker ${broker}: left this partition out of its answer`,
+  }
+  await eachInSlices(readings.values(), sharedSlices, 64, (reading) => {
+    const { start, end, firstEpoch, partition, lastWritten } = reading
+    if (start === null || end === null) fail(partition, leftOut)
+    else {
+      const known = { lastWritten, log: options.before(partition) }
+      reading.search = new EpochSearch(start, end, partition.leaderEpoch, firstEpoch, known)
+    }
+  })
+  const reportsEpochs = (await link.versionFor(Fetch, remainingTime(options))) !== null
+  const moved = await (reportsEpochs ? searchEpochs : searchEpochsInRecords)(link, readings, options, fail)
+  await eachInSlices(readings.values(), sharedSlices, 64, (reading) => {
+    const { partition, start, search, recordSearch, highWatermark } = reading
+    if (start === null || search === null) return
+    const { lastWrittenEpoch, epochs, epochCoverage } = (recordSearch ?? search).result()
+    results.set(partition, {
+      kind: 'read',
+      broker,
+      logStartOffset: start,
+      logEndOffset: search.end,
+      lastWrittenEpoch,
+      epochs,
+      epochCoverage,
+      // It may come from a later answer than the end.
+      highWatermark: highWatermark === null ? null : Math.min(highWatermark, search.end),
+      sizeBytes: null,
+      logDir: null,
+    })
+  })
+  return moved
+}
+
+/** Saves rounds where brokers offer it; where it is late the search does without. */
+async function askReplicaLogInfo(link: BrokerLink, readings: LogReadings, options: BrokerReadOptions): Promise<void> {
+  const { broker, replicaLogInfo } = options
+  if (replicaLogInfo.apiKey === null) return
+  const partitions: IdentifiedPartition[] = []
+  for (const { partition } of readings.values()) {
+    const { topic, topicId } = partition
+    if (topicId !== null) partitions.push({ topic, topicId, partition: partition.partition })
+  }
+  const asked = replicaLogInfo.lastWrittenEpochs(broker, link, partitions, remainingTime(options))
+  const epochs = await answeredWithin(REPLICA_LOG_INFO_SOON_MS, asked)
+  if (epochs === null) return
+  for (const reading of readings.values()) {
+    const { topicId, partition } = reading.partition
+    const epoch = topicId === null ? undefined : epochs.get(topicId)?.get(partition)
+    if (epoch !== undefined) reading.lastWritten = epoch
+  }
+}
+
+async function readOffsets(
+  link: BrokerLink,
+  readings: LogReadings,
+  timestamp: bigint,
+  options: BrokerReadOptions,
+  fail: Fail,
+): Promise<void> {
+  const partitions: PartitionState[] = []
+  for (const { partition } of readings.values()) partitions.push(partition)
+  await listOffsets(
+    link,
+    partitions,
+    timestamp,
+    () => remainingTime(options),
+    (answer) => {
+      const { partition, errorCode, offset, leaderEpoch } = answer
+      const reading = readings.get(partition)
+      if (reading === undefined) return
+      if (errorCode !== 0) fail(partition, errorCode)
+      else if (offset > BEYOND_EVERY_LOG) fail(partition, tooLarge(offset, options.broker))
+      else if (timestamp === LATEST_TIMESTAMP) reading.end = offsetFromWire(offset)
+      else {
+        reading.start = offsetFromWire(offset)
+        reading.firstEpoch = leaderEpoch < 0 ? null : leaderEpoch
+      }
+    },
+  )
+}
+
+/** Above 2^53-1 a number would be rounded; and no log that is not damaged is so long. */
+function tooLarge(offset: bigint, broker: number): ReplicaLogFailure {
+  return { cause: 'error', reason: `broker ${broker}: offset ${offset} is too large to be shown exactly` }
+}
+
+function failureOf(code: number, broker: number): ReplicaLogFailure {
+  if (code === ErrorCode.KAFKA_STORAGE_ERROR) {
+    return { cause: 'offlineLogDir', reason: `broker ${broker} reports the log directory of this replica offline` }
+  }
+  if (isNotAllowed(code)) {
+    return { cause: 'permission', reason: `broker ${broker}: not allowed to read this topic (${errorName(code)})` }
+  }
+  if (code === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+    return { cause: 'error', reason: `broker ${broker} says that it has no replica of this partition` }
+  }
+  const name = code === 0 ? 'an answer without an epoch' : errorName(code)
+  return { cause: 'error', reason: `broker ${broker}: reading the log gave ${name}` }
+}

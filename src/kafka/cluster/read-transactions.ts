@@ -1,0 +1,149 @@
+import { addTo, chunks } from '../../lib/groups.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { count } from '../../lib/text/wording.js'
+import { ErrorCode, errorName } from '../protocol/error-codes.js'
+import { DescribeProducers } from '../protocol/rpc/describe-producers.js'
+import { DescribeTransactions } from '../protocol/rpc/describe-transactions.js'
+import { ListTransactions } from '../protocol/rpc/list-transactions.js'
+import type { CoordinatedTransaction, OpenInLog, TransactionsRead } from './consumers.js'
+import { type CoordinatorReading, isUnusableAnswer, onceLoaded, readCoordinators } from './coordinators.js'
+import { PARTITIONS_PER_REQUEST } from './log-reading.js'
+import { offsetFromWire } from './offset.js'
+import { PartitionMap } from './partition-map.js'
+import type { ClusterSession } from './session.js'
+import { byTopicPartition, groupByTopic, type TopicPartition } from './snapshot.js'
+
+/** Kafka's states of a transaction that has not ended (TransactionState, 4.4.0). */
+const UNFINISHED_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
+const TRANSACTIONS_PER_REQUEST = 100
+/** Most transactions that one coordinator is asked to describe. */
+const MAXIMUM_TRANSACTIONS = 2_000
+
+/** A name that no producer has: whether it may be described shows whether any may, since Kafka leaves out of its list what this user may not see. */
+const NOBODYS_TRANSACTION = '__kafka-recovery.no-such-transaction'
+
+/** A replica whose log is looked at. */
+export interface ReplicaOfPartition extends TopicPartition {
+  readonly broker: number
+}
+
+/**
+ * Unfinished transactions on these partitions: as their coordinators report them, and as they stand in the log of the named replica of each partition
+ * (KIP-664). Never fails as a whole.
+ * @param durationMs for all of it. ms
+ */
+export async function readTransactions(
+  session: ClusterSession,
+  replicas: readonly ReplicaOfPartition[],
+  durationMs: number,
+): Promise<TransactionsRead> {
+  const wanted = new PartitionMap<true>()
+  for (const replica of replicas) wanted.set(replica, true)
+  const coordinated: CoordinatedTransaction[] = []
+  let mayHide = false
+  const [coordinators, logs] = await Promise.all([
+    readCoordinators(session, '__transaction_state', durationMs, async (reading) => {
+      if (!(await maySeeAll(reading))) mayHide = true
+      for (const one of await unfinishedAt(reading)) {
+        const partitions = one.partitions.filter((partition) => wanted.get(partition) === true)
+        if (partitions.length > 0) coordinated.push({ ...one, partitions })
+      }
+    }),
+    readOpenInLogs(session, replicas, durationMs),
+  ])
+  coordinated.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+  const hidden = mayHide
+    ? ['transactions may be hidden: reading all of them needs Describe on every transactional id']
+    : []
+  const notRead = [...coordinators.notRead, ...hidden, ...logs.notRead]
+  return { ...coordinators, notRead, coordinated, openInLogs: logs.open }
+}
+
+/** Whether this user may describe every transactional id. @throws TransportError */
+async function maySeeAll({ link, timeLeft }: CoordinatorReading): Promise<boolean> {
+  const probe = { transactionalIds: [NOBODYS_TRANSACTION] }
+  const { body } = await link.request(DescribeTransactions, probe, { timeoutMs: timeLeft() })
+  return body.transactionStates.every(({ errorCode }) => errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+}
+
+/** @throws TransportError */
+async function unfinishedAt({ link, timeLeft, notRead }: CoordinatorReading): Promise<CoordinatedTransaction[]> {
+  const wanted = { stateFilters: UNFINISHED_STATES, producerIdFilters: [] }
+  const body = await onceLoaded(timeLeft, () => link.request(ListTransactions, wanted, { timeoutMs: timeLeft() }))
+  if (body.errorCode !== 0) {
+    notRead(`ListTransactions answered ${errorName(body.errorCode)}`)
+    return []
+  }
+  const ids = body.transactionStates.map(({ transactionalId }) => transactionalId)
+  const left = ids.length - MAXIMUM_TRANSACTIONS
+  if (left > 0) notRead(`${count(left)} of ${count(ids.length)} unfinished transactions were not read`)
+  const found: CoordinatedTransaction[] = []
+  for (const transactionalIds of chunks(ids.slice(0, MAXIMUM_TRANSACTIONS), TRANSACTIONS_PER_REQUEST)) {
+    const { body: described } = await link.request(
+      DescribeTransactions,
+      { transactionalIds },
+      { timeoutMs: timeLeft() },
+    )
+    for (const { errorCode, transactionalId, transactionState, producerId, topics } of described.transactionStates) {
+      // It ended since it was listed.
+      if (errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND) continue
+      if (errorCode !== 0) {
+        notRead(`transactional id ${transactionalId}: ${errorName(errorCode)}`)
+        continue
+      }
+      const partitions = topics.flatMap((topic) =>
+        topic.partitions.map((partition) => ({ topic: topic.topic, partition })),
+      )
+      found.push({ transactionalId, producerId: offsetFromWire(producerId), state: transactionState, partitions })
+    }
+  }
+  return found
+}
+
+async function readOpenInLogs(
+  session: ClusterSession,
+  replicas: readonly ReplicaOfPartition[],
+  durationMs: number,
+): Promise<{ readonly open: OpenInLog[]; readonly notRead: readonly string[] }> {
+  const timeLeft = session.countdown(durationMs)
+  const open: OpenInLog[] = []
+  const notRead = new Set<string>()
+  const byBroker = new Map<number, ReplicaOfPartition[]>()
+  for (const replica of replicas) addTo(byBroker, replica.broker, replica)
+  await Promise.all(
+    [...byBroker].map(async ([broker, group]) => {
+      const link = session.connections.link(broker)
+      if (link === null) return void notRead.add(`broker ${broker}: its address is unknown`)
+      try {
+        if ((await session.identity(broker, link)).kind === 'wrong') {
+          return void notRead.add(`broker ${broker}: another broker answers at its address`)
+        }
+        for (const chunk of chunks(group, PARTITIONS_PER_REQUEST)) {
+          const topics = [...groupByTopic(chunk)].map(([name, some]) => ({
+            name,
+            partitionIndexes: some.map(({ partition }) => partition),
+          }))
+          const { body } = await link.request(DescribeProducers, { topics }, { timeoutMs: timeLeft() })
+          for (const { name, partitions } of body.topics) {
+            for (const { partitionIndex, errorCode, activeProducers } of partitions) {
+              if (errorCode !== 0) notRead.add(`producers of ${name} on broker ${broker}: ${errorName(errorCode)}`)
+              for (const { producerId, currentTxnStartOffset: start } of activeProducers) {
+                if (start < 0n) continue
+                const startOffset = offsetFromWire(start)
+                const of = { topic: name, partition: partitionIndex, broker }
+                open.push({ ...of, producerId: offsetFromWire(producerId), startOffset })
+              }
+            }
+          }
+        }
+      } catch (error) {
+        if (!isUnusableAnswer(error)) throw error
+        notRead.add(`producers on broker ${broker}: ${errorText(error)}`)
+      }
+    }),
+  )
+  return {
+    open: open.sort((a, b) => byTopicPartition(a, b) || a.startOffset - b.startOffset),
+    notRead: [...notRead].sort(),
+  }
+}

@@ -1,0 +1,289 @@
+import { groupBy } from '../../lib/groups.js'
+import { count } from '../../lib/text/wording.js'
+import type { ControllerFacts } from './controllers/facts.js'
+
+/**
+ * What a cluster looks like at one moment, as this program read it. Immutable. Offsets and sizes are numbers here: a reader
+ * turns an offset above 2^53-1 into an error of that replica, it never rounds. What is not known is a value of its own.
+ */
+
+/**
+ * up: in Metadata.Brokers. fenced: answers, but is not in Metadata.Brokers. down: not in it, and does not answer.
+ * unreachable: the metadata counts on it, but this program cannot reach it: it is listed and refuses or does not answer connections
+ * (died a moment ago, cut off from us, or the metadata is old), or it serves and has no address on the listener that was asked.
+ */
+export type BrokerState = 'up' | 'fenced' | 'down' | 'unreachable'
+
+/** Whether the controller, as the metadata shows it, counts on this broker: it may be elected. Predictions need this, not whether it answers. */
+export function isCountedOn(state: BrokerState | null | undefined): boolean {
+  return state === 'up' || state === 'unreachable'
+}
+
+/**
+ * The broker that leads a partition. null: none, the partition is offline. notOnListener: a broker leads it that has no address on the
+ * listener through which the cluster was asked (Metadata error 72, LISTENER_NOT_FOUND): the partition is not offline.
+ */
+export type PartitionLeader = number | 'notOnListener' | null
+
+/** The leader's id where it is known; null also where a broker leads it that has no address on this listener. For JSON and files. */
+export function knownLeader(leader: PartitionLeader): number | null {
+  return typeof leader === 'number' ? leader : null
+}
+
+/** "broker 3", as the subject of a sentence. */
+export function leaderText(leader: Exclude<PartitionLeader, null>): string {
+  return leader === 'notOnListener' ? 'a broker that has no address on this listener' : `broker ${leader}`
+}
+
+export interface Broker {
+  readonly id: number
+  /** Null: not reported (a broker that is down and in no list). */
+  readonly host: string | null
+  readonly port: number | null
+  readonly rack: string | null
+  readonly state: BrokerState
+  /** Why it did not answer, or answered in part; one line. */
+  readonly error: string | null
+}
+
+export interface PartitionState {
+  readonly topic: string
+  /** Kafka's text form (22 characters); null where the brokers report none. */
+  readonly topicId: string | null
+  readonly partition: number
+  readonly leader: PartitionLeader
+  readonly leaderEpoch: number
+  /** The assignment, in its order. */
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  /**
+   * Null: not reported (ZooKeeper mode, not asked for this topic, or not allowed). A cluster that keeps no ELR (its feature is off: 4.0
+   * and older by default) reports empty lists, and that is true: no one is in it.
+   */
+  readonly elr: readonly number[] | null
+  readonly lastKnownElr: readonly number[] | null
+  /** Replicas that the metadata calls offline: broker gone, or its log directory failed. */
+  readonly offlineReplicas: readonly number[]
+}
+
+export interface ReplicaPlacement {
+  readonly topic: string
+  readonly partition: number
+  readonly sizeBytes: number
+  readonly isFuture: boolean
+}
+
+export interface LogDir {
+  readonly broker: number
+  readonly path: string
+  readonly state: 'online' | 'offline' | 'unknown'
+  /** Takes no new replicas (4.4): not a failure. */
+  readonly cordoned: boolean
+  readonly error: string | null
+  readonly totalBytes: number | null
+  readonly usableBytes: number | null
+  /** Null: not reported (failed directory, broker down). */
+  readonly replicaCount: number | null
+  /** Null: not reported, or not asked for (SnapshotOptions.placements). */
+  readonly replicas: readonly ReplicaPlacement[] | null
+}
+
+/** The configuration that decides what electing means. Null: not readable. */
+export interface TopicConfig {
+  readonly minInsyncReplicas: number | null
+  readonly uncleanLeaderElection: boolean | null
+  /**
+   * It is set neither for the topic nor for the whole cluster, but is the own value of the broker that was asked. A controller elects by its own
+   * (measured on 4.4.0: test/kafka/unclean-controller.test.ts). Absent: it is set, or unknown.
+   */
+  readonly uncleanLeaderElectionOfBroker?: true
+  readonly cleanupPolicy: string | null
+  readonly remoteStorage: boolean | null
+}
+
+/** False also if the topic's settings are unknown. */
+export function isCompacted(config: TopicConfig | undefined): boolean {
+  return config?.cleanupPolicy?.includes('compact') === true
+}
+
+interface QuorumVoter {
+  readonly id: number
+  readonly logEndOffset: number | null
+  /** Has everything that is committed, or fetched within the last seconds: it counts for the majority. Absent: not reported. */
+  readonly caughtUp?: boolean
+}
+export interface Quorum {
+  /** Null: no controller leads. */
+  readonly leader: number | null
+  readonly highWatermark: number
+  readonly voters: readonly QuorumVoter[]
+  /** Broker id to the metadata offset that it has applied: how stale its view is. */
+  readonly observers: ReadonlyMap<number, number>
+}
+
+/** Whether a broker is the active controller, or a voter that may become it. Null: neither, or unknown. */
+export function controllerRole(
+  broker: number,
+  { controller, quorum }: Pick<ClusterSnapshot, 'controller' | 'quorum'>,
+): 'active' | 'voter' | null {
+  if (broker === controller) return 'active'
+  return quorum?.voters.some(({ id }) => id === broker) ? 'voter' : null
+}
+
+/** Something that could not be read, with what would help. The rest is still shown. */
+export interface ReadProblem {
+  readonly code:
+    | 'brokerDown'
+    | 'unreachable'
+    | 'notOnListener'
+    | 'permission'
+    | 'hiddenTopics'
+    | 'noQuorum'
+    | 'staleView'
+    | 'wrongBroker'
+    | 'mixedClusters'
+    | 'unreadable'
+    | 'unsupported'
+    | 'controllers'
+    | 'fromControllers'
+  readonly broker: number | null
+  /** One line: what, where, what to do. */
+  readonly text: string
+}
+
+/** The problems that a list of the brokers shows already. */
+export const SHOWN_WITH_BROKERS: ReadonlySet<ReadProblem['code']> = new Set([
+  'brokerDown',
+  'unreachable',
+  'notOnListener',
+  'fromControllers',
+])
+
+/** A partition whose leader, as the metadata names it, cannot serve it. */
+export interface UnservedPartition extends TopicPartition {
+  readonly leader: number
+  /** A few words, such as the name of the leader's error. */
+  readonly reason: string
+}
+
+export interface ClusterSnapshot {
+  readonly clusterId: string
+  readonly simulated: boolean
+  /**
+   * Node id of the active controller: the quorum's leader; with ZooKeeper as Metadata names it. In KRaft Metadata names any live broker, which is left out
+   * (KIP-590). Null: unknown.
+   */
+  readonly controller: number | 'none' | null
+  readonly readAt: Date
+  readonly brokers: readonly Broker[]
+  /** By topic, then partition. */
+  readonly partitions: readonly PartitionState[]
+  /** Names of topics that Kafka calls internal. */
+  readonly internalTopics: ReadonlySet<string>
+  /** Null: log directories were not asked for. */
+  readonly logDirs: readonly LogDir[] | null
+  /** The log directories, each listing only its replicas of offline partitions. Absent: not asked for. */
+  readonly offlinePlacements?: readonly LogDir[]
+  /** Partitions that their leaders refused. They are asked with the log directories. Absent: none did. */
+  readonly refused?: readonly UnservedPartition[]
+  /** Only topics whose configuration was asked for. */
+  readonly topicConfigs: ReadonlyMap<string, TopicConfig>
+  /** Null: not asked or not allowed. */
+  readonly quorum: Quorum | null
+  /** When a controller was last heard in this session; null: never. Absent: not asked. */
+  readonly controllerHeardAt?: Date | null
+  /** Absent: no controller was named, or none answered. */
+  readonly controllers?: ControllerFacts
+  readonly problems: readonly ReadProblem[]
+}
+
+/** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata. Null: one did. */
+export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problems'>): string | null {
+  return problems.find(({ code }) => code === 'fromControllers')?.text ?? null
+}
+
+/**
+ * The state without those offline replicas that are on a broker which serves and has no address on this listener: the metadata lists each of them,
+ * whatever it is (measured on 4.4.0). Whether its directory failed is unknown then, and it may be elected.
+ */
+export function servedReplicas(state: PartitionState, notOnListener: ReadonlySet<number>): PartitionState {
+  if (notOnListener.size === 0 || !state.offlineReplicas.some((id) => notOnListener.has(id))) return state
+  return { ...state, offlineReplicas: state.offlineReplicas.filter((id) => !notOnListener.has(id)) }
+}
+
+export const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+  '__remote_log_metadata',
+])
+
+export interface TopicPartition {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** Key of a partition in maps and sets; also its name in messages, as Kafka writes it. */
+export function partitionName({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`
+}
+
+/** Orders by topic (code units, as Kafka's tools do), then partition. */
+export function byTopicPartition(a: TopicPartition, b: TopicPartition): number {
+  return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition
+}
+
+/** Topic ids are not reported by all brokers: unknown ones are taken for the same. */
+export function sameTopic({ topicId }: { readonly topicId: string | null }, now: string | null): boolean {
+  return topicId === null || now === null || topicId === now
+}
+
+/** Whether the broker is in ISR, ELR or last known ELR, as far as they are reported. */
+export function hasRole(
+  broker: number,
+  { isr, elr, lastKnownElr }: Pick<PartitionState, 'isr' | 'elr' | 'lastKnownElr'>,
+): boolean {
+  return isr.includes(broker) || elr?.includes(broker) === true || lastKnownElr?.includes(broker) === true
+}
+
+/** The offline replicas that an unclean election has passed over, as the controllers show. `leaderEpoch`: the one before it. */
+export function passedOverIn(
+  { controllers }: Pick<ClusterSnapshot, 'controllers'>,
+  state: PartitionState,
+): { readonly broker: number; readonly leaderEpoch: number }[] {
+  const history = state.offlineReplicas.length === 0 ? undefined : controllers?.history
+  return (history?.partitions.get(partitionName(state))?.replicas ?? []).flatMap(({ broker, passedOver }) =>
+    passedOver !== undefined && state.offlineReplicas.includes(broker) ? [{ broker, ...passedOver }] : [],
+  )
+}
+
+/** In sync under another leader: the broker has copied that leader's log. Nothing else proves it. */
+export function isInSyncFollower(broker: number, { leader, isr }: Pick<PartitionState, 'leader' | 'isr'>): boolean {
+  return leader !== null && leader !== broker && isr.includes(broker)
+}
+
+/** The form of most requests: each topic once, with its partitions. Keeps the order of first mention. */
+export function partitionsByTopic(partitions: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {
+  return [...groupByTopic(partitions)].map(([topic, group]) => ({ topic, partitions: group.map((p) => p.partition) }))
+}
+
+export function groupByTopic<T extends TopicPartition>(partitions: readonly T[]): Map<string, T[]> {
+  return groupBy(partitions, ({ topic }) => topic)
+}
+
+/** The last leader, where the metadata shows one: the last known leader, or without ELR the only ISR member. */
+export function lastLeader(state: Pick<PartitionState, 'isr' | 'lastKnownElr'>): number | null {
+  const { isr, lastKnownElr } = state
+  const known = lastKnownElr === null || lastKnownElr.length === 0 ? isr : lastKnownElr
+  return known.length === 1 ? (known[0] ?? null) : null
+}
+
+/** Names in one line before it says how many more there are. */
+export const NAMES = 8
+
+/** "p-0 p-2 q-3", "p-0 p-1 ... and 12 more". */
+export function someNames(partitions: readonly TopicPartition[]): string {
+  const names = partitions.slice(0, NAMES).map(partitionName)
+  const more = partitions.length - names.length
+  return `${names.join(' ')}${more === 0 ? '' : ` and ${count(more)} more`}`
+}

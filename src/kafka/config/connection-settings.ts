@@ -1,0 +1,242 @@
+import { resolve } from 'node:path'
+import { LIMITS } from '../../lib/limits.js'
+import { readLimitedSync } from '../../lib/read-limited.js'
+import { standardInput } from '../../lib/standard-input.js'
+import { protocolWarning, readServerList } from './bootstrap-servers.js'
+import { clientConfig, invalidValue, refusalOf } from './client-configs.js'
+import { ClientProperties } from './client-properties.js'
+import { ConfigError, fileFailure } from './config-error.js'
+import { isProviderSetting, type ProviderEnvironment, resolvePlaceholders } from './config-providers.js'
+import type { Endpoint } from './endpoint.js'
+import { isJaasFile, jaasFileWarning } from './jaas-file.js'
+import { type JavaProperties, readJavaProperties } from './java-properties.js'
+import { type LibrdkafkaName, librdkafkaName } from './librdkafka-names.js'
+import { printable } from './printable.js'
+import { readSaslSettings, type SaslSettings } from './sasl-settings.js'
+import { templateText } from './template-text.js'
+import { readTlsSettings, type TlsSettings } from './tls-settings.js'
+
+/** How the connections are protected, and how we log in. */
+type SecuritySettings =
+  | { readonly protocol: 'PLAINTEXT' }
+  | { readonly protocol: 'SSL'; readonly tls: TlsSettings }
+  | { readonly protocol: 'SASL_PLAINTEXT'; readonly sasl: SaslSettings }
+  | { readonly protocol: 'SASL_SSL'; readonly tls: TlsSettings; readonly sasl: SaslSettings }
+
+/** All that is needed to connect to a cluster. Plain data; whatever is secret in it is a Secret. */
+export interface ConnectionSettings {
+  /** Empty: the controllers report where the brokers are. */
+  readonly bootstrapServers: readonly Endpoint[]
+  /** Absent: no controller was named. */
+  readonly controllers?: Pick<ConnectionSettings, 'bootstrapServers' | 'clientId' | 'security'>
+  readonly clientId: string
+  /** Deadline of each request. ms */
+  readonly requestTimeoutMs: number
+  readonly security: SecuritySettings
+  /** Brokers that are reached elsewhere than at their advertised address, by id. */
+  readonly brokerEndpoints: ReadonlyMap<number, Endpoint>
+  /** Every writing request is refused. */
+  readonly readOnly: boolean
+  /** GetReplicaLogInfo's api key, where a broker offers KIP-1275 at another one. Null: as the KIP's branch had it. */
+  readonly replicaLogInfoApiKey: number | null
+}
+
+/** What a command config says; what it does not say is null. */
+export interface CommandConfig {
+  readonly bootstrapServers: readonly Endpoint[] | null
+  readonly bootstrapControllers: readonly Endpoint[] | null
+  readonly clientId: string | null
+  /** ms */
+  readonly requestTimeoutMs: number | null
+  readonly replicaLogInfoApiKey: number | null
+  /** Null: it cannot be used, see `problems`. */
+  readonly security: SecuritySettings | null
+  readonly problems: readonly string[]
+  readonly warnings: readonly string[]
+  /** Settings without meaning here, as `key` in the order of the file. */
+  readonly ignored: readonly string[]
+}
+
+/**
+ * Reads a command config (Java properties of a Kafka client). Nothing is thrown for what it holds: all problems are
+ * gathered, one line each, so that an operator fixes them in one go.
+ *
+ * @param serversGiven bootstrap servers are given otherwise: those of the file are not looked at
+ * @param option the option that named the file, for messages
+ * @throws ConfigError if the file cannot be read at all
+ */
+export async function readCommandConfig(
+  file: string,
+  environment: ProviderEnvironment,
+  serversGiven = false,
+  option = '--command-config',
+): Promise<CommandConfig> {
+  // Mostly a variable of the shell that is not set.
+  if (file === '') throw new ConfigError(`${option}: it is empty: leave it out, or name a file`)
+  let bytes: Buffer
+  try {
+    bytes = standardInput(file) ?? readLimitedSync(resolve(environment.workingDirectory, file), LIMITS.propertiesBytes)
+  } catch (error) {
+    throw new ConfigError(`${printable(file)} ${fileFailure(error)} (${option})`)
+  }
+  const whole = readJavaProperties(bytes, file)
+  const content = serversGiven ? without(whole, SERVER_LISTS) : whole
+  const resolved = resolvePlaceholders(content, file, environment)
+  const properties = new ClientProperties(file, resolved)
+  properties.problems.push(...resolved.problems)
+  const leftOver = noteTemplateTexts(properties, content)
+  const isJaas = isJaasFile(bytes)
+  properties.warnings.push(...(isJaas ? [jaasFileWarning(file)] : content.warnings), ...resolved.warnings)
+  const ignored = checkKnown(properties)
+  // Also where a placeholder is left: everything that is wrong is to be named at once. The result is then thrown away.
+  const security = await readSecurity(properties, environment)
+  const timeout = properties.get('request.timeout.ms')
+  const timeoutMs = timeout === null ? Number.NaN : Number(timeout.value)
+  return {
+    bootstrapServers: readServers(properties, 'bootstrap.servers'),
+    bootstrapControllers: readServers(properties, 'bootstrap.controllers'),
+    clientId: properties.text('client.id'),
+    requestTimeoutMs: Number.isInteger(timeoutMs) && timeoutMs > 0 ? timeoutMs : null,
+    replicaLogInfoApiKey: readApiKey(properties),
+    security: resolved.unresolved.size > 0 || leftOver ? null : security,
+    problems: properties.problems,
+    warnings: properties.warnings,
+    // The keys of a JAAS file are pieces of its text, which may be a password's.
+    ignored: isJaas ? [] : ignored,
+  }
+}
+
+const SERVER_LISTS = ['bootstrap.servers', 'metadata.broker.list']
+
+function without({ entries, warnings }: JavaProperties, keys: readonly string[]): JavaProperties {
+  return { entries: new Map([...entries].filter(([key]) => !keys.includes(key))), warnings }
+}
+
+/** Looks at the values as they stand in the file, not at what a provider gives. True: at least one is left over. */
+function noteTemplateTexts(properties: ClientProperties, { entries }: JavaProperties): boolean {
+  let found = false
+  for (const entry of entries.values()) {
+    const text = isProviderSetting(entry.key) ? null : templateText(entry)
+    if (text === null) continue
+    found = true
+    properties.problem(
+      entry.key,
+      `${printable(text)} is not filled in: write the value itself (Kafka does not replace it)`,
+    )
+    properties.settle(entry.key)
+  }
+  return found
+}
+
+/** Checks every setting against what Kafka's client knows; gives back those that have no meaning here. */
+function checkKnown(properties: ClientProperties): string[] {
+  const ignored: string[] = []
+  for (const { key, value, shown } of properties.all()) {
+    if (isProviderSetting(key) || key === REPLICA_LOG_INFO_API_KEY) continue
+    const config = clientConfig(key)
+    if (config === null) {
+      const foreign = librdkafkaName(key)
+      if (foreign !== null) noteForeignName(properties, key, foreign)
+      else if (/^(?:ssl|sasl|security)\./.test(key)) {
+        properties.warn(key, 'is not a setting of Kafka clients (4.4); they ignore it, and so does this program')
+      } else ignored.push(printable(key))
+      continue
+    }
+    const { use } = config
+    if (use.kind === 'refused') {
+      const refusal = refusalOf(config, { value, shown })
+      if (refusal !== null) properties.problem(key, refusal)
+      continue
+    }
+    const invalid =
+      value === '' && TEXT_TYPES.has(config.type) && config.oneOf === undefined ? null : invalidValue(config, value)
+    if (invalid !== null) properties.problem(key, `${shown === '' ? 'the empty value' : shown} ${invalid}`)
+    if (use.kind === 'ignored') ignored.push(printable(key))
+  }
+  return ignored
+}
+
+function noteForeignName(properties: ClientProperties, key: string, { java, instead }: LibrdkafkaName): void {
+  const set = java.filter((name) => properties.get(name) !== null)
+  if (set.length > 0) properties.warn(key, `is librdkafka's name and has no effect: ${set.join(', ')} counts`)
+  else {
+    properties.problem(key, `is librdkafka's name; ${instead}`)
+    for (const name of java) properties.settle(name)
+  }
+}
+
+/** A setting of ours, no client's: KIP-1275 is in no release, and its request may come at another key than in the draft. */
+const REPLICA_LOG_INFO_API_KEY = 'unstable.getReplicaLogInfoApiKey'
+
+function readApiKey(properties: ClientProperties): number | null {
+  const setting = properties.get(REPLICA_LOG_INFO_API_KEY)
+  if (setting === null) return null
+  if (/^\d{1,5}$/.test(setting.value) && Number(setting.value) <= 32_767) return Number(setting.value)
+  properties.problem(REPLICA_LOG_INFO_API_KEY, `${setting.shown} is not an api key: a whole number from 0 to 32767`)
+  return null
+}
+
+const TEXT_TYPES = new Set(['string', 'password', 'list', 'class'])
+
+function readServers(properties: ClientProperties, key: string): readonly Endpoint[] | null {
+  const value = properties.get(key)?.value ?? ''
+  if (value === '') return null
+  const { endpoints, problems } = readServerList(value)
+  if (problems.length === 0) {
+    const warning = protocolWarning(value, securityProtocol(properties))
+    if (warning !== null) properties.warn(key, warning)
+    return endpoints
+  }
+  // They quote the value, which is not to be shown if a provider gave it.
+  if (properties.shownPart(key, value) === printable(value)) {
+    for (const problem of problems) properties.problem(key, problem)
+  } else properties.problem(key, 'the value that a provider gave is not a list of host:port')
+  return null
+}
+
+function securityProtocol(properties: ClientProperties): string {
+  return properties.get('security.protocol')?.value.toUpperCase() ?? 'PLAINTEXT'
+}
+
+async function readSecurity(
+  properties: ClientProperties,
+  environment: ProviderEnvironment,
+): Promise<SecuritySettings | null> {
+  const { workingDirectory } = environment
+  const protocol = securityProtocol(properties)
+  switch (protocol) {
+    case 'PLAINTEXT':
+      warnWithoutEffect(properties, protocol, /^(?:ssl|sasl)\./)
+      return { protocol }
+    case 'SSL': {
+      warnWithoutEffect(properties, protocol, /^sasl\./)
+      const tls = await readTlsSettings(properties, workingDirectory)
+      return tls === null ? null : { protocol, tls }
+    }
+    case 'SASL_PLAINTEXT': {
+      warnWithoutEffect(properties, protocol, /^ssl\./)
+      const sasl = await readSaslSettings(properties, environment)
+      return sasl === null ? null : { protocol, sasl }
+    }
+    case 'SASL_SSL': {
+      const sasl = await readSaslSettings(properties, environment)
+      const tls = await readTlsSettings(properties, workingDirectory)
+      return sasl === null || tls === null ? null : { protocol, tls, sasl }
+    }
+    default:
+      return null
+  }
+}
+
+/** A file with a login but without security.protocol means plain text to Kafka, silently: said here. */
+function warnWithoutEffect(properties: ClientProperties, protocol: string, names: RegExp): void {
+  const without = [...properties.all()]
+    .map(({ key }) => key)
+    .filter((key) => names.test(key) && clientConfig(key) !== null)
+  if (without.length === 0) return
+  const origin = properties.get('security.protocol') === null ? ' (its default)' : ''
+  properties.warn(
+    'security.protocol',
+    `is ${protocol}${origin}: ${without.join(', ')} ${without.length === 1 ? 'has' : 'have'} no effect`,
+  )
+}

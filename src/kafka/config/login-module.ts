@@ -1,0 +1,89 @@
+import { LIMITS } from '../../lib/limits.js'
+import { readLimitedSync } from '../../lib/read-limited.js'
+import type { ClientProperties } from './client-properties.js'
+import { fileFailure } from './config-error.js'
+import type { ProviderEnvironment } from './config-providers.js'
+import { isJaasOption, type JaasEntry, type JaasResult, parseJaasConfig, parseJaasFile } from './jaas.js'
+import { kafkaOptsFile } from './kafka-opts.js'
+import { printable } from './printable.js'
+
+export const JAAS = 'sasl.jaas.config'
+const JAAS_FILE = 'java.security.auth.login.config'
+export type JaasOptions = JaasEntry['options']
+
+/**
+ * The options of the login module, which has to be one of `modules`. As in Kafka they come from sasl.jaas.config, else from
+ * the JAAS file of KAFKA_OPTS. `absent`: there is neither. Null: a problem is noted in `properties`.
+ */
+export function readLoginModule(
+  properties: ClientProperties,
+  modules: readonly string[],
+  environment: ProviderEnvironment,
+): JaasOptions | 'absent' | null {
+  const text = properties.text(JAAS)
+  const result = text === null ? readJaasFile(environment) : parseJaasConfig(text)
+  const cut = result?.ok === true ? null : notContinued(properties)
+  if (cut !== null) {
+    properties.problem(JAAS, cut)
+    return null
+  }
+  if (result === null) return 'absent'
+  if (!result.ok) {
+    properties.problem(JAAS, result.cause)
+    return null
+  }
+  const { loginModule, options } = result.entry
+  if (modules.includes(loginModule)) return options
+  // After a lost quote the "class" may be anything; only what looks like a class name is repeated.
+  const name = /^[A-Za-z]\w*(?:\.[A-Za-z]\w*)+$/.test(loginModule) ? printable(loginModule) : 'that'
+  const origin = text === null ? ' (from the JAAS file in KAFKA_OPTS)' : ''
+  const why =
+    properties.text('sasl.mechanism') === null
+      ? 'does not fit GSSAPI, the default: set sasl.mechanism'
+      : `is not supported here; supported: ${modules.join(', ')}`
+  properties.problem(JAAS, `login module ${name}${origin} ${why}`)
+  return null
+}
+
+/** Notes what is wrong with the module's options, and names the JAAS file of KAFKA_OPTS if they come from there. */
+export function noteOptionProblem(properties: ClientProperties, text: string, environment: ProviderEnvironment): void {
+  const path = properties.text(JAAS) === null ? kafkaOptsFile(JAAS_FILE, environment) : null
+  properties.problem(JAAS, path === null ? text : `${fileOrigin(path)} cannot be used: ${text}`)
+}
+
+function fileOrigin(path: string): string {
+  return `is not set, and ${printable(path)} (the JAAS file in KAFKA_OPTS)`
+}
+
+function readJaasFile(environment: ProviderEnvironment): JaasResult | null {
+  const path = kafkaOptsFile(JAAS_FILE, environment)
+  if (path === null) return null
+  const origin = fileOrigin(path)
+  let text: string
+  try {
+    text = readLimitedSync(path, LIMITS.propertiesBytes).toString('utf8')
+  } catch (error) {
+    return { ok: false, cause: `${origin} ${fileFailure(error)}` }
+  }
+  const result = parseJaasFile(text)
+  return result.ok ? result : { ok: false, cause: `${origin} cannot be used: ${result.cause}` }
+}
+
+/** Why the rest of a JAAS value stands behind it as settings of their own; null: it does not. */
+function notContinued(properties: ClientProperties): string | null {
+  const following = properties.following(JAAS)
+  if (following === null) return null
+  const { lastLine, next } = following
+  if (!isJaasOption(next.key) && !/\.\w*LoginModule$/.test(next.key)) return null
+  const gap = next.line > lastLine + 1 ? `, and remove what stands before line ${next.line}` : ''
+  return `the value is not continued: end line ${lastLine} with \\ and nothing behind it${gap}`
+}
+
+/** The value of an option that is no secret; null where it is absent or empty. */
+export function optionText(options: JaasOptions, name: string): string | null {
+  return options.get(name)?.reveal() || null
+}
+
+export function isOptionTrue(options: JaasOptions, name: string): boolean {
+  return optionText(options, name)?.toLowerCase() === 'true'
+}

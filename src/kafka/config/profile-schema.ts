@@ -1,0 +1,153 @@
+import { z } from 'zod'
+import { groupBy } from '../../lib/groups.js'
+import { readServerList } from './bootstrap-servers.js'
+import { parseEndpoint } from './endpoint.js'
+import { printable } from './printable.js'
+import { holdsSecret } from './repair-command.js'
+
+/** What a saved cluster may have, checked when it is saved and when it is read. No message repeats a value that may be a secret. */
+
+export const PROFILE_COLOURS = ['red', 'yellow', 'green', 'cyan', 'blue', 'magenta', 'gray'] as const
+export type ProfileColour = (typeof PROFILE_COLOURS)[number]
+
+const SECRET_LIKE = /pass(?:word|wd|phrase)?|secret|token|credential|jaas|private.?key|api.?key/i
+const PLACEHOLDERS = ['{host}', '{broker}', '{logDir}']
+const MAX_LENGTH = 4096
+
+const EMPTY = 'it is empty: leave it out, or give a value'
+const TOO_LONG = `at most ${MAX_LENGTH} characters are allowed`
+
+const text = z.string('a text is expected').min(1, EMPTY).max(MAX_LENGTH, TOO_LONG)
+
+/** Typed to confirm an election: the question is wrapped, so that it shows no difference between one space and several. */
+const label = z
+  .string('a text is expected')
+  .overwrite((value) => value.trim().replace(/\s+/g, ' '))
+  .min(1, EMPTY)
+  .max(MAX_LENGTH, TOO_LONG)
+
+const servers = text.superRefine((value, context) => {
+  for (const message of readServerList(value).problems) context.addIssue({ code: 'custom', message })
+})
+
+const endpoint = text.superRefine((value, context) => {
+  const read = parseEndpoint(value)
+  if (typeof read === 'string') context.addIssue({ code: 'custom', message: read })
+})
+
+const brokerId = z.string().refine((id) => /^(?:0|[1-9][0-9]{0,9})$/.test(id) && Number(id) < 2 ** 31)
+
+const WORDS = 'a list of words is expected, the program first'
+const command = z
+  .array(z.string(WORDS).max(MAX_LENGTH, `a word has at most ${MAX_LENGTH} characters`), WORDS)
+  .min(1, WORDS)
+  .readonly()
+  .superRefine((argv, context) => {
+    const unknown = argv.flatMap((word) => word.match(/\{\w+\}/g) ?? []).filter((one) => !PLACEHOLDERS.includes(one))
+    for (const placeholder of new Set(unknown)) {
+      const message = `${printable(placeholder)} is not known; known: ${PLACEHOLDERS.join(', ')}`
+      context.addIssue({ code: 'custom', message })
+    }
+    if (holdsSecret(argv)) {
+      const message = 'an argument looks like a secret; a profile never holds one: let the command read it itself'
+      context.addIssue({ code: 'custom', message, params: { secret: true } })
+    }
+  })
+
+/** An object with these fields and no others. */
+function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
+  const known = Object.keys(shape).join(', ')
+  return z.strictObject(shape, {
+    error: (issue) =>
+      issue.code === 'unrecognized_keys'
+        ? issue.keys.map((key) => unknownField(key, known)).join('; ')
+        : `an object is expected, with any of: ${known}`,
+  })
+}
+
+function unknownField(key: string, known: string): string {
+  return SECRET_LIKE.test(key)
+    ? `${printable(key)} looks like a secret; a profile never holds one: put it into the properties file (commandConfig)`
+    : `${printable(key)} is not known; known: ${known}`
+}
+
+const repairCommands = fields({
+  checkDisk: command.exactOptional(),
+  /** Prints the file of `kafka-recovery inspect` for a stopped broker. */
+  inspect: command.exactOptional(),
+  stop: command.exactOptional(),
+  start: command.exactOptional(),
+  restart: command.exactOptional(),
+})
+
+const storedProfile = fields({
+  /** `h:p,h:p` */
+  bootstrapServers: servers.exactOptional(),
+  /** Path of the Java client properties. */
+  commandConfig: text.exactOptional(),
+  /** `h:p,h:p` of KRaft controllers. */
+  bootstrapControllers: servers.exactOptional(),
+  /** Path of the properties for the controllers, where their login differs. */
+  controllerConfig: text.exactOptional(),
+  /** What the cluster is called on screens. */
+  label: label.exactOptional(),
+  colour: z.enum(PROFILE_COLOURS, `one of ${PROFILE_COLOURS.join(', ')} is expected`).exactOptional(),
+  readOnly: z.boolean('true or false is expected').exactOptional(),
+  /** `host:port` by broker id. */
+  brokerEndpoints: z
+    .record(brokerId, endpoint, {
+      error: (issue) =>
+        issue.code === 'invalid_key'
+          ? 'a broker id is expected, as in {"3":"127.0.0.1:19093"}'
+          : 'host:port for each broker id is expected',
+    })
+    .readonly()
+    .exactOptional(),
+  repair: fields({ commands: repairCommands.readonly().exactOptional() }).readonly().exactOptional(),
+}).readonly()
+
+const storedFile = fields({
+  profiles: z.record(z.string(), storedProfile, 'an object with a profile for each name is expected').exactOptional(),
+})
+
+/** Programs with their arguments, run without a shell. {host}, {broker} and {logDir} are filled in. */
+export type RepairCommands = Readonly<z.infer<typeof repairCommands>>
+export type StoredProfile = z.infer<typeof storedProfile>
+
+/** What is wrong with one profile, a line each: `colour: one of red, ... is expected`. */
+export function problemsOfProfile(profile: unknown): string[] {
+  const { error } = storedProfile.safeParse(profile)
+  return withoutValues(error?.issues ?? []).map(({ path, message }) => problemText(path, message))
+}
+
+/** What a file holds, by name; or what is wrong with it, a line each: `profile prod: colour: ...`. */
+export function readStoredProfiles(
+  file: unknown,
+): { readonly profiles: Readonly<Record<string, StoredProfile>> } | { readonly problems: readonly string[] } {
+  const { data, error } = storedFile.safeParse(file)
+  if (data !== undefined) return { profiles: data.profiles ?? {} }
+  const byProfile = groupBy(error.issues, ({ path }) => path[1])
+  return {
+    problems: [...byProfile.values()]
+      .flatMap(withoutValues)
+      .map(({ path: [first, name, ...rest], message }) =>
+        name === undefined
+          ? problemText(first === undefined ? [] : [first], message)
+          : `profile ${printable(String(name))}: ${problemText(rest, message)}`,
+      ),
+  }
+}
+
+/** Where a secret stands in a profile, it may stand in another field, too: then no message repeats a value. */
+function withoutValues(issues: readonly z.core.$ZodIssue[]): readonly z.core.$ZodIssue[] {
+  const secrets = issues.filter((issue) =>
+    issue.code === 'unrecognized_keys'
+      ? issue.keys.some((key) => SECRET_LIKE.test(key))
+      : issue.code === 'custom' && issue.params?.secret === true,
+  )
+  return secrets.length === 0 ? issues : secrets
+}
+
+function problemText(path: readonly PropertyKey[], message: string): string {
+  return path.length === 0 ? message : `${printable(path.map(String).join('.'))}: ${message}`
+}

@@ -1,0 +1,80 @@
+import { existsSync } from 'node:fs'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { homeFolder } from '../../lib/files/home-folder.js'
+import { InLogDirError } from '../../lib/files/log-directories.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
+import { ConfigError, fileFailure } from './config-error.js'
+import { printable } from './printable.js'
+
+const NAME = 'kafka-recovery'
+/** For the owner alone. */
+export const FILE_MODE = 0o600
+
+/** Where things are kept between runs; the folders need not exist yet. */
+export interface StateFolders {
+  readonly journal: string
+  readonly reports: string
+  /** Holds the file of saved clusters. */
+  readonly profiles: string
+}
+
+/**
+ * `$KAFKA_RECOVERY_HOME` if it is set, else the XDG folders: state for journal and reports, config for profiles. A relative
+ * XDG variable is passed over, as the XDG rules say.
+ *
+ * @throws ConfigError if KAFKA_RECOVERY_HOME is set, but not an absolute path: journals must not depend on the working directory; and if neither
+ *   it nor a home directory nor the XDG variables are there
+ */
+export function stateFolders(env: Readonly<Record<string, string | undefined>> = process.env): StateFolders {
+  const home = env.KAFKA_RECOVERY_HOME
+  if (home !== undefined && home !== '') {
+    if (!isAbsolute(home)) throw new ConfigError(`KAFKA_RECOVERY_HOME: ${printable(home)}: has to be an absolute path`)
+    const root = resolve(home)
+    return { journal: join(root, 'journal'), reports: join(root, 'reports'), profiles: root }
+  }
+  const { state, config } = systemFolders(env)
+  return { journal: join(state, 'journal'), reports: join(state, 'reports'), profiles: config }
+}
+
+/** The path of an entry in the state folder, beside the journals and reports. @throws ConfigError as stateFolders */
+export function inStateFolder(name: 'drafts' | 'names.json' | 'salvage-index' | 'salvages' | 'seen'): string {
+  return join(dirname(stateFolders().journal), name)
+}
+
+/** Where programs keep such things on this system: the XDG folders, or their like. */
+function systemFolders(env: Readonly<Record<string, string | undefined>>): { state: string; config: string } {
+  if (process.platform === 'darwin') {
+    const library = join(knownHome(), 'Library')
+    return { state: join(library, 'Logs', NAME), config: join(library, 'Preferences', NAME) }
+  }
+  const from = (variable: string, ...below: readonly string[]) => {
+    const folder = env[variable] ?? ''
+    return join(isAbsolute(folder) ? folder : join(knownHome(), ...below), NAME)
+  }
+  return { state: from('XDG_STATE_HOME', '.local', 'state'), config: from('XDG_CONFIG_HOME', '.config') }
+}
+
+function knownHome(): string {
+  const home = homeFolder()
+  if (home !== null) return home
+  throw new ConfigError(
+    'no home directory: HOME is not set and this user has no passwd entry: set KAFKA_RECOVERY_HOME to a folder for journals, reports and profiles',
+  )
+}
+
+/**
+ * Makes a folder (mode 0700) and those above it, if they are not there.
+ *
+ * @throws ConfigError with folder and cause
+ */
+export function ensureFolder(folder: string): void {
+  try {
+    makeFolder(folder)
+  } catch (error) {
+    if (error instanceof InLogDirError) throw new ConfigError(`${error.message} in KAFKA_RECOVERY_HOME`)
+    const exists = error instanceof Error && 'code' in error && error.code === 'ENOTDIR' && existsSync(folder)
+    throw new ConfigError(
+      `${printable(folder)}: ${exists ? 'is a file, a folder is needed' : `cannot be made: ${fileFailure(error)}`}; set KAFKA_RECOVERY_HOME to a folder that can be written`,
+    )
+  }
+}

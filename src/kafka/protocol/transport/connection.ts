@@ -1,0 +1,298 @@
+import { DeadlineError, withDeadline } from '../../../lib/deadline.js'
+import { errorText } from '../../../lib/text/error-text.js'
+import { ApiVersions } from '../rpc/api-versions.js'
+import { MalformedMessageError } from '../schema/bytes.js'
+import {
+  type AnyRpc,
+  decodeResponseInSlices,
+  encodeRequest,
+  isFlexible,
+  type RequestInput,
+  type ResponseOf,
+} from '../schema/rpc.js'
+import { type BrokerAddress, formatAddress } from './address.js'
+import { describeConnectFailure, loginHints } from './connect-failure.js'
+import { FrameError } from './frames.js'
+import { type GuardedConnection, guardedConnection } from './guarded-connection.js'
+import { requestPayload, withoutHeader } from './headers.js'
+import type { TransportSettings } from './settings.js'
+import { Throttle, throttleTimeOf } from './throttle.js'
+import { NotAdmittedError, TransportError } from './transport-error.js'
+import { askVersions, type BrokerVersions, commonVersion } from './versions.js'
+
+export interface RequestOptions {
+  /** Time for this request, connecting not included. ms */
+  readonly timeoutMs: number
+  /** Do not use a version above this one. */
+  readonly maxVersion?: number
+}
+
+export interface Answer<R extends AnyRpc> {
+  readonly version: number
+  readonly body: ResponseOf<R>
+  /** The broker wants no further request for so long (a quota, KIP-219); it is held back here. ms; 0: at once. */
+  readonly throttleTimeMs: number
+}
+
+/**
+ * One TCP connection to one broker: TLS, login and versions done. Several requests may be in progress at once. Nothing is
+ * retried.
+ */
+export class BrokerConnection {
+  readonly #connection: GuardedConnection
+  readonly #settings: TransportSettings
+  readonly address: BrokerAddress
+  #versions: BrokerVersions = { apis: new Map(), features: new Map() }
+  /** The listener has completed TLS or shown its versions. A tunnel to a dead broker only accepts the connection. */
+  #hasAnswered = false
+  #servedOnce = false
+  readonly #throttle: Throttle
+  /** Requests whose answer is still waited for. */
+  #underWay = 0
+  /** Called when the last of them is done. */
+  #whenIdle: (() => void) | null = null
+
+  private constructor(address: BrokerAddress, settings: TransportSettings, connection: GuardedConnection) {
+    this.address = address
+    this.#settings = settings
+    this.#connection = connection
+    this.#throttle = new Throttle(formatAddress(address), connection.ended)
+  }
+
+  /**
+   * Connects, asks for versions, logs in.
+   * @param timeoutMs for all of it. ms
+   * @param signal gives it up at once: no socket and no timer is left
+   * @throws TransportError, never `sent`
+   */
+  static async open(
+    address: BrokerAddress,
+    settings: TransportSettings,
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<BrokerConnection> {
+    const connection = guardedConnection(address, settings, timeoutMs)
+    const broker = new BrokerConnection(address, settings, connection)
+    const where = formatAddress(address)
+    const giveUp = () => connection.abort(new ClosedHereError('closed by this program'))
+    signal?.addEventListener('abort', giveUp)
+    let step = 'connecting'
+    try {
+      await withDeadline(
+        timeoutMs,
+        () => `${where} did not complete ${step} within ${Math.ceil(timeoutMs)} ms`,
+        async () => {
+          await connection.connect()
+          broker.#hasAnswered = settings.tls !== null
+          broker.#versions = await askVersions((version, body) =>
+            broker.#exchange(ApiVersions, version, body, timeoutMs),
+          )
+          broker.#hasAnswered = true
+          connection.setVersions(
+            Object.fromEntries(
+              [...broker.#versions.apis].map(([key, { min, max }]) => [key, { minVersion: min, maxVersion: max }]),
+            ),
+          )
+          connection.setSupportAuthenticationProtocol(true)
+          step = loginStep(settings)
+          await connection.authenticate()
+        },
+      )
+    } catch (error) {
+      const failure = broker.#connectFailure(error, false)
+      connection.abort(failure)
+      throw failure
+    } finally {
+      signal?.removeEventListener('abort', giveUp)
+    }
+    return broker
+  }
+
+  get versions(): BrokerVersions {
+    return this.#versions
+  }
+
+  get isOpen(): boolean {
+    return this.#connection.closedReason === null && this.#connection.isConnected()
+  }
+
+  /** The highest version that both sides speak; null: none. */
+  versionFor(rpc: AnyRpc, maxVersion?: number): number | null {
+    return commonVersion(this.#versions, rpc, maxVersion)
+  }
+
+  /**
+   * Sends one request and waits for its answer. An error code inside of the answer is not a failure here.
+   * @throws TransportError
+   */
+  async request<R extends AnyRpc>(rpc: R, body: RequestInput<R>, options: RequestOptions): Promise<Answer<R>> {
+    const where = formatAddress(this.address)
+    if (rpc.writes && this.#settings.readOnly) {
+      throw new TransportError('readOnly', `${rpc.name} changes the cluster: refused, this session is read-only`, false)
+    }
+    const version = this.versionFor(rpc, options.maxVersion)
+    if (version === null) {
+      throw new TransportError('unsupported', `${where} does not offer ${rpc.name} in a version spoken here`, false)
+    }
+    const startedAt = performance.now()
+    if (this.#settings.sasl !== null && !this.#connection.isAuthenticated()) await this.#renewLogin(options.timeoutMs)
+    const waited = await this.#throttle.wait(rpc.name, startedAt + options.timeoutMs)
+    if (waited && !this.isOpen) {
+      throw new TransportError('connection', `connection to ${where} broke before ${rpc.name} was sent`, false)
+    }
+    const timeoutMs = Math.max(1, options.timeoutMs - (performance.now() - startedAt))
+    const answer = await this.#exchange(rpc, version, body, timeoutMs)
+    this.#servedOnce = true
+    return { version, body: answer, throttleTimeMs: throttleTimeOf(answer) }
+  }
+
+  /**
+   * Logs in again on the open connection, before the broker ends it (KIP-368); all who ask meanwhile wait for the same login.
+   * If it fails, the connection is of no more use.
+   * @throws TransportError, never `sent`
+   */
+  async #renewLogin(timeoutMs: number): Promise<void> {
+    const where = formatAddress(this.address)
+    try {
+      const late = () => `${where} did not complete ${loginStep(this.#settings)} within ${Math.ceil(timeoutMs)} ms`
+      await withDeadline(timeoutMs, late, () => this.#connection.authenticate())
+    } catch (error) {
+      const failure = describeConnectFailure(error, this.#connection.closedReason, where, this.#settings)
+      this.#connection.abort(failure)
+      throw failure
+    }
+  }
+
+  /** Whatever is still in progress on it fails. */
+  close(): void {
+    this.#connection.abort(new ClosedHereError('closed by this program'))
+  }
+
+  /**
+   * Closes it because the broker did not answer a request in time: it answers in order, so nothing behind that request is answered either. What is
+   * still in progress fails as `timeout`, too, and not as a connection that broke.
+   */
+  giveUp(late: string): void {
+    this.#connection.abort(new GivenUpError(`given up: ${late}`))
+  }
+
+  /** Closes it as soon as no answer is waited for any more. */
+  async closeWhenIdle(): Promise<void> {
+    if (this.#underWay > 0) {
+      await new Promise<void>((resolve) => {
+        this.#whenIdle = resolve
+      })
+    }
+    this.close()
+  }
+
+  async #exchange<R extends AnyRpc>(
+    rpc: R,
+    version: number,
+    body: RequestInput<R>,
+    timeoutMs: number,
+  ): Promise<ResponseOf<R>> {
+    this.#underWay += 1
+    try {
+      return await this.#sendAndWait(rpc, version, body, timeoutMs)
+    } finally {
+      this.#underWay -= 1
+      if (this.#underWay === 0) this.#whenIdle?.()
+    }
+  }
+
+  async #sendAndWait<R extends AnyRpc>(
+    rpc: R,
+    version: number,
+    body: RequestInput<R>,
+    timeoutMs: number,
+  ): Promise<ResponseOf<R>> {
+    const where = formatAddress(this.address)
+    const encoded = encodeRequest(rpc, version, body)
+    const throttle = this.#throttle
+    const startedAt = performance.now()
+    let sent = false
+    let responseBytes = 0
+    const report = (error: string | null) =>
+      this.#settings.onExchange?.({
+        address: where,
+        api: rpc.name,
+        version,
+        requestBytes: encoded.length,
+        responseBytes,
+        durationMs: performance.now() - startedAt,
+        error,
+      })
+    try {
+      const late = () =>
+        `${where} ${throttle.wasOnSince(startedAt) ? 'throttles this client (quota) and ' : ''}did not answer ${rpc.name} within ${Math.ceil(timeoutMs)} ms`
+      const decoded = await withDeadline(timeoutMs, late, () =>
+        this.#connection.send({
+          request: {
+            apiKey: rpc.apiKey,
+            apiVersion: version,
+            apiName: rpc.name,
+            async encode() {
+              sent = true
+              return requestPayload(encoded, isFlexible(rpc, version))
+            },
+          },
+          response: {
+            async decode(payload) {
+              responseBytes = payload.length
+              const response = await decodeResponseInSlices(rpc, version, withoutHeader(payload, rpc, version))
+              throttle.note(throttleTimeOf(response))
+              // Requests are held back before they are encoded, not by kafkajs: it calls them sent.
+              return { response, clientSideThrottleTime: 0 }
+            },
+            parse: async (decoded) => decoded,
+          },
+        }),
+      )
+      report(null)
+      return decoded.response
+    } catch (error) {
+      const throttled = throttle.wasOnSince(startedAt)
+      const failure = this.#failure(error, rpc.name, where, sent, throttled)
+      report(failure.message)
+      throw failure
+    }
+  }
+
+  #connectFailure(error: unknown, sent: boolean): TransportError {
+    const where = formatAddress(this.address)
+    const { failure, message } = describeConnectFailure(error, this.#connection.closedReason, where, this.#settings)
+    return new (this.#hasAnswered ? NotAdmittedError : TransportError)(failure, message, sent)
+  }
+
+  #failure(error: unknown, api: string, where: string, sent: boolean, throttled: boolean): TransportError {
+    if (error instanceof DeadlineError) return new TransportError('timeout', error.message, sent, throttled)
+    if (error instanceof MalformedMessageError) {
+      return new TransportError(
+        'malformed',
+        `${where} answered ${api}, but the answer cannot be decoded: ${error.message}`,
+        sent,
+      )
+    }
+    if (error instanceof TransportError) return new TransportError(error.failure, error.message, sent)
+    const reason = this.#connection.closedReason ?? error
+    if (reason instanceof GivenUpError) {
+      return new TransportError('timeout', `${where} did not answer ${api}: ${reason.message}`, sent, throttled)
+    }
+    if (!this.#servedOnce && sent && !(reason instanceof ClosedHereError || reason instanceof FrameError)) {
+      // A listener that wants a login shows its versions to anyone, and closes the connection at the first request.
+      return this.#connectFailure(error, sent)
+    }
+    const text = errorText(reason)
+    return new TransportError('connection', `connection to ${where} broke during ${api}: ${text}`, sent)
+  }
+}
+
+function loginStep({ sasl }: TransportSettings): string {
+  if (sasl === null) return 'connecting'
+  const { late } = loginHints(sasl)
+  return `the login with ${sasl.mechanism}${late === null ? '' : ` (or ${late})`}`
+}
+
+class ClosedHereError extends Error {}
+class GivenUpError extends Error {}

@@ -1,0 +1,86 @@
+import { countUp } from '../../lib/groups.js'
+import type { ClusterSnapshot, PartitionState, TopicConfig } from '../cluster/snapshot.js'
+
+/** Fewer in-sync replicas than min.insync.replicas, as far as the topic's configuration was read. */
+export function isUnderMinIsr(
+  state: Pick<PartitionState, 'topic' | 'isr' | 'replicas'>,
+  { topicConfigs }: Pick<ClusterSnapshot, 'topicConfigs'>,
+): boolean {
+  const needed = neededInSync(state, topicConfigs)
+  return needed !== null && state.isr.length < needed
+}
+
+/** Fewer in-sync replicas than assigned ones. */
+export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' | 'replicas'>): boolean {
+  return isr.length < replicas.length
+}
+
+/** How a partition that has a leader is replicated. `underMinIsr`: its leader refuses writes with acks=all. */
+export type LedStanding = 'underMinIsr' | 'outOfSync' | 'inSync'
+
+/** Null: it has no leader. */
+export function ledStanding(
+  state: PartitionState,
+  snapshot: Pick<ClusterSnapshot, 'topicConfigs'>,
+): LedStanding | null {
+  if (state.leader === null) return null
+  if (isUnderMinIsr(state, snapshot)) return 'underMinIsr'
+  return isUnderReplicated(state) ? 'outOfSync' : 'inSync'
+}
+
+/** How the partitions of a cluster are replicated, and who leads them. */
+export interface ReplicationCounts {
+  readonly partitions: number
+  /** Partitions that have a leader. */
+  readonly led: number
+  /** Fewer replicas in sync than assigned. */
+  readonly outOfSync: number
+  readonly underMinIsr: number
+  /** Of these, partitions that have a leader: they refuse writes with acks=all. */
+  readonly ledUnderMinIsr: number
+  /** The same by topic. */
+  readonly ledUnderMinIsrIn: ReadonlyMap<string, number>
+  /** Partitions by their leader. */
+  readonly ledBy: ReadonlyMap<number, number>
+}
+
+/** Counted in one pass: a cluster may have 200,000 partitions. */
+export function replicationCounts(snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>): ReplicationCounts {
+  const ledBy = new Map<number, number>()
+  const ledUnderMinIsrIn = new Map<string, number>()
+  let led = 0
+  let outOfSync = 0
+  let underMinIsr = 0
+  let ledUnderMinIsr = 0
+  for (const state of snapshot.partitions) {
+    if (typeof state.leader === 'number') countUp(ledBy, state.leader)
+    if (state.leader !== null) led += 1
+    if (isUnderReplicated(state)) outOfSync += 1
+    if (!isUnderMinIsr(state, snapshot)) continue
+    underMinIsr += 1
+    if (state.leader === null) continue
+    ledUnderMinIsr += 1
+    countUp(ledUnderMinIsrIn, state.topic)
+  }
+  return {
+    partitions: snapshot.partitions.length,
+    led,
+    outOfSync,
+    underMinIsr,
+    ledUnderMinIsr,
+    ledUnderMinIsrIn,
+    ledBy,
+  }
+}
+
+/**
+ * How many replicas have to be in sync for writes with acks=all. Null: the topic's configuration was not read. Brokers count no more than there are
+ * replicas, since 3.7 (Partition.effectiveMinIsr).
+ */
+export function neededInSync(
+  { topic, replicas }: Pick<PartitionState, 'topic' | 'replicas'>,
+  topicConfigs: ReadonlyMap<string, TopicConfig>,
+): number | null {
+  const configured = topicConfigs.get(topic)?.minInsyncReplicas ?? null
+  return configured === null ? null : Math.min(configured, replicas.length)
+}

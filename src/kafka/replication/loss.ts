@@ -1,0 +1,205 @@
+import { groupBy } from '../../lib/groups.js'
+import { brokerList, unreadText } from '../../lib/text/wording.js'
+import {
+  diskLog,
+  knownLog,
+  type LogOnDisk,
+  type PartitionEvidence,
+  type ReplicaLog,
+  reportedLog,
+} from '../cluster/replica-log.js'
+import { lastLeader } from '../cluster/snapshot.js'
+import type { LostRange } from './ranges.js'
+import { SharedParts } from './shared-parts.js'
+import { agreement, type EpochHistory, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
+
+/**
+ * What `follower` loses when `leader` leads: its tail from where the two part, without what `leader` has deleted.
+ * `offsets` null: one of the two has records without epochs, so records that Kafka keeps may differ without an error (Kafka compares epochs and ends
+ * alone; measured on 4.4.0). The ranges are then what is lost at least.
+ */
+export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly broker: number }): ReplicaLoss {
+  const { broker, logStartOffset, logEndOffset } = follower
+  if (logEndOffset <= logStartOffset) return withoutRanges(broker, 0)
+  if (hasUnknownEpochs(leader) || hasUnknownEpochs(follower)) return withoutRanges(broker, null)
+  const [from, to] = [Math.max(logStartOffset, leader.logStartOffset), agreement(leader, follower)]
+  // A list that has grown keeps room for more: this one has none, and many are kept.
+  const ranges = byEpoch(follower, to > from ? to : deletedUpTo(leader, follower), logEndOffset).slice()
+  const keepsUnknown = to > from && Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower)) > from
+  if (ranges.length === 0) return withoutRanges(broker, keepsUnknown ? null : 0)
+  if (keepsUnknown) return { broker, offsets: null, ranges }
+  return { broker, offsets: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0), ranges }
+}
+
+/**
+ * Up to where the follower's records count as deleted by retention or DeleteRecords: the leader's log start, except for
+ * records that cannot have been in the leader's log.
+ */
+function deletedUpTo({ logStartOffset, epochs: [first] }: EpochHistory, follower: EpochHistory): number {
+  // An empty log that another reaches beyond has begun again at its start, and never held what lies below.
+  if (first === undefined) return follower.logEndOffset > logStartOffset ? 0 : logStartOffset
+  // Epochs ascend, so what the leader has deleted had no later one than its first record.
+  const diverged = follower.epochs.find(({ epoch }) => epoch > first.epoch)
+  return Math.min(logStartOffset, diverged?.startOffset ?? logStartOffset)
+}
+
+/** What a stopped broker's disk loses when `leader` leads. */
+export function lossOnDisk(leader: EpochHistory, { log, isWhole }: LogOnDisk): ReplicaLoss {
+  const loss = lossOf(leader, log)
+  return isWhole ? loss : { ...loss, offsets: null }
+}
+
+/** The logs that were read from the disks of unavailable replicas. */
+export function diskLogsOf({ replicas }: Pick<PartitionEvidence, 'replicas'>): LogOnDisk[] {
+  return replicas.flatMap((replica) => diskLog(replica) ?? [])
+}
+
+/** The log on this broker's disk. Undefined: the broker reported its log, or its disk was not read. */
+export function diskLogOn(broker: number, { replicas }: Pick<PartitionEvidence, 'replicas'>): LogOnDisk | undefined {
+  return diskLog(replicas.find((replica) => replica.broker === broker))
+}
+
+/** "broker 3", or "disk of broker 3" where its log was read there. */
+export function holderText(broker: number, evidence: Pick<PartitionEvidence, 'replicas'>): string {
+  return `${diskLogOn(broker, evidence) === undefined ? '' : 'disk of '}broker ${broker}`
+}
+
+const losses = new SharedParts<ReplicaLoss>()
+
+function withoutRanges(broker: number, offsets: 0 | null): ReplicaLoss {
+  return losses.of(`${broker} ${offsets}`, () => ({ broker, offsets, ranges: [] }))
+}
+
+/** [from, end) of a log, split where its epoch changes. */
+export function byEpoch(log: EpochHistory, from: number, end: number): LostRange[] {
+  const ranges: LostRange[] = []
+  const { epochs, logStartOffset, logEndOffset } = log
+  // Index -1 stands for the records before the first epoch.
+  for (let index = -1; index < epochs.length; index += 1) {
+    const entry = index < 0 ? undefined : epochs[index]
+    const first = Math.max(entry?.startOffset ?? logStartOffset, logStartOffset, from)
+    const last = Math.min(epochs[index + 1]?.startOffset ?? logEndOffset, end) - 1
+    if (last >= first) ranges.push({ from: first, to: last, epoch: entry?.epoch ?? null })
+  }
+  return ranges
+}
+
+/** The number of distinct (epoch, offset) in these ranges, by interval arithmetic. */
+export function distinctOffsets(ranges: readonly LostRange[]): number {
+  if (ranges.length === 0) return 0
+  let count = 0
+  for (const same of groupBy(ranges, ({ epoch }) => epoch).values()) {
+    same.sort((a, b) => a.from - b.from)
+    let covered = Number.NEGATIVE_INFINITY
+    for (const { from, to } of same) {
+      count += Math.max(0, to - Math.max(from - 1, covered))
+      covered = Math.max(covered, to)
+    }
+  }
+  return count
+}
+
+/**
+ * What is lost when `leader` leads, over all other logs that were read. `assignment`: all replicas; the loss is known only
+ * if each of them was read.
+ */
+export function lossUnder(
+  leader: ReplicaLog,
+  read: readonly ReplicaLog[],
+  assignment: readonly number[],
+  disks: readonly LogOnDisk[] = [],
+): Loss {
+  const others = read.filter(({ broker }) => broker !== leader.broker)
+  const perReplica = others.map((log) => lossOf(leader, log)).concat(disks.map((disk) => lossOnDisk(leader, disk)))
+  const atLeast = distinctOffsets(perReplica.flatMap(({ ranges }) => ranges))
+  const allRead = assignment.every(
+    (broker) => broker === leader.broker || perReplica.some((loss) => loss.broker === broker),
+  )
+  const allKnown = perReplica.every(({ offsets }) => offsets !== null)
+  return { known: allRead && allKnown ? atLeast : null, atLeast, perReplica }
+}
+
+/**
+ * What is lost when `leader` is elected, of the replicas that can be (`eligible`). Unknown where the last leader's log was emptied and no other has a
+ * record: its old disk may have held the only copy.
+ */
+export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
+  const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas, diskLogsOf(evidence))
+  return markTotalLoss(emptiedLastLeader(evidence) === null ? loss : { ...loss, known: null }, leader)
+}
+
+/** A leader with an empty log loses everything, unless the partition is known to have held nothing. */
+export function markTotalLoss(loss: Loss, leader: ReplicaLog): Loss {
+  return leader.logEndOffset <= leader.logStartOffset && loss.known !== 0 ? { ...loss, all: true } : loss
+}
+
+/** It is back and does not lead, and nothing was ever written to any log that there is now: its disk is a new one. Null: no such broker. */
+export function emptiedLastLeader({ state, replicas }: PartitionEvidence): number | null {
+  const last = state.leader === null ? lastLeader(state) : null
+  const isBack = replicas.some(({ broker, kind }) => broker === last && kind === 'read')
+  return isBack && replicas.every((replica) => (reportedLog(replica)?.logEndOffset ?? 0) === 0) ? last : null
+}
+
+/**
+ * Offsets lost that had been committed: the largest, over the other replicas, of what lies between the agreement and its high
+ * watermark. Always a lower bound: a high watermark lags, and after a crash it is that of the last checkpoint.
+ */
+export function committedLossAtLeast(leader: ReplicaLog, read: readonly ReplicaLog[]): number {
+  let most = 0
+  for (const log of read) {
+    if (log.broker === leader.broker || log.highWatermark === null) continue
+    if (hasUnknownEpochs(leader) || hasUnknownEpochs(log)) continue
+    const committedEnd = Math.min(log.highWatermark, log.logEndOffset)
+    most = Math.max(most, committedEnd - Math.max(agreement(leader, log), log.logStartOffset, leader.logStartOffset))
+  }
+  return most
+}
+
+/** The logs that an election may cut: those that can be elected, and those of fenced brokers. */
+export function answeredLogs(
+  eligible: readonly ReplicaLog[],
+  evidence: Pick<PartitionEvidence, 'replicas'>,
+): ReplicaLog[] {
+  const fenced = evidence.replicas.flatMap((replica) => (replica.kind === 'notRead' ? (replica.shown ?? []) : []))
+  return [...eligible, ...fenced]
+}
+
+/** Why a log on a disk gives only a lower bound, one clause. */
+export const NOT_WHOLE = 'the log on disk is damaged or was emptied'
+
+/** What the `?` stands for in the losses of partitions that are not `known`, one clause. */
+export function unknownLossText(evidences: readonly PartitionEvidence[]): string {
+  const unread = evidences.flatMap(({ replicas }) =>
+    replicas.filter((replica) => knownLog(replica) === undefined).map(({ broker }) => broker),
+  )
+  const damaged = evidences.flatMap(diskLogsOf).flatMap(({ log, isWhole }) => (isWhole ? [] : log.broker))
+  const emptied = [...new Set(evidences.flatMap((evidence) => emptiedLastLeader(evidence) ?? []))].sort((a, b) => a - b)
+  const parts = [
+    ...(unread.length === 0 ? [] : [unreadText(unread)]),
+    ...(damaged.length === 0
+      ? []
+      : [`? is what ${brokerList([...new Set(damaged)].sort((a, b) => a - b))} may have held: ${NOT_WHOLE}`]),
+    ...(emptied.length === 0 ? [] : [`? is what ${brokerList(emptied)} held before its log was emptied`]),
+  ]
+  return parts.length === 0 ? '? is what cannot be compared: records without epochs' : parts.join('; ')
+}
+
+export interface ReplicaLoss {
+  readonly broker: number
+  /**
+   * Offsets that this replica would lose: up to so many records. Null: it or the leader has records whose epochs are
+   * unknown, or its log on a disk is not whole.
+   */
+  readonly offsets: number | null
+  /** All that is lost; where `offsets` is null, what is lost at least. */
+  readonly ranges: readonly LostRange[]
+}
+
+export interface Loss {
+  /** Distinct (epoch, offset) lost over all replicas; null unless each was read, from its broker or its disk. */
+  readonly known: number | null
+  readonly atLeast: number
+  /** The partition keeps no record, and had or may have had some. Absent otherwise. */
+  readonly all?: true
+  readonly perReplica: readonly ReplicaLoss[]
+}

@@ -1,0 +1,68 @@
+/** The parts of `ranges` that no range of `others` has with the same epoch, in order. */
+export function withoutRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
+  if (ranges.length === 0 || others.length === 0) return ranges
+  const left: LostRange[] = []
+  for (const range of ranges) {
+    const { from: first, to, epoch } = range
+    const same = others.filter((other) => other.epoch === epoch && other.to >= first && other.from <= to)
+    if (same.length > 1) same.sort((a, b) => a.from - b.from)
+    let from = first
+    for (const other of same) {
+      if (other.from > from) left.push({ from, to: other.from - 1, epoch })
+      from = Math.max(from, other.to + 1)
+    }
+    if (from <= to) left.push(from === first ? range : { from, to, epoch })
+  }
+  return left
+}
+
+/** The parts of `ranges` from offset `from` up to (not including) `end`. */
+export function within(ranges: readonly LostRange[], from: number, end: number): LostRange[] {
+  const parts: LostRange[] = []
+  for (const range of ranges) {
+    const first = Math.max(range.from, from)
+    const last = Math.min(range.to, end - 1)
+    if (first > last) continue
+    parts.push(first === range.from && last === range.to ? range : { from: first, to: last, epoch: range.epoch })
+  }
+  return parts
+}
+
+/** The ranges that one file can hold: those whose offsets and epochs continue the ones before. */
+export function ascendingPart(ranges: readonly LostRange[]): LostRange[] {
+  const part: LostRange[] = []
+  for (const range of ranges) {
+    const last = part.at(-1)
+    if (last === undefined || (last.to < range.from && (last.epoch ?? -1) <= (range.epoch ?? -1))) part.push(range)
+  }
+  return part
+}
+
+export function offsetsIn(ranges: readonly LostRange[]): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0)
+}
+
+/** The union of the ranges, in as few as possible, by epoch and then offset. */
+export function mergeRanges(ranges: readonly LostRange[]): LostRange[] {
+  if (ranges.length < 2) return ranges.slice()
+  const merged: LostRange[] = []
+  for (const range of [...ranges].sort((a, b) => (a.epoch ?? -1) - (b.epoch ?? -1) || a.from - b.from)) {
+    const last = merged.at(-1)
+    if (last === undefined || last.epoch !== range.epoch || last.to + 1 < range.from) merged.push(range)
+    else if (range.to > last.to) merged[merged.length - 1] = { ...last, to: range.to }
+  }
+  // A list that has grown keeps room for more, and these are kept for each partition.
+  return merged.slice()
+}
+
+/** The parts of `ranges` that `others` has too. */
+export function commonRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
+  return withoutRanges(ranges, withoutRanges(ranges, others))
+}
+
+/** Offsets from (inclusive) to (inclusive), all of one leader epoch (null: unknown). */
+export interface LostRange {
+  readonly from: number
+  readonly to: number
+  readonly epoch: number | null
+}

@@ -1,0 +1,72 @@
+import type { EqualLogs, PlannedPartition } from '../../assessment/plan/plan.js'
+import { rankedLogs } from '../../assessment/plan/plan.js'
+import { brokerList } from '../../lib/text/wording.js'
+import type { ReplicaLog } from '../cluster/replica-log.js'
+import type { PartitionState } from '../cluster/snapshot.js'
+import type { Strategy } from './planning-context.js'
+import { decisiveCriterion, isEmptyLog } from './rank.js'
+
+/**
+ * Why the first by rank comes before the second, one sentence from the criterion that decided. Null: there is no second. The epoch goes
+ * before the end, and before the number of offsets that are lost, because records of an older epoch past the point where two logs
+ * part were not in the log of the newer epoch's leader (KIP-101: followers cut their logs there).
+ */
+export function rankReason(
+  [first, second]: readonly ReplicaLog[],
+  state: PartitionState,
+  strategy: Strategy,
+  /** Offsets that the second would lose if the first led; null: unknown. */
+  lost: number | null,
+): string | null {
+  if (first === undefined || second === undefined) return null
+  const before = `Rank: ${first.broker} before ${second.broker}`
+  switch (decisiveCriterion(first, second, state, strategy)) {
+    case 'class':
+      return isEmptyLog(second)
+        ? `${before}, whose log is empty.`
+        : `${before}, whose records carry no epochs: which records a leader agreed on is unknown.`
+    case 'epoch': {
+      const epochs = `leader epoch ${epochText(first)} against ${epochText(second)}`
+      const newer = `Broker ${first.broker} has newer records than broker ${second.broker} (${epochs}).`
+      return lost === null || lost === 0
+        ? newer
+        : `${newer} The newer leader never had the records that only broker ${second.broker} holds.`
+    }
+    case 'end':
+      return strategy === 'rank'
+        ? `${before}: its log goes further${first.lastWrittenEpoch.kind === 'epoch' ? ', in the same epoch' : ''}.`
+        : `${before}: its log goes further, and the longest was asked for, whatever its epochs.`
+    case 'start':
+      return `${before}: both end alike, and its log begins earlier.`
+    case 'role':
+      return `${before}: both end alike, and it was nearer to being in sync (ISR, ELR, last known ELR).`
+    default:
+      return `${before}: both end alike, and it comes first in the assignment.`
+  }
+}
+
+/** Why this replica was chosen, one sentence. */
+export function choiceReason(planned: PlannedPartition, strategy: Strategy): string {
+  if (planned.byHand) return 'Chosen by hand.'
+  if (planned.equalLogs !== undefined) return equalLogsText(planned.equalLogs)
+  const logs = rankedLogs(planned)
+  const lost = planned.loss.perReplica.find(({ broker }) => broker === logs[1]?.broker)?.offsets ?? null
+  return rankReason(logs, planned.evidence.state, strategy, lost) ?? 'The only log that could be read.'
+}
+
+/** "Equal logs on brokers 2 and 3; fewest leaders." */
+export function equalLogsText({ brokers, reason }: EqualLogs): string {
+  return `Equal logs on ${brokerList(brokers)}; ${EQUAL_LOGS_REASONS[reason]}.`
+}
+
+const EQUAL_LOGS_REASONS: Readonly<Record<EqualLogs['reason'], string>> = {
+  preferBroker: 'preferred broker',
+  avoidBroker: 'another broker is to be avoided',
+  preferRack: 'preferred rack',
+  preferredReplica: 'first in the assignment',
+  fewestLeaders: 'fewest leaders',
+}
+
+function epochText({ lastWrittenEpoch }: ReplicaLog): string {
+  return lastWrittenEpoch.kind === 'epoch' ? String(lastWrittenEpoch.epoch) : '?'
+}

@@ -1,0 +1,108 @@
+import { brokerList, counted } from '../../lib/text/wording.js'
+import { PartitionMap } from '../cluster/partition-map.js'
+import type { Broker, ClusterSnapshot, PartitionState, TopicPartition, UnservedPartition } from '../cluster/snapshot.js'
+import { someNames } from '../cluster/snapshot.js'
+
+interface LedByUnreachable extends TopicPartition {
+  readonly leader: number
+}
+
+/** What the metadata calls served, and may not be. The lists are by topic, then partition. */
+export interface Reachability {
+  /** Their leader refuses requests, or the metadata itself calls its replica offline. */
+  readonly unserved: readonly UnservedPartition[]
+  /** Their leader is in the metadata and does not answer: whether it serves is unknown. */
+  readonly ledByUnreachable: readonly LedByUnreachable[]
+  /** A broker leads them that has no address on the listener that was asked. They are not offline. */
+  readonly notOnListener: readonly TopicPartition[]
+  /** Why the metadata may be old, in one line; null: nothing says so. */
+  readonly viewIsOld: string | null
+}
+
+type Seen = Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'readAt' | 'controllerHeardAt' | 'refused'>
+
+export function reachabilityOf(snapshot: Seen): Reachability {
+  const silent = new Set(unreachableListed(snapshot.brokers))
+  return {
+    unserved: unservedIn(snapshot),
+    ledByUnreachable: snapshot.partitions.flatMap(({ topic, partition, leader }) =>
+      typeof leader === 'number' && silent.has(leader) ? [{ topic, partition, leader }] : [],
+    ),
+    notOnListener: leadersElsewhere(snapshot.partitions),
+    viewIsOld: viewIsOld(snapshot),
+  }
+}
+
+function unservedIn({ partitions, refused = [] }: Seen): UnservedPartition[] {
+  const refusals = new PartitionMap<UnservedPartition>()
+  for (const refusal of refused) refusals.set(refusal, refusal)
+  const found: UnservedPartition[] = []
+  for (const state of partitions) {
+    const { topic, partition, leader, offlineReplicas } = state
+    if (typeof leader !== 'number') continue
+    const refusal = refused.length === 0 ? undefined : refusals.get(state)
+    // A refresh keeps the refusals of the last full reading, and may bring another leader.
+    if (refusal?.leader === leader) found.push(refusal)
+    else if (offlineReplicas.includes(leader))
+      found.push({ topic, partition, leader, reason: 'its replica is offline' })
+  }
+  return found
+}
+
+/** The partitions that their leaders cannot serve, and what to do. Null: there are none. */
+export function unservedText({ unserved }: Reachability): string | null {
+  if (unserved.length === 0) return null
+  const leaders = brokerList([...new Set(unserved.map(({ leader }) => leader))].sort((a, b) => a - b))
+  const reasons = [...new Set(unserved.map(({ reason }) => reason))].join('; ')
+  return `LEADER CANNOT SERVE ${counted(unserved.length, 'partition')} (${reasons}): ${someNames(unserved)}. Check the disks and the server log of ${leaders}.`
+}
+
+/** Brokers that are in the metadata, and refuse or do not answer connections. */
+function unreachableListed(brokers: readonly Broker[]): number[] {
+  return brokers.flatMap(({ id, state, host }) => (state === 'unreachable' && host !== null ? [id] : []))
+}
+
+/** There may be 200,000, and they are the same list at most readings. */
+const elsewhere = new WeakMap<readonly PartitionState[], readonly TopicPartition[]>()
+
+function leadersElsewhere(partitions: readonly PartitionState[]): readonly TopicPartition[] {
+  let found = elsewhere.get(partitions)
+  if (found === undefined) {
+    found = partitions.flatMap(({ topic, partition, leader }) =>
+      leader === 'notOnListener' ? [{ topic, partition }] : [],
+    )
+    elsewhere.set(partitions, found)
+  }
+  return found
+}
+
+/**
+ * Why the metadata may be old: without a controller no broker hears of a change, so a dead broker stays listed as alive and as leader; and a broker
+ * that died a moment ago is listed until its session has run out. One line; null: nothing says that it is old.
+ */
+export function viewIsOld({
+  brokers,
+  problems,
+  controllerHeardAt,
+  readAt,
+}: Pick<Seen, 'brokers' | 'problems' | 'readAt' | 'controllerHeardAt'>): string | null {
+  const codes = new Set(problems.map(({ code }) => code))
+  const silent = unreachableListed(brokers)
+  const reasons = [
+    ...(codes.has('noQuorum')
+      ? [
+          controllerHeardAt == null
+            ? `no controller answers (${readAt.toISOString()}); it is unknown since when`
+            : `no controller was heard since ${controllerHeardAt.toISOString()}`,
+        ]
+      : codes.has('staleView')
+        ? ['no broker that follows the controller was reached']
+        : []),
+    ...(silent.length === 0
+      ? []
+      : [
+          `${brokerList(silent)} ${silent.length === 1 ? 'is' : 'are'} in it, and ${silent.length === 1 ? 'does' : 'do'} not answer`,
+        ]),
+  ]
+  return reasons.length === 0 ? null : `the metadata may be old: ${reasons.join('; ')}`
+}

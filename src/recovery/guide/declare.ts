@@ -1,0 +1,167 @@
+import { posix, resolve } from 'node:path'
+import type { Assessment } from '../../assessment/assessment.js'
+import { isPartOfCopy } from '../../assessment/steps/step.js'
+import type { Declaration, DiskState } from '../../incident/detectors/declarations.js'
+import { type BrokerDisks, disksIn } from '../../incident/disks.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import { record } from '../../incident/incident-stores.js'
+import { ledLastBy } from '../../incident/observe-brokers.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { copyQuestionFor, nameCopyTarget } from './name-copy-target.js'
+import type { DeclarePorts, Statement } from './statement.js'
+
+/**
+ * Records a statement. It writes nothing to the cluster.
+  * @returns the declarations that were recorded, and one sentence about them
+
+ * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts it
+ */
+export async function declare(
+  guide: Assessment,
+  statement: Statement,
+  ports: DeclarePorts,
+): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
+  const copy = copyQuestionFor(guide, statement)
+  if (copy !== null) return { declarations: [], text: await nameCopyTarget(guide, copy, statement.logDirs, ports) }
+  const { view, incident, steps } = guide
+  const { snapshot } = view
+  const { broker, disks, isOldDiskBack } = statement
+  const state = snapshot.brokers.find(({ id }) => id === broker)?.state
+  if (state === undefined) {
+    const ids = snapshot.brokers.map(({ id }) => id).join(', ')
+    throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
+  }
+  const known = disksIn(incident)(broker)
+  const questions = steps.filter(
+    ({ kind, state, action, ...step }) =>
+      kind === 'declare' && step.broker === broker && state === 'ready' && !isPartOfCopy(action),
+  )
+  const isAsked = (question: string): boolean =>
+    questions.some(({ action }) => action.kind === 'declare' && action.question === question)
+  // The paths of an emptied broker name what is lost, unless the question is where the rest can be read.
+  const mayBeMounts = disks === 'intact' || disks === 'readable' || isAsked('mount')
+  const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
+  const { mounts, named } = mayBeMounts
+    ? await sortPaths(statement, brokerPaths, snapshot.clusterId, ports)
+    : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
+  const isUp = state === 'up'
+  const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
+  // A broker that runs, or was stopped for a repair, has no disk in question but those that failed.
+  const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
+  const scopes: readonly (string | null)[] =
+    named.length > 0 ? named : isAboutFailed ? failedInQuestion(open, known, disks) : [null]
+  const whole = known.pending.find(({ logDir }) => logDir === null)
+  if (named.length > 0 && disks === 'intact' && whole !== undefined && whole.disks !== 'intact') {
+    const how = 'declare it intact without --log-dir, or name the emptied directories'
+    throw new InputFileError(`--log-dir: broker ${broker} is declared ${whole.disks} as a whole; ${how}`)
+  }
+  const at = snapshot.readAt
+  const declarations = scopes.map((logDir): Declaration => {
+    const isFailed = logDir !== null && known.failedDirs.includes(logDir)
+    if (isUp && !isFailed && (disks === 'gone' || disks === 'readable')) {
+      throw new RefusedError(
+        'contradicted',
+        `broker ${broker} is up, so it is not ${disks}: stop it first; nothing was recorded`,
+      )
+    }
+    const earlier = known.pending.find((fact) => fact.logDir === logDir && fact.disks === disks)
+    return {
+      broker,
+      disks,
+      logDir,
+      mounts: [...new Set([...(isAsked('mount') ? (earlier?.mounts ?? []) : []), ...mounts])],
+      at,
+      by: 'operator',
+      phase: !isUp ? 'down' : isFailed ? 'failed' : 'returned',
+      lastLed: ledLastBy(broker, view),
+      ...(isOldDiskBack ? { isOldDiskBack } : {}),
+    }
+  })
+  // The place of a disk is no news about its state: what is known of the broker's logs stays.
+  const isAboutPlace = isAsked('mount') || (mounts.length > 0 && named.length === 0 && open.length === 0)
+  const isOnlyPlace =
+    isAboutPlace &&
+    known.pending.some(
+      (fact) =>
+        fact.disks === disks ||
+        (disks === 'intact' && fact.logDir !== null) ||
+        (isAsked('mount') && fact.by === 'stop'),
+    )
+  const recorded = isOnlyPlace && !isOldDiskBack && disks !== 'gone' ? withMounts(known.pending, mounts) : declarations
+  const answered = isAsked('mount') ? recorded.map((fact): Declaration => ({ ...fact, mountAsked: true })) : recorded
+  const done = questions.filter(
+    ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
+  )
+  const text = `Declared: ${declarationText(statement)}.`
+  const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
+  const events: IncidentEvent[] = [
+    { type: 'declared', declarations: answered, isOldDiskBack, at },
+    ...(done.length > 0 ? done : [note]).map(
+      (step): IncidentEvent => ({ type: 'step', step, result: 'done', text, at }),
+    ),
+  ]
+  await record(ports, snapshot.clusterId, ...events)
+  return { declarations: answered, text: `Recorded: ${declarationText(statement)}.` }
+}
+
+/** Those that are not answered yet; else those that were answered alike, or all. */
+function failedInQuestion(
+  open: readonly string[],
+  { failedDirs, pending }: BrokerDisks,
+  disks: DiskState,
+): readonly string[] {
+  if (open.length > 0) return open
+  const alike = failedDirs.filter((path) => pending.some((fact) => fact.logDir === path && fact.disks === disks))
+  return alike.length > 0 ? alike : failedDirs
+}
+
+function withMounts(pending: readonly Declaration[], mounts: readonly string[]): Declaration[] {
+  return pending.map((fact) => ({ ...fact, mounts: [...new Set([...fact.mounts, ...mounts])] }))
+}
+
+/** "broker 3 intact", "broker 3 emptied (/data/b)". */
+function declarationText({ broker, disks, logDirs }: Statement): string {
+  return `broker ${broker} ${disks}${logDirs.length === 0 ? '' : ` (${logDirs.join(', ')})`}`
+}
+
+/** A directory as its broker spells it. @throws InputFileError if the broker cannot have it */
+function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot): string {
+  const spelled = posix.normalize(path).replace(/(?<=.)\/$/, '')
+  const reported = (logDirs ?? [])
+    .filter((dir) => dir.broker === broker && dir.state !== 'unknown')
+    .map((dir) => dir.path)
+  if (reported.length > 0 ? reported.includes(spelled) : posix.isAbsolute(path)) return spelled
+  const how =
+    reported.length > 0
+      ? `it has ${reported.join(', ')}; for one that was removed, leave the option out`
+      : 'give the absolute path from its log.dirs'
+  throw new InputFileError(`--log-dir ${path}: is no log directory of broker ${broker}; ${how}`)
+}
+
+/** Separates the paths that this machine can read from those that are known as directories on the broker. */
+async function sortPaths(
+  { broker, disks, logDirs }: Statement,
+  brokerPaths: readonly string[],
+  clusterId: string,
+  { identify }: DeclarePorts,
+): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
+  const mounts: string[] = []
+  for (const path of logDirs) {
+    const found = await identify(path).catch(errorText)
+    if (typeof found !== 'string' && found.broker === broker && (found.clusterId ?? clusterId) === clusterId)
+      mounts.push(resolve(path))
+    else if (brokerPaths.includes(path)) continue
+    else if (typeof found === 'string') {
+      const isPair = disks === 'readable' && logDirs.length > 1
+      const hint = isPair ? ' (if it names a replaced directory on the broker, declare that emptied first)' : ''
+      throw new InputFileError(`${found}${hint}; nothing was recorded`)
+    } else {
+      const owner = `broker ${found.broker} of cluster ${found.clusterId ?? clusterId}`
+      throw new InputFileError(`${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
+    }
+  }
+  return { mounts, named: logDirs.filter((path) => brokerPaths.includes(path)) }
+}

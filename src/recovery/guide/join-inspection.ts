@@ -1,0 +1,157 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { isFetch } from '../../assessment/steps/inspect-rules.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import { leaderLog } from '../../incident/detectors/held-logs.js'
+import type { DiskLog, IncidentEvent } from '../../incident/event.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import type { StepSummary } from '../../incident/record.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Clock } from '../../lib/clock.js'
+import { RefusedError } from '../../lib/refused.js'
+import { counted } from '../../lib/text/wording.js'
+import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
+import { INSPECTION_BYTES, parseInspection } from '../../salvage/inspection/inspection-file.js'
+import { hasFolder, loadedLogs, replicasIn } from './loaded-logs.js'
+import { type MatchedLog, whyOutdated } from './outdated-inspection.js'
+
+export { INSPECTION_BYTES, parseInspection }
+
+/** What joining needs. A `Performer` has it. */
+export interface JoinPorts extends IncidentStores {
+  /** Null: no broker answers. */
+  readonly cluster: Pick<Cluster, 'readReplicaLogs'> | null
+  readonly clock: Clock
+  /** ms */
+  readonly requestTimeoutMs: number
+}
+
+/** What the disks of a broker add to the record. */
+export interface Joined {
+  readonly event: IncidentEvent & { readonly type: 'diskRead' }
+  /** The number of logs that were taken. */
+  readonly logs: number
+  /** One sentence for the operator and the timeline. */
+  readonly text: string
+  /** One line each: damage, and logs that were left out or not found. */
+  readonly notes: readonly string[]
+}
+
+/**
+ * Records an inspection that was made elsewhere. It writes nothing to the cluster. `source`: what messages call it.
+ * @throws RefusedError in one line, with nothing recorded, if it does not show the disks of this cluster's broker now
+ */
+export async function joinInspection(
+  guide: Assessment,
+  inspection: Inspection,
+  ports: JoinPorts,
+  source = 'the inspection',
+): Promise<Joined> {
+  const { broker, inspectedAt } = inspection
+  refuseUnfit(guide, inspection, source)
+  const joined = await diskReadOf(guide, inspection, [], ports)
+  const { event, text } = joined
+  const id = `inspected-${broker}-${Date.parse(inspectedAt)}`
+  const asked = guide.steps.find((step) => step.state === 'ready' && step.broker === broker && isFetch(step.action))
+  const step: StepSummary = asked ?? { id, kind: 'inspect', title: text, reason: '', broker, partitions: [] }
+  const isRepeated = guide.done.some((done) => done.id === step.id)
+  const noted: IncidentEvent[] = isRepeated ? [] : [{ type: 'step', step, result: 'done', text, at: event.at }]
+  await record(ports, guide.view.snapshot.clusterId, event, ...noted)
+  return joined
+}
+
+function refuseUnfit(guide: Assessment, inspection: Inspection, source: string): void {
+  const { snapshot } = guide.view
+  const { clusterId, broker } = inspection
+  const refusal = (why: string, reason: 'otherCluster' | 'contradicted' = 'contradicted'): RefusedError =>
+    new RefusedError(reason, `${source}: ${why}; nothing was recorded`)
+  if (clusterId !== null && clusterId !== snapshot.clusterId) {
+    throw refusal(`is of cluster ${clusterId}, not of ${snapshot.clusterId}`, 'otherCluster')
+  }
+  // A dead broker leaves the metadata with its last replica, and its disk may still hold records.
+  const declared = (guide.incident.remembered.declarations ?? []).map((fact) => fact.broker)
+  const ids = [...new Set([...snapshot.brokers.map(({ id }) => id), ...declared])].sort((a, b) => a - b)
+  if (!ids.includes(broker)) throw refusal(`is of broker ${broker}, and the cluster has brokers ${ids.join(', ')}`)
+  const found = replicasIn(inspection, snapshot.partitions).filter(hasFolder)
+  const matched = found.flatMap(({ state, current }): MatchedLog[] => current.map((log) => ({ state, log })))
+  // Without a cluster id, only its logs show whose disk it is.
+  if (clusterId === null && matched.length === 0) throw refusal('holds no log of a partition of this cluster')
+  if (!guide.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
+    throw refusal('holds no log of a partition in the record')
+  }
+  const why = whyOutdated(guide, inspection, matched)
+  if (why !== null) throw refusal(`is outdated: ${why}. Run inspect again while broker ${broker} is down`)
+}
+
+/**
+ * Compares the inspected logs of a broker's unavailable replicas with their leaders'. It records nothing.
+ * `mounts`: where this machine reads the directories. Empty: it cannot.
+ */
+export async function diskReadOf(
+  guide: Assessment,
+  inspection: Inspection,
+  mounts: readonly string[],
+  ports: Omit<JoinPorts, keyof IncidentStores>,
+): Promise<Joined> {
+  const { broker, directories } = inspection
+  const { snapshot, planning, isLive } = guide.view
+  const isUp = planning.brokers.get(broker) === 'up'
+  const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
+  const replicas = replicasIn(inspection, states).filter(
+    (replica) => hasFolder(replica) || replica.state.replicas.includes(broker),
+  )
+  const loaded = loadedLogs(guide, inspection, replicas)
+  const led = loaded
+    .filter(({ log }) => log !== null)
+    .map(({ state }) => state)
+    .filter(({ leader }) => leader !== null)
+  const options = { durationMs: ports.requestTimeoutMs, history: true, placements: false }
+  const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs(led, options)) ?? [])
+  const leaders = new Map(evidences.map((read) => [partitionName(read.state), leaderLog(read.state, read)]))
+  const notes = [...directories, ...replicas.flatMap(({ current }) => current)].flatMap(({ warnings }) => warnings)
+  const logs = loaded.flatMap(({ problems, ...read }): DiskLog[] => {
+    const { state, log, salvageable } = read
+    const name = partitionName(state)
+    notes.push(...problems.map((problem) => `${name}: ${problem}`))
+    const unknown = problems.length === 0 ? [] : [{ state, log: null, matters: true }]
+    if (log === null) return unknown
+    const leader = leaders.get(name) ?? null
+    const matters = leader === null || missingFrom(leader, rangesOf(salvageable ?? log)).length > 0
+    // The unknown entry has the partition watched, so the log must not be left out beside it.
+    return [{ ...read, matters: matters || unknown.length > 0 }, ...unknown]
+  })
+  const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
+  const absent = replicas
+    .filter((one, index) => !hasFolder(one) && loaded[index]?.log === null)
+    .map(({ state }) => state)
+  if (absent.length > 0) notes.push(`No directory that was read holds ${partitionsText(absent)}: is one left out?`)
+  // While no broker answers, the record knows only some of the partitions.
+  const isPartial = absent.length > 0 || (!isLive && replicas.filter(hasFolder).length < logsOf(inspection).length)
+  const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
+  // One directory without the marker makes the stop unclean, so a clean one takes all directories to prove.
+  const isClean = directories.every(({ cleanShutdown }) => cleanShutdown !== null)
+  const marks = {
+    ...(isClean && isPartial ? {} : { stop: isClean ? ('clean' as const) : ('unclean' as const) }),
+    ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
+    ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
+  }
+  const taken = loaded.filter(({ log }) => log !== null).length - recreated.length
+  const verdict =
+    recreated.length === 0
+      ? ''
+      : ` It is not intact: the broker would start with empty logs of ${partitionsText(recreated)}.`
+  if (recreated.length > 0) {
+    const again = mounts.length === 0 ? 'inspect it again' : 'declare it again'
+    notes.unshift(
+      `If the disk can be repaired, or is the wrong volume, see to that before the next step, and ${again}.`,
+    )
+  }
+  const where = mounts.length === 0 ? `from the inspection of broker ${broker}` : `on the disk of broker ${broker}`
+  return {
+    event: { type: 'diskRead', broker, mounts, logs, isPartial, marks, at: ports.clock.now() },
+    logs: taken,
+    text: `Read ${counted(taken, 'log')} ${where}.${verdict}`,
+    notes,
+  }
+}

@@ -1,0 +1,40 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { declaredBrokers } from '../../incident/detectors/declarations.js'
+import { disksIn } from '../../incident/disks.js'
+import { brokerList, capitalized } from '../../lib/text/wording.js'
+
+/** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
+export function idleBrokers({ view, incident, steps }: Assessment): number[] {
+  const { brokers, partitions, problems } = view.snapshot
+  if (!view.isLive || problems.some(({ code }) => code === 'hiddenTopics')) return []
+  const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
+  return brokers
+    .filter(
+      ({ id, state }) => state === 'down' && !withoutRecords.has(id) && steps.every(({ broker }) => broker !== id),
+    )
+    .map(({ id }) => id)
+    .filter((id) => !partitions.some(({ replicas }) => replicas.includes(id)))
+}
+
+/** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
+export function leftBrokersText(guide: Assessment): string | null {
+  const { brokers, partitions } = guide.view.snapshot
+  const disks = disksIn(guide.incident)
+  const idle = idleBrokers(guide)
+  const gone = brokers
+    .filter(({ id, state }) => state === 'down' && !disks(id).returns)
+    .map(({ id }) => id)
+    .filter((id) => partitions.some(({ replicas }) => replicas.includes(id)))
+  const holds = idle.length === 1 ? 'holds' : 'hold'
+  const silent = brokers.filter(({ state, host }) => state === 'unreachable' && host !== null).map(({ id }) => id)
+  const sentences = [
+    ...(silent.length === 0
+      ? []
+      : [`The controller counts on ${brokerList(silent)}, which this machine cannot reach.`]),
+    ...(idle.length === 0 ? [] : [`${capitalized(brokerList(idle))} ${holds} no replica and can start at any time.`]),
+    ...(gone.length === 0
+      ? []
+      : [`For full replication, replace ${brokerList(gone)} or use kafka-reassign-partitions.`]),
+  ]
+  return sentences.length === 0 ? null : sentences.join(' ')
+}

@@ -1,0 +1,48 @@
+import { access } from 'node:fs/promises'
+import { join } from 'node:path'
+import { findRestorable, isUnfinished, unfinishedOn } from '../../election/journal/found.js'
+import type { JournalPlace } from '../../election/journal/journal.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { nodeProgressStore } from '../../incident/store.js'
+import { identityOf, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { MANIFEST_NAME } from '../../salvage/manifest-file.js'
+import type { GuidePorts } from './read-guide.js'
+import type { DeclarePorts } from './statement.js'
+
+/** What a front end has of a cluster before it is connected. */
+export interface LocalState {
+  /** The folder of the incident record. */
+  readonly folder: string
+  readonly memory: SeenEmptyStorage
+  readonly journals: Omit<JournalPlace, 'now'>
+  readonly servers: readonly string[]
+}
+
+/** The guide's ports on this machine's files. */
+export function nodeGuidePorts({ folder, memory, journals, servers }: LocalState): GuidePorts & DeclarePorts {
+  return {
+    memory,
+    progress: nodeProgressStore(folder),
+    servers,
+    async leftByElections(clusterId) {
+      // That the journals cannot be read is said when a command starts, and refuses every election.
+      const found = unfinishedOn(await findRestorable(journals.storage, journals.processes).catch(() => []), clusterId)
+      const ordersLeft = found
+        .flatMap(({ contents }) => contents?.left ?? [])
+        .map(({ topic, partition }) => ({ topic, partition }))
+      return { ordersLeft, hasUnfinishedJournal: found.some(isUnfinished) }
+    },
+    hasSalvage: (path) =>
+      access(join(path, MANIFEST_NAME)).then(
+        () => true,
+        () => false,
+      ),
+    async identify(path, options) {
+      if (options?.mayRun === true) return identityOf(path)
+
+      const [dir] = await openLogDirs([path])
+      if (dir === undefined) throw new Error(`'${path}' names no log directory`)
+      return dir
+    },
+  }
+}

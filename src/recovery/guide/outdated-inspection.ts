@@ -1,0 +1,107 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { SeenLog } from '../../incident/record.js'
+import { type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { isCountedOn, lastLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { utcText } from '../../lib/text/wording.js'
+import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
+
+/** An inspected log with its partition, which has the same topic id. */
+export interface MatchedLog {
+  readonly state: PartitionState
+  readonly log: InspectedLog
+}
+
+/**
+ * Why an inspection no longer shows the broker's disks, as a clause. Null: nothing says so. Offsets and epochs decide
+ * where they can. The clocks of two hosts are compared only where they cannot, and can then only refuse.
+ */
+export function whyOutdated(guide: Assessment, inspection: Inspection, logs: readonly MatchedLog[]): string | null {
+  const byRegistration = sinceRegistration(guide, inspection)
+  return (
+    serving(guide, inspection.broker, logs) ??
+    otherDirectory(guide, inspection) ??
+    (byRegistration === 'older' ? 'the controllers show that the broker has started since' : null) ??
+    laterLog(guide, inspection, logs) ??
+    (byRegistration === 'current' ? null : laterRun(guide, inspection))
+  )
+}
+
+function serving({ view, incident }: Assessment, broker: number, logs: readonly MatchedLog[]): string | null {
+  const state = view.planning.brokers.get(broker)
+  const hasFailedDir = incident.progress.failedDirs.some((dir) => dir.broker === broker)
+  if (state === 'fenced' && !hasFailedDir) return 'the broker is running, though fenced'
+  const served = logs.find(
+    ({ state: { replicas, offlineReplicas } }) => replicas.includes(broker) && !offlineReplicas.includes(broker),
+  )
+  if (!isCountedOn(state)) return null
+  if (served === undefined) return logs.length === 0 && !hasFailedDir ? 'the broker is running' : null
+  return `the cluster counts on the broker's replica of ${partitionName(served.state)}`
+}
+
+function otherDirectory({ view }: Assessment, { broker, directories }: Inspection): string | null {
+  const registered = view.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
+  // A directory without logs is a new volume, which the broker has yet to register.
+  const other = directories.find(
+    ({ directoryId, logs }) => directoryId !== null && !registered.includes(directoryId) && logs.length > 0,
+  )
+  return other === undefined || registered.length === 0 ? null : `the broker last started without ${other.path}`
+}
+
+/** A broker's epoch is the offset of its registration in the metadata log, which it copies before it loads any log. */
+function sinceRegistration({ view }: Assessment, { broker, directories }: Inspection): 'older' | 'current' | 'unknown' {
+  const epoch = view.snapshot.controllers?.history?.brokers.get(broker)?.epoch
+  const marks = directories.flatMap(({ cleanShutdown, metadataEndOffset }) =>
+    [cleanShutdown?.brokerEpoch ?? null, metadataEndOffset === null ? null : metadataEndOffset - 1].filter(
+      (mark) => mark !== null,
+    ),
+  )
+  if (epoch === undefined || marks.length === 0) return 'unknown'
+  // A start that fails early leaves the old shutdown file, so the latest mark counts.
+  return Math.max(...marks) < epoch ? 'older' : 'current'
+}
+
+/** A damaged log proves nothing: it may lack anything. */
+function laterLog({ view, incident }: Assessment, inspection: Inspection, logs: readonly MatchedLog[]): string | null {
+  const { broker, directories } = inspection
+  const { partitions, disks } = incident.progress
+  const watched = new Map(partitions.map((partition) => [partitionName(partition), partition.logs]))
+  // A crash can lose records that were not flushed. It cannot lose a leader epoch, which is flushed at once.
+  const isFlushed = directories.every(({ cleanShutdown }) => cleanShutdown !== null)
+  const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
+  const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
+  for (const { state, log } of logs) {
+    if (log.offsets === null || log.damage.length > 0) continue
+    const { logEndOffset, latestEpoch } = log.offsets
+    const name = partitionName(state)
+    const isLater = (epoch: number | undefined): boolean => epoch !== undefined && epoch > (latestEpoch ?? -1)
+    // An unclean election may have truncated what was committed in an older epoch.
+    const isCommittedBeyond = ({ highWatermark, epochs }: ReplicaLog): boolean =>
+      isFlushed && (highWatermark ?? 0) > logEndOffset && (epochs.at(-1)?.epoch ?? -1) >= (latestEpoch ?? -1)
+    const isSeenLater = ({ log: seen, source, isDamaged }: SeenLog): boolean =>
+      source === 'disk'
+        ? isEarlier && isDamaged !== true && seen.logEndOffset !== logEndOffset
+        : isLater(seen.epochs.at(-1)?.epoch) || isCommittedBeyond(seen)
+    if (watched.get(name)?.some((seen) => seen.log.broker === broker && isSeenLater(seen)) === true) {
+      return `the broker was seen with a later log of ${name}`
+    }
+    if (state.leader !== null) continue
+    const others = (view.logs.get(name)?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
+    // The epoch alone proves nothing: a broker can be elected after it has died. Records of that epoch do.
+    const ledEpoch = state.leaderEpoch - 1
+    const hasLed = lastLeader(state) === broker && others.some(({ epochs }) => epochs.at(-1)?.epoch === ledEpoch)
+    if (hasLed && isLater(ledEpoch)) return `the broker has led ${name} since, in leader epoch ${ledEpoch}`
+    const isEligible = state.isr.includes(broker) || state.elr?.includes(broker) === true
+    if (isEligible && others.some(isCommittedBeyond)) {
+      return `the broker has been in sync for ${name} since`
+    }
+  }
+  return null
+}
+
+function laterRun({ view, incident }: Assessment, { broker, host, inspectedAt }: Inspection): string | null {
+  const made = new Date(inspectedAt)
+  const registeredAt = view.snapshot.controllers?.history?.brokers.get(broker)?.registeredAt ?? null
+  const seenAt = incident.progress.ranAfter?.find((run) => run.broker === broker)?.at ?? null
+  if (![registeredAt, seenAt].some((at) => at !== null && made <= at)) return null
+  return `the broker has run after ${utcText(made)}, the file's time by the clock of ${host}`
+}

@@ -1,0 +1,123 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { isPartOfCopy, type Step } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import { bytesText } from '../../lib/text/bytes.js'
+import { commandText } from '../../lib/text/command-text.js'
+import { counted, shareText } from '../../lib/text/wording.js'
+import { checkCopy, copyLogs } from '../../salvage/copy/copy-logs.js'
+import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../salvage/copy/request.js'
+import { undoCopy } from '../../salvage/copy/undo-copy.js'
+import { inspect } from './perform-inspect.js'
+import { newFolder } from './perform-save.js'
+import type { LocalJob, LocalPerformer, StepOutcome } from './performing.js'
+
+/**
+ * Replaces logs of a stopped broker with those of a readable disk, and reads them back. A partition that is refused is
+ * left to the later steps, which save its records and produce them again.
+ */
+export async function copy({ guide, step, action }: LocalJob<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
+  const { clock, stop, onEvent } = performer
+  const { broker, dirs, logs } = action
+  const request = requestOf(guide, action, performer.folders.salvages, clock.now())
+  const { clusterId, folder } = request
+  await orSkip(step, checkCopy(request))
+  await record(performer, clusterId, { type: 'logsReplaced', broker, partitions: logs, folder, at: clock.now() })
+  const onProgress = (done: number, total: number): void => onEvent({ type: 'count', done, total, unit: 'byte' })
+  const result = await orSkip(step, copyLogs(request, { stop, now: () => clock.now(), onProgress }))
+  const copied = result.partitions.filter(({ outcome }) => outcome === 'copied').length
+  const isDone = result.partitions.every(({ outcome }) => outcome === 'copied' || outcome === 'refused')
+  const readBack = await inspect({ guide, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
+  const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
+  const undo = copied === 0 ? '' : ` To undo it, run: ${commandText(['kafka-recovery', 'undo-copy', folder])}`
+  return {
+    isDone,
+    text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${undo}`,
+    notes: [...problemsOf(result), ...readBack.notes],
+    events: [...(readBack.events ?? []), ...tried],
+  }
+}
+
+/**
+ * What the copy of a `copy` step, or the one that a stop is for, needs and would leave out: one sentence each. It only
+ * reads. Empty for any other step.
+ * @throws RefusedError if no log can be copied, so that no broker is stopped in vain
+ */
+export async function previewOfCopy(guide: Assessment, step: Step, salvages: string): Promise<string[]> {
+  const action = guide.steps.find(({ kind }) => kind === 'copy')?.action
+  if (!isPartOfCopy(step.action) || action?.kind !== 'copy') return []
+  const { space, partitions } = await orSkip(step, checkCopy(requestOf(guide, action, salvages, new Date())))
+  const refused = partitions.filter(({ refusal }) => refusal !== null)
+  const [first] = refused
+  if (step.kind === 'stop' && refused.length === partitions.length) throw refusalOf(step, `${first?.refusal}`)
+  const needs = space.map(
+    ({ path, neededBytes, freeBytes }) => `${bytesText(neededBytes)} of ${bytesText(freeBytes)} free at ${path}`,
+  )
+  return [
+    ...(needs.length === 0 ? [] : [`The copy needs ${needs.join(', and ')}.`]),
+    ...(first === undefined ? [] : [`It leaves out ${partitionsText(refused)}: ${first.refusal}`]),
+  ]
+}
+
+function requestOf({ view }: Assessment, action: LocalJob<'copy'>['action'], salvages: string, at: Date): CopyRequest {
+  const { broker, dirs, from, logs, folder } = action
+  const { clusterId, topicConfigs } = view.snapshot
+  return {
+    clusterId,
+    source: { broker: from.broker, dirs: from.mounts },
+    target: { broker, dirs },
+    partitions: logs.map(({ displaced, ...log }) => ({
+      ...log,
+      target: displaced,
+      isCompacted: isCompacted(topicConfigs.get(log.topic)),
+    })),
+    folder: folder ?? newFolder(salvages, 'copy', at),
+  }
+}
+
+function orSkip<T>(step: Step, work: Promise<T>): Promise<T> {
+  return work.catch((error: unknown) =>
+    Promise.reject(error instanceof RefusedError ? refusalOf(step, error.message) : error),
+  )
+}
+
+/** A refused copy must not look like the end of the recovery. */
+function refusalOf({ id }: Step, why: string): RefusedError {
+  return new RefusedError(
+    'step',
+    `${why.replace(/\.$/, '')}. To go on without the copy, run recover --step ${id} --skip`,
+  )
+}
+
+/** One line for each partition that a copy or an undo has not dealt with. */
+export function problemsOf({ partitions }: CopyResult<string>): string[] {
+  return partitions.flatMap((result) => ('reason' in result ? [`${partitionName(result)}: ${result.reason}`] : []))
+}
+
+/**
+ * Undoes the previewed part of a copy. The record first forgets these logs, so that no step counts on the copied ones,
+ * and offers no second copy of them.
+ */
+export async function undoRecorded(
+  stores: IncidentStores,
+  folder: string,
+  { clusterId, target: { broker }, partitions }: CopyCheck,
+  options: CopyOptions,
+): Promise<CopyResult<'restored'>> {
+  const at = new Date()
+  const isRecorded = (await stores.progress.load(clusterId)).id !== null
+  const events: IncidentEvent[] = [
+    { type: 'logsReplaced', broker, partitions, folder, at },
+    { type: 'copyTried', broker, partitions, at },
+  ]
+  if (isRecorded) await record(stores, clusterId, ...events)
+  const result = await undoCopy(folder, options)
+  const restored = result.partitions.filter(({ outcome }) => outcome === 'restored')
+  const text = `Undid the copy of ${counted(restored.length, 'log')} on broker ${broker}.`
+  const step = { id: `undo-${at.getTime()}`, kind: 'undoCopy', title: text, reason: '', broker, partitions: restored }
+  if (isRecorded) await record(stores, clusterId, { type: 'step', step, result: 'done', text, at: new Date() })
+  return result
+}

@@ -1,0 +1,103 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
+import { advising } from '../../assessment/steps/advise.js'
+import { toProduce } from '../../assessment/steps/rules.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { counted } from '../../lib/text/wording.js'
+import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/known-salvages.js'
+import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
+import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
+import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
+import type { LiveGuide } from './read-guide.js'
+
+/** The steps as they would be if producing had never been skipped: the operator may change their mind. */
+export async function withProduceOffered<Read extends Assessment>(guide: Read): Promise<Read> {
+  const { remembered, progress } = guide.incident
+  const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
+  if (timeline.length === progress.timeline.length) return guide
+  const unskipped = { remembered, progress: { ...progress, timeline } }
+  return { ...guide, ...(await runInSlices(advising(guide.view, unskipped), sharedSlices)) }
+}
+
+/** What a replay would send. Undefined: the step is of another kind, or no broker answers. */
+export async function previewOfReplay(
+  guide: Assessment | LiveGuide,
+  step: Step,
+  { cluster, ...ports }: Pick<LocalPerformer, 'cluster' | 'clock' | 'folders'>,
+): Promise<ProducePlan | undefined> {
+  const { action } = step
+  if (action.kind !== 'produce' || cluster === null || !('situation' in guide)) return undefined
+  return planOfProduce({ guide, step, action }, { ...ports, cluster })
+}
+
+/** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
+function planOfProduce(
+  { guide, step, action }: Job<'produce'>,
+  { cluster, clock, folders }: Pick<Performer, 'cluster' | 'clock' | 'folders'>,
+): Promise<ProducePlan> {
+  const choice = {
+    topic: [...new Set(step.partitions.map(({ topic }) => topic))],
+    partition: [...new Set(step.partitions.map(({ partition }) => partition))],
+    to: null,
+    includeUncommitted: false,
+    includeDeleted: false,
+  }
+  const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
+    rememberedSalvages(folders.salvageIndex, clusterId)
+  return planProduce(cluster, guide.view.snapshot.clusterId, action.folders, choice, { clock, knownSalvages })
+}
+
+function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
+  const shown = new Map(previewed.routes.map(({ to, records }) => [partitionName(to), records]))
+  return {
+    ...plan,
+    routes: plan.routes.map((route) => ({ ...route, records: shown.get(partitionName(route.to)) ?? 0 })),
+  }
+}
+
+export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
+  const { view, incident } = job.guide
+  const plan = await planOfProduce(job, performer)
+  let done = 0
+  const onStored = (records: number): void => {
+    done += records
+    performer.onEvent({ type: 'count', done, total: plan.records, unit: 'record' })
+  }
+  const report = await produceSaved(
+    cluster,
+    previewed === undefined ? plan : cappedBy(previewed, plan),
+    { clock, processes: journals.processes },
+    { requestTimeoutMs, stop, onStored },
+  )
+  for (const folder of job.action.folders) await rememberSalvage(folders.salvageIndex, view.snapshot.clusterId, folder)
+  const failures = report.partitions.filter(({ failure }) => failure !== null)
+  const stored = new Map([
+    ...plan.finished.map(({ to, stored: records }): [string, number] => [partitionName(to), records]),
+    ...report.partitions.flatMap(({ to, records, failure }): [string, number][] =>
+      failure === null ? [[partitionName(to), records]] : [],
+    ),
+  ])
+  const partitions = incident.progress.partitions.flatMap((watched) => {
+    const records = stored.get(partitionName(watched))
+    const { topic, partition } = watched
+    return records === undefined ? [] : [{ topic, partition, records, ranges: toProduce(watched, view.missingFolders) }]
+  })
+  const hanging = await hangingTransactions(cluster, job.step.partitions).catch(() => [])
+  const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
+  return {
+    isDone: open.length === 0,
+    text: `Produced ${counted(done, 'record')} again${open.length === 0 ? '' : `; ${counted(open.length, 'partition')} left`}.`,
+    notes: [
+      ...failures.map(({ from, failure }) => `${partitionName(from)}: ${failure}`),
+      ...plan.warnings,
+      ...hanging.map(
+        (transaction) => `${partitionName(transaction)}: an open transaction holds back read_committed consumers`,
+      ),
+    ],
+    events: [{ type: 'produced', partitions, at: clock.now() }],
+    produced: { plan, findings: findingsIn(plan, report) },
+  }
+}

@@ -1,0 +1,137 @@
+import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
+import type { WantedRecords } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import type { ElectedPartition } from '../../election/files/report-file.js'
+import type { IncidentEvent, PartitionRanges } from '../../incident/event.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { type ClusterSnapshot, isCompacted, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Loss } from '../../kafka/replication/loss.js'
+import { distinctOffsets } from '../../kafka/replication/loss.js'
+import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { freeName } from '../../lib/files/free-name.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
+import { counted } from '../../lib/text/wording.js'
+import { type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
+import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { readManifest } from '../../salvage/manifest-file.js'
+import { rememberSalvage } from '../../salvage/produce/known-salvages.js'
+import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
+import type { ClusterToSave } from '../../salvage/take/take.js'
+import { takeSalvage } from '../../salvage/take/take-salvage.js'
+import type { Job, LocalJob, LocalPerformer, StepOutcome } from './performing.js'
+import { rangesByPartition, savedEvent } from './record-salvage.js'
+
+/** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
+export async function save({ guide, action }: LocalJob<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
+  const { folders, clock, journals, stop, requestTimeoutMs, accepted } = performer
+  const { snapshot } = guide.view
+  const { clusterId } = snapshot
+  const source = await sourceOf({ guide, action }, performer)
+  const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
+  const partitions = source.partitions.flatMap((partition) => {
+    const records = wanted.get(partitionName(partition))
+    return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
+  })
+  makeFolder(folders.salvages)
+  const folder = newFolder(folders.salvages, 'salvage', clock.now())
+  const options = {
+    maxBytesPerSecond: action.disk === null ? performer.maxBytesPerSecond : null,
+    requestTimeoutMs,
+    timeLimitMs: null,
+    stop,
+    acceptedBrokers: new Set(action.failingBrokers),
+  }
+  const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
+  const report = await takeSalvage(
+    source.cluster,
+    plan,
+    folder,
+    { clock, processes: journals.processes },
+    options,
+    (event) => performer.onEvent({ type: 'salvage', event }),
+  )
+  const manifest = await readManifest(folder)
+  await rememberSalvage(folders.salvageIndex, clusterId, folder)
+  const held = new Map(rangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
+  const lacking = wantedRanges(action)
+    .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
+    .filter(({ ranges }) => ranges.length > 0)
+  const isGivenUp = lacking.length > 0 && accepted.has('salvageIncomplete') && !stop.aborted
+  const at = clock.now()
+  const events: IncidentEvent[] = [
+    savedEvent(folder, manifest, at),
+    ...(isGivenUp ? [{ type: 'recordsGivenUp' as const, partitions: lacking, at }] : []),
+  ]
+  const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
+  const missing = counted(offsetsIn(lacking.flatMap(({ ranges }) => ranges)), 'offset')
+  const rest =
+    lacking.length === 0 ? '' : `; ${isGivenUp ? 'gave up' : 'could not read'} ${missing} of ${partitionsText(lacking)}`
+  return {
+    isDone: lacking.length === 0 || isGivenUp,
+    text: `Saved ${counted(records, 'record')} to ${folder}${rest}.`,
+    notes: report.partitions.flatMap((partition) =>
+      partition.incomplete === null ? [] : [`${partitionName(partition)}: ${partition.incomplete}`],
+    ),
+    events,
+  }
+}
+
+/** A free path below `parent`: `salvage-20260101T030000Z`. */
+export function newFolder(parent: string, kind: string, at: Date): string {
+  return freeName(join(parent, `${kind}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`))
+}
+
+/** The offsets that a save is for, over all replicas of each partition. */
+export function wantedRanges({ records }: Job<'save'>['action']): PartitionRanges[] {
+  return rangesByPartition(records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))))
+}
+
+function lossOfWanted({ replicas }: WantedRecords): Loss {
+  const atLeast = distinctOffsets(replicas.flatMap(({ ranges }) => ranges))
+  const perReplica = replicas.map(({ broker, ranges }) => ({ broker, offsets: offsetsIn(ranges), ranges }))
+  return { known: atLeast, atLeast, perReplica }
+}
+
+interface Source {
+  readonly cluster: ClusterToSave
+  readonly partitions: readonly Omit<PartitionLoss, 'loss'>[]
+}
+
+async function sourceOf(
+  { guide, action }: Omit<LocalJob<'save'>, 'step'>,
+  { cluster }: LocalPerformer,
+): Promise<Source> {
+  const { snapshot, logs } = guide.view
+  if (action.disk !== null) {
+    const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
+    const { disk, plan } = await openDisk(action.disk.mounts, snapshot, states)
+    return { cluster: disk, partitions: plan.partitions }
+  }
+  if (cluster === null) throw new TypeError('a save from brokers needs a broker')
+  const partitions = action.records.flatMap(({ topic, partition }) => {
+    const evidence = logs.get(partitionName({ topic, partition }))
+    return evidence === undefined ? [] : [{ topic, partition, topicId: evidence.state.topicId, evidence }]
+  })
+  return { cluster, partitions }
+}
+
+/** Opens the logs of these partitions on mounted directories. They are compared with an empty log, so none is left out. */
+async function openDisk(
+  mounts: readonly string[],
+  snapshot: ClusterSnapshot,
+  states: readonly PartitionState[],
+): Promise<LostOnDisk> {
+  const elected = states.map(({ topic, topicId, partition }): ElectedPartition => {
+    const config = snapshot.topicConfigs.get(topic)
+    return {
+      topic,
+      partition,
+      leader: Number.NaN,
+      leaderLog: { topicId, logStartOffset: 0, logEndOffset: 0, epochs: [], epochCoverage: 'whole' },
+      ...(isCompacted(config) ? { isCompacted: true } : {}),
+      ...(config?.remoteStorage === true ? { isTiered: true } : {}),
+    }
+  })
+  return lostOnDisk(await openLogDirs(mounts), { clusterId: snapshot.clusterId, elected })
+}

@@ -1,0 +1,225 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { type Action, isPartOfCopy, type Step } from '../../assessment/steps/step.js'
+import { moveReplicas } from '../../election/apply/move-replicas.js'
+import { recreateEmpty } from '../../election/apply/recreate-empty.js'
+import { readUncleanOverrides, setUncleanOverrides } from '../../election/apply/unclean-setting.js'
+import { acknowledgeWiped } from '../../incident/detectors/remembered.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import { copy } from './perform-copy.js'
+import { elect, restoreAssignments } from './perform-elect.js'
+import { inspect } from './perform-inspect.js'
+import { produce } from './perform-produce.js'
+import { save, wantedRanges } from './perform-save.js'
+import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
+import type { LiveGuide } from './read-guide.js'
+
+const WRITING: ReadonlySet<Action['kind']> = new Set([
+  'restoreAssignments',
+  'disableUnclean',
+  'restoreUnclean',
+  'elect',
+  'recreate',
+  'reassign',
+  'produce',
+  'copy',
+])
+
+/** Whether the step changes the cluster, by a request or on a broker's disk. */
+export function writesToCluster({ kind }: Step): boolean {
+  return WRITING.has(kind)
+}
+
+/**
+ * What the operator types to confirm a step on the cluster of this name. Null: the step does not change the cluster.
+ * Only the preview of a replay shows whether anything is left to send: producers may have sent the truncated records again.
+ */
+export function phraseOf(step: Step, clusterName: string, previewed?: ProducePlan): string | null {
+  const { action, kind, partitions } = step
+  const changed = 'topics' in action ? action.topics : 'settings' in action ? action.settings : partitions
+  return writesToCluster(step) && previewed?.records !== 0 ? `${kind} ${changed.length} ${clusterName}` : null
+}
+
+/** The confirmed step in a fresh reading. Null: it is no longer next, or now goes beyond what was confirmed. */
+export function stillAdvised(confirmed: Step, { steps }: Assessment): Step | null {
+  const step = steps.find(({ id, state }) => id === confirmed.id && state === 'ready')
+  if (step === undefined || step.accept.some((code) => !confirmed.accept.includes(code))) return null
+  if (step.kind === 'save') return step
+  const scope = ({ action, partitions }: Step): string[] => {
+    if (action.kind === 'elect') return action.leaders.map((at) => `${partitionName(at)} ${at.leader}`)
+    if (action.kind === 'start') return action.changed.map(({ path, disks }) => `${path} ${disks}`)
+    if (action.kind === 'copy')
+      return action.logs.map((log) => `${partitionName(log)} ${log.source.logEndOffset} ${action.dirs.join()}`)
+    if ('moves' in action) return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
+    return action.kind === 'disableUnclean' ? [...action.topics] : partitions.map(partitionName)
+  }
+  const shown = new Set(scope(confirmed))
+  return scope(step).every((entry) => shown.has(entry)) ? step : null
+}
+
+/**
+ * Does a step that has `args`, and notes its beginning and its result in the incident record.
+ * `guide`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
+ */
+export async function performStep(
+  guide: Assessment | LiveGuide,
+  step: Step,
+  performer: LocalPerformer,
+): Promise<StepOutcome> {
+  const { clusterId } = guide.view.snapshot
+  const { clock } = performer
+  const missing = step.accept.filter((code) => !performer.accepted.has(code))
+  if (missing.length > 0) throw new RefusedError('step', `not acknowledged: ${missing.join(', ')}`)
+
+  if (writesToCluster(step)) {
+    if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
+    await performer.cluster?.refuseMixedClusters()
+    await record(performer, clusterId, { type: 'step', step, result: 'begun', text: step.title, at: clock.now() })
+  }
+  const accepted = step.accept.length === 0 ? '' : ` Acknowledged: ${step.accept.join(', ')}.`
+  const outcome = await run(guide, step, { ...performer, accepted: new Set(step.accept) }).catch(
+    async (error: unknown) => {
+      const text = `${step.title} Failed: ${errorText(error)}`
+      await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(
+        () => {},
+      )
+      throw error
+    },
+  )
+  // An interrupted salvage has not failed: the next attempt must not give up what this one had no time for.
+  const result = outcome.isDone ? 'done' : performer.stop.aborted ? 'begun' : 'failed'
+  const text = `${outcome.text}${accepted}`
+  await record(performer, clusterId, ...(outcome.events ?? []), { type: 'step', step, result, text, at: clock.now() })
+  return outcome
+}
+
+/** Leaves an optional step out for the rest of this incident. */
+export async function skipStep({ view }: Assessment, step: Step, stores: IncidentStores): Promise<void> {
+  if (!step.isOptional)
+    throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)
+  const { action } = step
+  const { clusterId } = view.snapshot
+  const skipped = { type: 'step', step, result: 'skipped', text: `Skipped: ${step.title}`, at: new Date() } as const
+  const givenUp: IncidentEvent[] =
+    action.kind === 'save' ? [{ type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at }] : []
+  await record(stores, clusterId, ...givenUp, skipped)
+}
+
+/** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
+export function skipCost({ kind, action }: Step): string | null {
+  if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
+  if (kind === 'save') return 'Skipping gives these records up: a later step may cut them unsaved.'
+  return kind === 'produce' ? 'Consumers miss these records until they are produced.' : null
+}
+
+/** Whether the step works on disks and on the record alone, and so can be done while no broker answers. */
+export function isLocal({ action }: Step): boolean {
+  const { kind } = action
+  return kind === 'giveUp' || kind === 'inspect' || kind === 'copy' || (kind === 'save' && action.disk !== null)
+}
+
+async function run(guide: Assessment | LiveGuide, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
+  const { action } = step
+  if (action.kind === 'giveUp') return giveUp(action.broker, performer.clock.now())
+  if (action.kind === 'inspect') return inspect({ guide, step, action }, performer)
+  if (action.kind === 'copy') return copy({ guide, step, action }, performer)
+  if (action.kind === 'save') return save({ guide, step, action }, performer)
+  const { cluster } = performer
+  if (cluster === null || !('situation' in guide)) throw new TypeError(`step ${step.id} needs a broker`)
+  return runOnCluster({ guide, step }, action, { ...performer, cluster })
+}
+
+function giveUp(broker: number, at: Date): StepOutcome {
+  const text = `Gave up what only the disk of broker ${broker} holds.`
+  return { isDone: true, text, notes: [], events: [{ type: 'diskGivenUp', broker, at }] }
+}
+
+async function runOnCluster(
+  job: { readonly guide: LiveGuide; readonly step: Step },
+  action: Exclude<Action, { readonly kind: 'giveUp' | 'inspect' | 'copy' | 'save' }>,
+  performer: Performer,
+): Promise<StepOutcome> {
+  const { guide, step } = job
+  switch (action.kind) {
+    case 'elect':
+      return elect({ ...job, action }, performer)
+    case 'produce':
+      return produce({ ...job, action }, performer)
+    case 'restoreAssignments':
+      return restoreAssignments({ ...job, action: { kind: action.kind } }, performer)
+    case 'disableUnclean':
+      return disableUnclean({ ...job, action }, performer)
+    case 'restoreUnclean':
+      return restoreUnclean({ ...job, action }, performer)
+    case 'recreate':
+    case 'reassign':
+      return move({ ...job, action }, performer)
+    case 'acknowledgeWiped': {
+      const wiped = await acknowledgeWiped(performer.memory, guide.view.snapshot.clusterId)
+      return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
+    }
+    case 'restoreQuorum':
+    case 'fixRecord':
+    case 'chooseLeader':
+    case 'declare':
+    case 'stop':
+    case 'start':
+    case 'wait':
+      throw new TypeError(`step ${step.id} is not one that this program performs`)
+  }
+}
+
+async function disableUnclean({ guide, action }: Job<'disableUnclean'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, requestTimeoutMs, clock } = performer
+  const before = await readUncleanOverrides(cluster, action.topics)
+  const settings = [...before].map(([topic, value]) => ({ topic, before: value }))
+  await record(performer, guide.view.snapshot.clusterId, { type: 'settingsChanged', settings, at: clock.now() })
+  const results = await setUncleanOverrides(
+    cluster,
+    new Map(action.topics.map((topic) => [topic, false])),
+    requestTimeoutMs,
+  )
+  return settingOutcome(results, 'Switched unclean leader election off for')
+}
+
+async function restoreUnclean({ action }: Job<'restoreUnclean'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, requestTimeoutMs, clock } = performer
+  const values = new Map(action.settings.map(({ topic, before }) => [topic, before]))
+  const results = await setUncleanOverrides(cluster, values, requestTimeoutMs)
+  const topics = results.filter(({ problem }) => problem === null).map(({ topic }) => topic)
+  return {
+    ...settingOutcome(results, 'Restored the setting of'),
+    events: [{ type: 'settingsRestored', topics, at: clock.now() }],
+  }
+}
+
+function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>, did: string): StepOutcome {
+  const notes = results.flatMap(({ topic, problem }) => (problem === null ? [] : [`${topic}: ${problem}`]))
+  return {
+    isDone: notes.length === 0,
+    text: `${did} ${shareText(results.length - notes.length, results.length, 'topic')}.`,
+    notes,
+  }
+}
+
+async function move({ guide, action }: Job<'recreate' | 'reassign'>, performer: Performer): Promise<StepOutcome> {
+  const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
+  const total = action.moves.length
+  const onProgress = (done: number): void => performer.onEvent({ type: 'count', done, total, unit: 'partition' })
+  const options = { clusterId: guide.view.snapshot.clusterId, timeoutMs, stop, onProgress }
+  const results = await (action.kind === 'recreate' ? recreateEmpty : moveReplicas)(cluster, action.moves, options)
+  const notes = results.flatMap((result) =>
+    result.problem === null ? [] : [`${partitionName(result)}: ${result.problem}`],
+  )
+  const moved = shareText(total - notes.length, total, 'partition')
+  return {
+    isDone: notes.length === 0,
+    text: action.kind === 'recreate' ? `Brought ${moved} back empty.` : `Reassigned ${moved}.`,
+    notes,
+  }
+}

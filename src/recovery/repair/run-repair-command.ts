@@ -1,0 +1,44 @@
+import type { RepairReading } from '../../assessment/repair/reading.js'
+import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
+import type { RepairMethod } from '../../assessment/repair/repair-step.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { declareMethod, expectChange } from './note-run.js'
+import { type CommandResult, type KnownEnd, type RunOptions, runCommand } from './run-command.js'
+import type { RunRecords } from './run-records.js'
+
+export interface RepairCommandRun {
+  readonly result: CommandResult
+  /** Why it is not recorded, one line; null: it is. */
+  readonly notRecorded: string | null
+}
+
+/**
+ * Runs a command that was shown and confirmed, and records that it runs, and how it ended. Never rejects.
+ * `method`: the one that the operator has stated; null: none.
+ */
+export async function runRepairCommand(
+  name: RepairCommandName,
+  argv: readonly [string, ...string[]],
+  { reading, method }: { readonly reading: RepairReading; readonly method: RepairMethod | null },
+  { records, ...stores }: IncidentStores & { readonly records: RunRecords },
+  options: RunOptions,
+): Promise<RepairCommandRun> {
+  const { broker, path, snapshot } = reading
+  let notRecorded: string | null = null
+  const failed = (error: unknown): void => {
+    notRecorded ??= errorText(error)
+  }
+  // A restart is how the start step is done there.
+  const started = { broker, path, step: name === 'restart' ? 'start' : name, startedAt: new Date(), argv }
+  const record = ({ end, durationMs }: KnownEnd): Promise<void> =>
+    records.add(snapshot.clusterId, { ...started, end, durationMs })
+  await declareMethod(reading, method, stores).catch(failed)
+  if (name !== 'checkDisk') await expectChange(reading, name === 'start' ? 'start' : 'stop', stores).catch(failed)
+  // This program may be killed meanwhile, and the command goes on. Whether it can be recorded is reported at the end.
+  await record({ end: { kind: 'notSeen' }, durationMs: null }).catch(() => {})
+  const result = await runCommand(argv, options)
+  await record(result).catch(failed)
+  if (name === 'restart') await expectChange(reading, 'start', stores).catch(failed)
+  return { result, notRecorded }
+}

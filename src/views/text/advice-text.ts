@@ -1,0 +1,58 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { ConnectionOptions } from '../../cli/options/connection.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { Situation } from '../../incident/detectors/situation.js'
+import { saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
+import { commandText } from '../../lib/text/command-text.js'
+import { startedAs } from './command-line.js'
+import type { TextLine } from './lines.js'
+import { dangerLines, labelled, nextStepLines, screenWidth } from './steps-text.js'
+
+/** Whether records are in danger, or an alarm is active. */
+export function isAlarming({ steps, view }: Assessment): boolean {
+  return view.alarms.length > 0 || steps.some(({ isUrgent }) => isUrgent)
+}
+
+/** The end of a command's text: the danger, and the step that `status` gives first. */
+export function closingLines(guide: Assessment, connection: ConnectionOptions, columns: number | null): TextLine[] {
+  return [...otherAlarms(guide), ...nextStepLines(guide, connection, columns)]
+}
+
+/** Above an election: the danger, and the step that would come before it. The election goes on regardless. */
+export function beforeElectionLines(guide: Assessment, columns: number | null): TextLine[] {
+  const width = screenWidth(columns)
+  const [first] = guide.steps
+  const isEarlier = first !== undefined && first.kind !== 'elect'
+  return [
+    ...otherAlarms(guide),
+    ...dangerLines(guide, width),
+    ...(isEarlier ? labelled('', `The first recovery step is not this election: ${first.title}`, 0, width) : []),
+  ]
+}
+
+/** The alarms that neither the danger nor the next step explains. */
+function otherAlarms({ steps, view }: Assessment): TextLine[] {
+  if (steps.some(({ isUrgent }) => isUrgent)) return []
+  const action = steps[0]?.action
+  return alarmText(
+    view.alarms.filter(({ text }) => action === undefined || !('problem' in action) || action.problem !== text),
+  )
+}
+
+/** Each alarm in full, with its commands. */
+export function alarmText(alarms: readonly Alarm[]): TextLine[] {
+  return alarms.flatMap(({ text, commands = [] }): TextLine[] => [
+    { text: `ALARM: ${text}`, look: 'alarm' },
+    ...commands.map((command): TextLine => ({ text: `    ${command}`, look: 'command' })),
+  ])
+}
+
+/** Which disks to save before their brokers start, each with the command that does it. */
+export function unreadDisksText(disks: Situation['unreadDisks']): TextLine[] {
+  return saveDisksSteps(disks).flatMap(({ text, words }) => [
+    text,
+    ...(words.length === 0
+      ? []
+      : [{ text: `  ${commandText([...startedAs('kafka-recovery'), ...words])}`, look: 'command' } as const]),
+  ])
+}

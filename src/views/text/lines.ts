@@ -1,0 +1,25 @@
+import { colourSequences, wantsColour } from '../../lib/text/terminal-colours.js'
+
+/**
+ * A line for people. An alarm is set off on a terminal that shows colours or bold text; the words say the same without it. A command is for a shell:
+ * where it is broken, a backslash continues it.
+ */
+export type TextLine = string | { readonly text: string; readonly look: 'alarm' | 'command' }
+
+export function isCommand(line: TextLine): boolean {
+  return typeof line !== 'string' && line.look === 'command'
+}
+
+export function plainText(line: TextLine): string {
+  return typeof line === 'string' ? line : line.text
+}
+
+/** The sequences before and after a line on a terminal: an alarm is bold, and red where colours may be used. */
+export function lookOf(line: TextLine, env: Readonly<Record<string, string | undefined>>): readonly [string, string] {
+  const none = ['', ''] as const
+  // A dumb terminal would print the sequences, and a screen reader read them out.
+  const plain = ['', 'dumb'].includes(env.TERM ?? '') || ['1', 'true'].includes(env.INK_SCREEN_READER ?? '')
+  if (typeof line === 'string' || line.look !== 'alarm' || plain) return none
+  const codes = [['1', 22] as const, ...(wantsColour(env) ? colourSequences('red') : [])]
+  return [codes.map(([set]) => `\x1b[${set}m`).join(''), codes.map(([, reset]) => `\x1b[${reset}m`).join('')]
+}

@@ -1,0 +1,53 @@
+import type { Plan } from '../../assessment/plan/plan.js'
+import { type PreviewedRequest, requestLines } from '../../election/apply/requests-preview.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { durationText } from '../../lib/text/wording.js'
+import type { BrokerChange } from '../../recovery/use-cases/plan-from-file.js'
+import { byTopic, listsEach, type Remark, reasonLines } from './grouping.js'
+import type { PlanTextOptions } from './plan-text.js'
+import { counted, numberText } from './words.js'
+
+/** `plan made 11 s ago; since then: broker 1 went down`. */
+export function ageText({ createdAt }: Plan, now: Date, changes: readonly BrokerChange[]): string {
+  const since = changes.map(({ broker, is }) => `broker ${broker} ${is === 'up' ? 'came up' : `went ${is}`}`)
+  return `This plan was made ${durationText(now.getTime() - createdAt.getTime())} ago (${createdAt.toISOString()}); what is below is as of then.${since.length === 0 ? '' : ` Since then: ${since.join(', ')}.`}`
+}
+
+/** What of a saved plan must not be done any more, and on a terminal why: a script gets the reasons on stderr. */
+export function staleText(stale: readonly Remark[], planned: number, { width, all }: PlanTextOptions): string[] {
+  if (stale.length === 0) return []
+  const lines = width === null ? [] : reasonLines(stale, all, (one) => `${partitionName(one)}: ${one.text}`)
+  return [
+    `CHANGED SINCE THE PLAN, and skipped by elect: ${numberText(stale.length)} of ${counted(planned, 'partition')}`,
+    ...lines.map((line) => `  ${line}`),
+  ]
+}
+
+/** What would be sent, word for word; of many partitions only how many of each topic. `acknowledged`: nothing is left to acknowledge first. */
+export function requestsText(
+  requests: readonly PreviewedRequest[],
+  { all, acknowledged = true }: Pick<PlanTextOptions, 'all'> & { readonly acknowledged?: boolean },
+): string[] {
+  if (requests.length === 0) return ['Nothing would be sent.']
+  const when = acknowledged ? 'after everything was read again' : 'once all of it is acknowledged and was read again'
+  return [
+    `These requests would be sent, in this order, ${when}:`,
+    ...requests.flatMap((request) => {
+      const partitions = request.api === 'ElectLeaders' ? request.partitions : request.orders
+      const lines = requestLines(request)
+      if (listsEach(partitions.length, all)) return lines
+      const [head = ''] = lines
+      const topics = byTopic<{ topic: string; partition: number }>([...partitions])
+      return [
+        head,
+        ...topics.slice(0, 3).map(([topic, some]) => `  ${topic}: ${counted(some.length, 'partition')}`),
+        ...(topics.length > 3 ? [`  and ${counted(topics.length - 3, 'other topic')}`] : []),
+      ]
+    }),
+    ...(requests.some(
+      (request) => !listsEach((request.api === 'ElectLeaders' ? request.partitions : request.orders).length, all),
+    )
+      ? ['(--all names every partition in them)']
+      : []),
+  ].map((line, index) => (index === 0 ? line : `  ${line}`))
+}

@@ -1,0 +1,174 @@
+import type { ConnectionOptions } from '../../cli/options/connection.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { count } from '../../lib/text/wording.js'
+import { isUnresolved } from '../../salvage/produce/findings.js'
+import type { LeftOut } from '../../salvage/produce/left-out.js'
+import type { PlannedRoute } from '../../salvage/produce/plan-route.js'
+import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import { nextLines } from './command-line.js'
+import { namesText, type Remark } from './grouping.js'
+import { counted } from './words.js'
+
+/** What follows "3 records". */
+const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
+  markers: 'of transactions',
+  uncommitted: 'whose transaction was aborted, or has no known end (--include-uncommitted)',
+  notCut: 'that the leader still has',
+  sentAgain: 'that the producer sent again, to another leader',
+  savedTwice: 'saved more than once',
+  keyPresent: 'whose key has a newer value in the compacted topic',
+  keyInTransaction: 'whose key is part of an open transaction',
+  keyMaybeDeleted: 'whose key may have been deleted since (--include-deleted)',
+  belowLogStart: 'below the log start offset (--include-deleted)',
+  withoutKey: 'without a key, which a compacted topic does not take',
+  unreadable: 'that cannot be decoded',
+}
+
+/** Partitions that are listed for each kind of finding, unless --all is given. */
+const LISTED = 3
+
+/** What would be produced, and what the operator should know before. */
+export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
+  const { routes, finished, internal, records, folders, choice } = plan
+  const incomplete = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
+  const blocked = routes.filter(({ history }) => history === null).map(({ saved }) => saved)
+  return [
+    `To produce to ${choice.to ?? 'their own topics'}: ${counted(records, 'record')} of ${counted(routes.length, 'partition')}: ${namesText(
+      routes.map(({ saved }) => saved),
+      all,
+    )}`,
+    ...(blocked.length === 0 ? [] : [`Not counted, because nothing can be sent now: ${namesText(blocked, all)}`]),
+    ...(records === 0
+      ? []
+      : ['They keep their keys, values, headers and order, and come after all that is there now.']),
+    ...plan.pendingFolders.map(
+      (folder) =>
+        `${folder} holds more records of these partitions. Name that folder too, to produce all in their original order.`,
+    ),
+    ...resumedText(routes.filter(({ saved }) => !plan.cut.includes(saved))),
+    ...(plan.cut.length === 0 ? [] : [`Produced before, and cut by an election since: ${namesText(plan.cut, all)}`]),
+    ...(incomplete === 0
+      ? []
+      : [
+          `The salvage is not complete: ${counted(incomplete, 'range')} of offsets ${incomplete === 1 ? 'is' : 'are'} missing.`,
+        ]),
+    ...leftOutText(plan.leftOut),
+    ...findingsText(findingsIn(plan), all),
+    ...plan.warnings.map((warning) => `warning: ${warning}`),
+    ...topicNotes(routes),
+    ...(finished.length === 0
+      ? []
+      : [
+          `Produced before, and not again: ${namesText(
+            finished.map(({ saved }) => saved),
+            all,
+          )}`,
+        ]),
+    ...(internal.length === 0 ? [] : [`Internal topics, never produced: ${namesText(internal, all)}`]),
+  ]
+}
+
+export function producedText(plan: ProducePlan, report: ProduceReport): string[] {
+  const { routes, finished } = plan
+  const unresolved = new Map(
+    findingsIn(plan, report)
+      .filter(isUnresolved)
+      .map((found) => [partitionName(found), found]),
+  )
+  const lacking =
+    unresolved.size === 0
+      ? []
+      : [`Records may still be missing, as named above: ${namesText([...unresolved.values()])}`]
+  if (routes.length === 0) {
+    const were = finished.length === 1 ? 'was' : 'were'
+    return [`nothing to produce: ${counted(finished.length, 'partition')} ${were} produced before`, ...lacking]
+  }
+  const done = report.partitions.filter(
+    ({ from, failure }) => failure === null && !unresolved.has(partitionName(from)),
+  ).length
+  const { records, byEarlierRuns } = report
+  const now = byEarlierRuns === 0 ? '' : `, ${count(records - byEarlierRuns)} of them by this run`
+  return [
+    `${counted(records, 'record')} produced${now}; ${count(done)} of ${counted(routes.length, 'partition')} complete`,
+    ...leftOutText(report.leftOut),
+    ...lacking,
+  ]
+}
+
+export function findingsText(findings: readonly Remark[], all: boolean): string[] {
+  return [...groupBy(findings, ({ code }) => code).values()].flatMap((same) => {
+    const listed = all ? same : same.slice(0, LISTED)
+    const rest = same.slice(listed.length)
+    return [
+      ...listed.map((found) => `${partitionName(found)}: ${found.text}.`),
+      ...(rest.length === 0 ? [] : [`The same holds for ${namesText(rest)}; --all lists the offsets.`]),
+    ]
+  })
+}
+
+/** The command for the records that only other folders hold. */
+export function pendingText(
+  { pendingFolders, choice }: ProducePlan,
+  connection: ConnectionOptions,
+  width: number | null,
+): string[] {
+  if (pendingFolders.length === 0) return []
+  const words = [
+    ...['salvage', 'produce', ...pendingFolders],
+    ...(choice.topic ?? []).flatMap((topic) => ['--topic', topic]),
+    ...(choice.partition ?? []).flatMap((partition) => ['--partition', String(partition)]),
+    ...(choice.to === null ? [] : ['--to', choice.to]),
+  ]
+  return nextLines(connection, { why: 'produce the other saved records of these partitions', words }, width)
+}
+
+export function failuresIn({ partitions }: ProduceReport): Remark[] {
+  return partitions.flatMap(({ from, failure, canGoOn }) =>
+    failure === null
+      ? []
+      : { ...from, code: 'notProduced', text: canGoOn ? `${failure}; run the same command again to go on` : failure },
+  )
+}
+
+function resumedText(routes: readonly PlannedRoute[]): string[] {
+  const begun = routes.filter(({ stored }) => stored > 0)
+  if (begun.length === 0) return []
+  const records = begun.reduce((sum, { stored }) => sum + stored, 0)
+  return [
+    `Produced by earlier runs, and not again: ${counted(records, 'record')} of ${counted(begun.length, 'partition')}.`,
+  ]
+}
+
+function leftOutText(leftOut: Readonly<LeftOut>): string[] {
+  return (Object.keys(LEFT_OUT) as (keyof LeftOut)[]).flatMap((reason) => {
+    if (leftOut[reason] === 0) return []
+    return `Left out: ${counted(leftOut[reason], reason === 'markers' ? 'marker' : 'record')} ${LEFT_OUT[reason]}`
+  })
+}
+
+/** What follows from the configuration of topics, each said once. */
+function topicNotes(routes: readonly PlannedRoute[]): string[] {
+  const topics = new Map(routes.map((route) => [route.to.topic, route]))
+  const notes: string[] = []
+  for (const [topic, { limits, isOwnTopic }] of topics) {
+    if (limits === null) {
+      notes.push(
+        `${topic}: this user may not read its configuration (DescribeConfigs): Kafka's defaults are assumed${isOwnTopic ? ', and nothing is produced where a saved key has a newer value' : ''}`,
+      )
+      continue
+    }
+    if (limits.setsAppendTime) notes.push(`${topic} has LogAppendTime: the records get new times`)
+    if (limits.isCompacted && !isOwnTopic) notes.push(`${topic} is compacted: saved values replace those that it holds`)
+    if (limits.isCompacted && isOwnTopic) {
+      notes.push(
+        `${topic} is compacted: records whose key was written later are left out. Pause its producers, or a value that they write during this run may be replaced`,
+      )
+    }
+  }
+  for (const { saved, obstacle } of routes) {
+    if (obstacle !== null) notes.push(`${partitionName(saved)}: ${obstacle}`)
+  }
+  return notes
+}

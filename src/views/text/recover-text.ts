@@ -1,0 +1,129 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import type { ConnectionOptions } from '../../cli/options/connection.js'
+import { reachabilityOf, unservedText } from '../../kafka/replication/reachability.js'
+import { count, counted } from '../../lib/text/wording.js'
+import { leftBrokersText } from '../../recovery/guide/left-brokers.js'
+import { copyAdvice } from '../../recovery/guide/name-copy-target.js'
+import type { Account } from '../account.js'
+import { accountSummary, totalLossLine } from '../account-parts.js'
+import { runLines } from './command-line.js'
+import { answerLines, hostAdvice, labelled } from './steps-text.js'
+
+/** Why a walk stops at a step. */
+export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
+
+export function offlineIn({ view }: Assessment): number {
+  return view.snapshot.partitions.filter(({ leader }) => leader === null).length
+}
+
+/** Whether every partition has a leader, and none of them is known to refuse requests. */
+export function isServed(guide: Assessment): boolean {
+  return offlineIn(guide) + reachabilityOf(guide.view.snapshot).unserved.length === 0
+}
+
+/** The state of the cluster once no step is left, and what the incident has cost. */
+export function endLines(guide: Assessment, account: Account, width: number): string[] {
+  const { partitions } = guide.view.snapshot
+  const offline = offlineIn(guide)
+  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
+  const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
+  const state =
+    offline > 0
+      ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
+      : `No step is left. ${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
+  const cost = guide.incident.progress.id === null ? [] : accountSummary(account)
+  const reachability = reachabilityOf(guide.view.snapshot)
+  const unanswered = reachability.ledByUnreachable
+  const silent = unanswered.length === 0 ? null : `The leader of ${partitionsText(unanswered)} does not answer.`
+  const lines = [
+    totalLossLine(account.totals.lostEntirely),
+    state,
+    unservedText(reachability),
+    silent,
+    leftBrokersText(guide),
+    ...cost,
+  ]
+  return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
+}
+
+/** How to run `recover` again. */
+export interface Rerun {
+  readonly connection: ConnectionOptions
+  readonly yes: boolean
+  /** The options that this run was given and the next one needs, such as --salvage. */
+  readonly kept: readonly string[]
+  readonly accepted: readonly string[]
+  readonly width: number
+}
+
+/** Why the walk has stopped at a step, and the commands that go on from there. */
+export function stoppedLines(step: Step, stop: Stop, guide: Assessment, rerun: Rerun): string[] {
+  const { connection, width, kept } = rerun
+  const say = (text: string): string[] => labelled('', text, 0, width)
+  const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
+  const accept = (codes: readonly string[]): string[] => (codes.length === 0 ? [] : ['--accept', codes.join(',')])
+  const again = run('recover', ...(rerun.yes ? ['--yes'] : []), ...accept(rerun.accepted), ...kept)
+  const skipping = step.isOptional
+    ? [...say('Or go on without it:'), ...run('recover', '--step', step.id, '--skip')]
+    : []
+  if (step.action.kind === 'declare') return declareLines(step, step.action, guide, rerun)
+  switch (stop) {
+    case 'byHand':
+      return [
+        ...say(
+          ['Stopped: this step needs work by hand.', hostAdvice(step, guide), 'Then run:'].filter(Boolean).join(' '),
+        ),
+        ...again,
+        ...skipping,
+      ]
+    case 'timedOut':
+      return [
+        ...say("Stopped: the cluster did not show this step's effect in time. To wait again:"),
+        ...again,
+        ...skipping,
+      ]
+    case 'failed':
+      return [...say('Stopped: this step has failed. Fix the cause, then run:'), ...again, ...skipping]
+    case 'decision':
+      // --step, so that these codes acknowledge nothing in a later step that no one has seen.
+      return [
+        ...say('Stopped: this step is not confirmed, and nothing was sent for it. To confirm it:'),
+        ...run('recover', '--step', step.id, '--yes', ...accept(step.accept), ...kept),
+        ...skipping,
+      ]
+  }
+}
+
+function declareLines(
+  step: Step,
+  { broker, logDir, question }: Action & { readonly kind: 'declare' },
+  guide: Assessment,
+  { connection, width }: Rerun,
+): string[] {
+  const say = (text: string): string[] => labelled('', text, 0, width)
+  if (question === 'copy') {
+    return [
+      ...say(`Stopped: this step needs your answer. ${copyAdvice(step, guide)} Give --log-dir for each:`),
+      ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'], width),
+      ...say('Or make no copy, and have the records produced again:'),
+      ...runLines(connection, ['recover', '--step', step.id, '--skip'], width),
+    ]
+  }
+
+  const hints = {
+    mount:
+      'Mount or copy the disk here. Repeat its STATE, and add --log-dir PATH for each log directory. Without a path, the next step gives the disk up.',
+    down: 'Add --log-dir PATH for a readable disk, or if only one directory was emptied.',
+    directory: 'For a readable disk, add a second --log-dir with its path on this machine.',
+    returned: 'Add --log-dir PATH if only one directory was emptied.',
+  }
+  const directory = logDir === null ? [] : ['--log-dir', logDir]
+  return [
+    ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
+    ...answerLines(step),
+    ...say(hints[question]),
+    ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
+  ]
+}

@@ -1,0 +1,158 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { partitionsText } from '../../assessment/steps/text.js'
+import type { ConnectionOptions } from '../../cli/options/connection.js'
+import { alarmSubject } from '../../incident/detectors/alarm.js'
+import { declaredBrokers } from '../../incident/detectors/declarations.js'
+import { replacedDisks, replacedWhen } from '../../incident/detectors/replaced-disks.js'
+import { type ClusterSnapshot, fromControllersText, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { unservedText } from '../../kafka/replication/reachability.js'
+import { displayWidth } from '../../lib/text/display-width.js'
+import { brokerList, count, counted, utcText } from '../../lib/text/wording.js'
+import { leftBrokersText } from '../../recovery/guide/left-brokers.js'
+import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
+import { recentLossLine } from '../account-parts.js'
+import { plainText, type TextLine } from './lines.js'
+import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
+import { wrapLine } from './wrap.js'
+
+export interface ScreenOptions {
+  /** Of the saved profile; null: connected without one. */
+  readonly name: string | null
+  readonly readOnly: boolean
+  readonly connection: ConnectionOptions
+  /** Of the terminal; null: a pipe. */
+  readonly columns: number | null
+  /** The lines that stand above it, on stderr. */
+  readonly above: readonly string[]
+}
+
+const LABEL_WIDTH = 12
+/** The path keeps this many rows however long the rest is. */
+const LEAST_ROWS = 2
+/** Beyond this many, brokers are counted and not named. */
+const NAMED_BROKERS = 6
+
+/** What is wrong, the path and the next step on one screen. `status` null: no broker answers. */
+export function statusScreen(status: ClusterStatus | null, guide: Assessment, options: ScreenOptions): TextLine[] {
+  const width = screenWidth(options.columns)
+  const facts =
+    status === null
+      ? labelled('Brokers', 'none answers; these steps come from the incident record', LABEL_WIDTH, width)
+      : factLines(status, guide, width)
+  const top = [...headingOf(guide.view.snapshot, options, width), ...lossLines(guide, width), ...facts]
+  if (guide.steps.length === 0)
+    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, guide), 0, width))]
+  const next = nextStepLines(guide, options.connection, options.columns)
+  const title = 'THE WAY BACK (status --all has every reason and partition)'
+  const head = [...top, '', title]
+  // One row is left for the prompt.
+  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
+  return [...head, ...pathLines(guide, width, Math.max(LEAST_ROWS, rows)), '', ...next]
+}
+
+/** A terminal breaks a warning at its words, and a long path anywhere. */
+function rowsOf(lines: readonly TextLine[], width: number): number {
+  const broken = lines.flatMap((line) => wrapLine(plainText(line), width))
+  return broken.reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / width)), 0)
+}
+
+export function headingOf(
+  { clusterId, simulated, readAt }: ClusterSnapshot,
+  { name, readOnly }: Pick<ScreenOptions, 'name' | 'readOnly'>,
+  width: number,
+): string[] {
+  const marks = [...(simulated ? ['SIMULATED'] : []), ...(readOnly ? ['READ-ONLY'] : [])]
+  return labelled('', [...(name === null ? [] : [name]), clusterId, ...marks, utcText(readAt)].join('  '), 0, width)
+}
+
+/** The partitions that are lost entirely, which stand above everything else. */
+export function lossLines(guide: Assessment, width: number): string[] {
+  const line = recentLossLine(guide)
+  return line === null ? [] : labelled('', line, 0, width)
+}
+
+function someBrokers(ids: readonly number[]): string {
+  return ids.length > NAMED_BROKERS ? counted(ids.length, 'broker') : brokerList(ids)
+}
+
+/** What is wrong, one labelled row for each subject. */
+export function factLines(status: ClusterStatus, { incident, steps }: Assessment, width: number): string[] {
+  const { snapshot, offline, underMinIsr, underReplicated, failedLogDirs, reachability, alarms } = status
+  const total = snapshot.partitions.length
+  const some = (partitions: readonly TopicPartition[], what: string): string[] =>
+    partitions.length === 0 ? [] : [`${partitionsText(partitions)} ${what}`]
+  const led = underMinIsr.filter(({ leader }) => leader !== null)
+  const partitions = [
+    offline.length === 0 ? `all ${count(total)} have a leader` : `${count(offline.length)} of ${count(total)} OFFLINE`,
+    ...some(reachability.unserved, 'with a leader that CANNOT SERVE'),
+    ...some(reachability.ledByUnreachable, 'with a leader that does not answer'),
+    ...some(reachability.notOnListener, 'led on another listener'),
+    ...some(led, 'under min ISR'),
+    ...(underReplicated.length === 0 || offline.length > 0
+      ? []
+      : [`${count(underReplicated.length)} under-replicated`]),
+  ]
+  const brokers = (['up', 'down', 'fenced', 'unreachable'] as const).flatMap((state) => {
+    const ids = snapshot.brokers.filter((broker) => broker.state === state).map(({ id }) => id)
+    if (state === 'up') return [`${count(ids.length)} of ${count(snapshot.brokers.length)} up`]
+    return ids.length === 0 ? [] : [`${someBrokers(ids)} ${state.toUpperCase()}`]
+  })
+  const failed = [
+    ...failedLogDirs,
+    ...incident.progress.failedDirs.filter((dir) => !failedLogDirs.some(({ broker }) => broker === dir.broker)),
+  ]
+  const [first] = failed
+  const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
+  const disks = [
+    ...(first === undefined
+      ? []
+      : [
+          failed.length === 1
+            ? `${first.path} on broker ${first.broker} FAILED`
+            : `${counted(failed.length, 'directory', 'directories')} FAILED`,
+        ]),
+    ...(withoutRecords.size === 0
+      ? []
+      : [`${someBrokers([...withoutRecords].sort((a, b) => a - b))} will not return with data`]),
+    ...replacedText(snapshot),
+  ]
+  const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
+  const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
+  const rows = [
+    ['Partitions', partitions.join('; ')],
+    ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
+    ['Source', fromControllersText(snapshot) ?? ''],
+    ['Disks', disks.join('; ')],
+    [
+      'Consumers',
+      stuck === 0 ? '' : `some groups are stuck: ${counted(stuck, 'partition')} of __consumer_offsets offline`,
+    ],
+    ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (--all explains)`],
+    ['Unsure', reachability.viewIsOld ?? ''],
+  ]
+  return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
+}
+
+/** One phrase however many there are, since --all lists them. */
+function replacedText(snapshot: ClusterSnapshot): string[] {
+  const disks = replacedDisks(snapshot) ?? []
+  const [newest] = disks
+  if (newest === undefined) return []
+  const brokers = someBrokers([...new Set(disks.map(({ broker }) => broker))].sort((a, b) => a - b))
+  const isOneStart = disks.every(({ at }) => at?.getTime() === newest.at?.getTime())
+  return [`${count(disks.length)} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`]
+}
+
+function verdictOf(
+  { healthy, underReplicated, snapshot, offline, reachability }: ClusterStatus,
+  guide: Assessment,
+): string {
+  if (healthy && underReplicated.length === 0) {
+    return `all is well${recentLossLine(guide) === null ? '' : ' apart from that loss'}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+  }
+  const rest =
+    offline.length > 0
+      ? 'The steps for the offline partitions were skipped.'
+      : (unservedText(reachability) ?? leftBrokersText(guide) ?? 'status --all shows what is not healthy yet.')
+  return `No recovery step is left. ${rest}`
+}

@@ -1,0 +1,214 @@
+import { replacedDisks, replacedDiskText } from '../../incident/detectors/replaced-disks.js'
+import {
+  type ClusterSnapshot,
+  controllerRole,
+  fromControllersText,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
+import { unservedText } from '../../kafka/replication/reachability.js'
+import { addTo } from '../../lib/groups.js'
+import { brokerList, utcText } from '../../lib/text/wording.js'
+import type { SeenFailure } from '../../recovery/repair/note-failures.js'
+import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
+import { alarmText } from './advice-text.js'
+import { columns } from './columns.js'
+import { byTopic, namesText } from './grouping.js'
+import type { TextLine } from './lines.js'
+import { counted, ids, numberText, times } from './words.js'
+
+export interface StatusTextOptions {
+  /** Of the terminal; null: a pipe. */
+  readonly width: number | null
+  /** What is remembered of directories whose broker is down. */
+  readonly seen: readonly SeenFailure[]
+  /** Assignments that earlier runs have left re-ordered; absent: none. */
+  readonly ordersLeft?: number
+  /** The sentence about total losses; absent or null: there is none. */
+  readonly lost?: string | null
+}
+
+/** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then their sum. */
+export function statusText(
+  status: ClusterStatus,
+  heading: string,
+  { width, seen, ordersLeft = 0, lost = null }: StatusTextOptions,
+): TextLine[] {
+  const source = fromControllersText(status.snapshot)
+  return [
+    heading,
+    ...(lost === null ? [] : [lost]),
+    ...(source === null ? [] : [source]),
+    ...alarmText(status.alarms),
+    '',
+    ...brokerLines(status.snapshot, width),
+    '',
+    ...offlineLines(status, width),
+    ...unsureLeaderLines(status),
+    ...failedLogDirLines(status, width),
+    ...seenFailureLines(seen),
+    ...underReplicatedLines(status),
+    ...summaryLines(status, seen.length, ordersLeft, lost !== null),
+  ]
+}
+
+function brokerLines(snapshot: ClusterSnapshot, width: number | null): string[] {
+  const { brokers } = snapshot
+  const roles = new Map(brokers.map(({ id }) => [id, controllerRole(id, snapshot)]))
+  // Controllers are mostly nodes of their own.
+  const hasRoles = [...roles.values()].some((role) => role !== null)
+  const errors = new Map<string, number[]>()
+  // The reason without the address: that stands in the table.
+  for (const { id, host, port, error } of brokers) {
+    if (error === null) continue
+    addTo(errors, error.replace(`${host}:${port}: `, ''), id)
+  }
+  return [
+    ...columns(
+      [
+        { title: 'BROKER', align: 'right' },
+        { title: 'STATE' },
+        { title: 'ADDRESS', mayCut: true },
+        { title: 'RACK', mayCut: true, drop: 1 },
+        ...(hasRoles ? [{ title: 'CONTROLLER', drop: 2 }] : []),
+      ],
+      brokers.map(({ id, state, host, port, rack }) => [
+        String(id),
+        state === 'up' ? state : state.toUpperCase(),
+        host === null || host === '' ? '?' : `${host}:${port}`,
+        rack ?? '-',
+        ...(hasRoles ? [roles.get(id) ?? '-'] : []),
+      ]),
+      width,
+    ),
+    ...[...errors].map(([text, of]) => `${brokerList(of)}: ${text}`),
+    ...(replacedDisks(snapshot) ?? []).map(replacedDiskText),
+  ]
+}
+
+function offlineLines({ offline, snapshot }: ClusterStatus, width: number | null): string[] {
+  if (offline.length === 0) return [`offline partitions: none of ${numberText(snapshot.partitions.length)}`]
+  const topics = byTopic(offline)
+  const total = `OFFLINE: ${numberText(offline.length)} of ${counted(snapshot.partitions.length, 'partition')}, in ${counted(topics.length, 'topic')}`
+  return [total, ...partitionRows(offline, width)]
+}
+
+/** Partitions that the metadata calls led, and that may not be served, or not to clients of this listener. */
+function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] {
+  const { ledByUnreachable, notOnListener } = reachability
+  const of = `of ${counted(snapshot.partitions.length, 'partition')}`
+  const brokers = [...new Set(ledByUnreachable.map(({ leader }) => leader))].sort((a, b) => a - b)
+  const unserved = unservedText(reachability)
+  return [
+    ...(unserved === null ? [] : [unserved]),
+    ...(ledByUnreachable.length === 0
+      ? []
+      : [
+          `LEADER DOES NOT ANSWER: ${numberText(ledByUnreachable.length)} ${of}, led by ${brokerList(brokers)}: ${namesText(ledByUnreachable)}`,
+        ]),
+    ...(notOnListener.length === 0
+      ? []
+      : [
+          `LEADER NOT ON THIS LISTENER: ${numberText(notOnListener.length)} ${of}: ${namesText(notOnListener)}`,
+          'They are not offline: their leader has no address on this listener. Connect through a listener that the leader has.',
+        ]),
+  ]
+}
+
+function partitionRows(states: readonly PartitionState[], width: number | null): string[] {
+  return columns(
+    [
+      { title: 'PARTITION', mayCut: true },
+      { title: 'EPOCH', align: 'right', drop: 1 },
+      { title: 'REPLICAS' },
+      { title: 'ISR' },
+      { title: 'ELR' },
+      { title: 'LAST KNOWN ELR', short: 'LAST KNOWN' },
+      { title: 'OFFLINE REPLICAS', short: 'OFFLINE' },
+    ],
+    states.map((state) => [
+      partitionName(state),
+      String(state.leaderEpoch),
+      ids(state.replicas),
+      ids(state.isr),
+      ids(state.elr),
+      ids(state.lastKnownElr),
+      ids(state.offlineReplicas),
+    ]),
+    width,
+  )
+}
+
+function failedLogDirLines({ failedLogDirs, snapshot }: ClusterStatus, width: number | null): string[] {
+  const silent = silentAboutDirs(snapshot)
+  const notReported =
+    silent.length === 0 ? '' : ` (${brokerList(silent)} did not report theirs: down, or no permission)`
+  if (failedLogDirs.length === 0) return [`failed log directories: none known${notReported}`]
+  return [
+    `FAILED LOG DIRECTORIES: ${numberText(failedLogDirs.length)}${notReported}`,
+    ...columns(
+      [
+        { title: 'BROKER', align: 'right' },
+        { title: 'LOG DIRECTORY', mayCut: true },
+        { title: 'ERROR', mayCut: true },
+      ],
+      failedLogDirs.map(({ broker, path, error }) => [String(broker), path, error ?? '']),
+      width,
+    ),
+  ]
+}
+
+/** What the cluster cannot report any more; one line each. */
+function seenFailureLines(seen: readonly SeenFailure[]): string[] {
+  if (seen.length === 0) return []
+  return [
+    `SEEN BEFORE ${new Set(seen.map(({ broker }) => broker)).size === 1 ? 'ITS BROKER' : 'THEIR BROKERS'} WENT DOWN: ${counted(seen.length, 'log directory', 'log directories')} (a broker whose directories have all failed exits)`,
+    ...seen.map(({ broker, path, kind, since, partitions }) => {
+      const held = partitions === null ? '' : `; it held ${counted(partitions, 'partition')}`
+      const at = utcText(since)
+      return `  broker ${broker} ${path}: ${kind === 'failed' ? `failed, first seen at ${at}` : `with EMPTY logs, first seen at ${at}`}${held}`
+    }),
+  ]
+}
+
+/** Brokers that reported no log directory: they are down, or the permission is missing. */
+function silentAboutDirs({ brokers, logDirs }: Pick<ClusterSnapshot, 'brokers' | 'logDirs'>): number[] {
+  const reported = new Set((logDirs ?? []).flatMap(({ broker, state }) => (state === 'unknown' ? [] : [broker])))
+  return brokers.flatMap(({ id }) => (reported.has(id) ? [] : [id]))
+}
+
+function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
+  if (underReplicated.length === 0) return []
+  const behind = new Set(underReplicated.flatMap(({ replicas, isr }) => replicas.filter((id) => !isr.includes(id))))
+  const brokers = brokerList([...behind].sort((a, b) => a - b))
+  return [
+    `under-replicated: ${counted(underReplicated.length, 'online partition')}, out of sync on ${brokers}: ${namesText(underReplicated)}`,
+  ]
+}
+
+/** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
+function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number, hasLoss: boolean): string[] {
+  const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
+  const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
+  const led = underMinIsr.filter(({ leader }) => leader !== null)
+  const doubtful = status.situation.unsureLeaders
+    .filter(({ why }) => why !== 'mayLead')
+    .reduce((sum, { partitions }) => sum + partitions.length, 0)
+  const away = snapshot.brokers.filter(({ state }) => state !== 'up').length
+  return [
+    led.length === 0
+      ? `under min ISR: none known${offline.length === 0 ? '' : ' among the online partitions'}`
+      : `under min ISR: ${counted(led.length, 'online partition')}, where acks=all writes fail: ${namesText(led)}`,
+    ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
+    healthy && underReplicated.length === 0
+      ? `all is well${hasLoss ? ' apart from that loss' : ''}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+      : `summary: ${times(offline.length, 'partition')} OFFLINE, ${unserved.length === 0 ? '' : `${numberText(unserved.length)} whose leader cannot serve, `}${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${underReplicated.length === 0 ? '' : `${counted(underReplicated.length, 'partition')} under-replicated, `}${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
+  ]
+}
+
+function failedDirsText(failed: number, seen: number): string {
+  const now = times(failed, 'failed log directory', 'failed log directories')
+  if (seen === 0) return now
+  const before = `${counted(seen, 'log directory', 'log directories')} seen failed or empty before`
+  return failed === 0 ? before : `${now}, ${before}`
+}

@@ -1,0 +1,157 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
+import { ANSWERS, CONTROLLER_ONLY } from '../../assessment/steps/text.js'
+import type { ConnectionOptions } from '../../cli/options/connection.js'
+import { displayWidth } from '../../lib/text/display-width.js'
+import { brokerList, count, counted } from '../../lib/text/wording.js'
+import { runLines } from './command-line.js'
+import type { TextLine } from './lines.js'
+import { wrapLine } from './wrap.js'
+
+/** The steps are laid out for a terminal of this size, also in a pipe. */
+export const SCREEN = { columns: 80, rows: 24 } as const
+
+export function screenWidth(columns: number | null): number {
+  return Math.min(columns ?? SCREEN.columns, SCREEN.columns)
+}
+
+/** A text behind a label, with its further lines below its first word. */
+export function labelled(label: string, text: string, indent: number, width: number): string[] {
+  return wrapLine(text, width - indent).map(
+    (line, index) => `${(index === 0 ? label : '').padEnd(indent)}${line.trimStart()}`,
+  )
+}
+
+/** What a step brings, in a few words. */
+function gainText({ action, partitions }: Step): string {
+  if (action.kind === 'start') return action.recovers === 0 ? '' : `recovers up to ${count(action.recovers)}`
+  if (action.kind === 'stop') return action.goOffline === 0 ? '' : `${count(action.goOffline)} more offline`
+  return action.kind === 'elect' || action.kind === 'recreate' ? `recovers ${count(partitions.length)}` : ''
+}
+
+interface Row {
+  readonly first: number
+  readonly steps: Step[]
+}
+
+/** The path, one row for each step and one for a run of questions, in at most `most` rows. */
+export function pathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number, most: number): string[] {
+  const rows: Row[] = []
+  for (const [index, step] of steps.entries()) {
+    const last = rows.at(-1)
+    if (step.kind === 'declare' && last?.steps[0]?.kind === 'declare' && last.steps[0].state === step.state)
+      last.steps.push(step)
+    else rows.push({ first: done.length + index + 1, steps: [step] })
+  }
+  const shown = rows.length <= most ? rows : rows.slice(0, Math.max(1, most - 1))
+  const numbers = shown.map(({ first, steps: same }) =>
+    same.length === 1 ? `${first}` : `${first}-${first + same.length - 1}`,
+  )
+  const numberWidth = Math.max(...numbers.map(({ length }) => length))
+  const lines = shown.map(({ steps: same }, index) => {
+    const [step] = same
+    const brokers = [...new Set(same.flatMap(({ broker }) => broker ?? []))].sort((a, b) => a - b)
+    const title =
+      same.length > 1
+        ? `Declare the state of the disks of ${brokerList(brokers)}`
+        : (step?.title.replace(/\.$/, '') ?? '')
+    const head = `${index === 0 ? '>' : ' '} ${numbers[index]?.padStart(numberWidth)}  ${title}`
+    const gain = step === undefined ? '' : gainText(step)
+    const gap = width - displayWidth(head) - gain.length
+    if (gain !== '' && gap >= 2) return `${head}${' '.repeat(gap)}${gain}`
+    return displayWidth(head) <= width ? head : `${wrapLine(head, width - 4)[0]} ...`
+  })
+  const hidden = rows.slice(shown.length).reduce((sum, row) => sum + row.steps.length, 0)
+  return hidden === 0 ? lines : [...lines, `  ${' '.repeat(numberWidth)}  and ${counted(hidden, 'more step')}`]
+}
+
+/** Every step with its reason, and the codes that it needs acknowledged. */
+export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number): string[] {
+  const indent = String(done.length + steps.length).length + 2
+  return [
+    ...done.flatMap(({ title }, index) => labelled(`${index + 1}`, `Done: ${title}`, indent, width)),
+    ...steps.flatMap((step, index) => [
+      ...labelled(`${done.length + index + 1}`, step.title, indent, width),
+      ...labelled(
+        '',
+        `${step.reason}${step.accept.length === 0 ? '' : ` To acknowledge: ${step.accept.join(', ')}.`}`,
+        indent,
+        width,
+      ),
+    ]),
+  ]
+}
+
+const LABEL_WIDTH = 8
+
+/** What can cost records at any moment; nothing if there is no such thing. */
+export function dangerLines({ steps }: Pick<Assessment, 'steps'>, width: number): TextLine[] {
+  const urgent = steps.find(({ isUrgent }) => isUrgent)
+  if (urgent === undefined) return []
+  return labelled('DANGER', urgent.reason, LABEL_WIDTH, width).map((text) => ({ text, look: 'alarm' }))
+}
+
+/** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
+export function hostAdvice(
+  { action, accept }: Step,
+  { view, incident }: Pick<Assessment, 'view' | 'incident'>,
+): string {
+  if (action.kind === 'restoreQuorum')
+    return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY}`
+  if (action.kind !== 'stop' && action.kind !== 'start') return ''
+  const host = lastHostOf(action.broker, view, incident.progress)
+  const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, view)].join(' ')
+  if (action.kind === 'start') {
+    const isKept = action.changed.every(({ disks }) => disks === 'intact')
+    const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
+    return `${accept.includes('repairDisk') ? first : ''} ${where}`.trim()
+  }
+  const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
+  const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
+  return `${where} ${hold}${pause}${action.cause === 'repair' || action.cause === 'copy' ? '' : ' Start no other broker.'}`.trim()
+}
+
+/** How to keep the node's vote, and to keep its supervisor from undoing a stop. */
+export function nodeAdvice(
+  action: Action & { readonly kind: 'stop' | 'start' },
+  { snapshot, isLive }: Assessment['view'],
+): string[] {
+  const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY]
+  if (action.kind === 'start') {
+    const restore = 'Put its process.roles, listeners and log.dirs back, unless it is starting with them already.'
+    return action.restoreRoles ? [...roles, restore] : roles
+  }
+  const lock = 'A controller locks its metadata directory: if the copy writes there, leave the node stopped instead.'
+  const hold =
+    'To hold it down, use "systemctl stop", pause the Kubernetes operator and remove the pod for good, or move meta.properties out of a log directory, unless the start script formats.'
+  const unknown = 'The voters cannot be read: if it is one, check first that a majority runs without it.'
+  return [
+    ...roles,
+    ...(roles.length > 0 && action.cause === 'copy' ? [lock] : []),
+    ...(action.returns === undefined ? [] : [hold]),
+    ...(isLive && snapshot.controller === null ? [unknown] : []),
+  ]
+}
+
+/** The danger, then the next step and the command that leads through it. It belongs at the end, next to the prompt. */
+export function nextStepLines(guide: Assessment, connection: ConnectionOptions, columns: number | null): TextLine[] {
+  const [step] = guide.steps
+  if (step === undefined) return []
+  const width = screenWidth(columns)
+  const danger = dangerLines(guide, width)
+  const words = [step.title, step.isUrgent ? '' : step.reason, hostAdvice(step, guide)].filter((part) => part !== '')
+  const isByHand = step.args === null && step.kind !== 'declare' && step.kind !== 'wait'
+  const lead = isByHand ? 'Then run:' : step.kind === 'declare' ? 'This command asks:' : 'Run:'
+  return [
+    ...danger,
+    ...labelled('DO NOW', `${words.join(' ')} ${lead}`, LABEL_WIDTH, width),
+    ...runLines(connection, ['recover'], width),
+  ]
+}
+
+/** The possible answers to a `declare` step, one line each. */
+export function answerLines({ action }: Step): string[] {
+  if (action.kind !== 'declare' || action.question === 'mount' || action.question === 'copy') return []
+  return Object.entries(ANSWERS[action.question]).map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`)
+}
