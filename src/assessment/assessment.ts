@@ -1,9 +1,28 @@
 import type { Reading } from '../incident/reading.js'
 import type { Incident } from '../incident/record.js'
+import { runAtOnce } from '../lib/slices.js'
+import { stepsFrom } from './steps/advise.js'
+import { type Choices, NO_CHOICES } from './steps/choices.js'
 import type { Advice } from './steps/step.js'
+import { Verdicts } from './steps/verdicts.js'
+import { describing } from './steps/world.js'
 
-/** The steps, with what they follow from. */
+/** The steps, what they follow from, and what they mean for each offline partition. */
 export interface Assessment extends Advice {
   readonly view: Reading
   readonly incident: Incident
+  readonly choices: Choices
+  readonly verdicts: Verdicts
+}
+
+/** Pure. `incident`: the record after this reading was observed. */
+export function assess(view: Reading, incident: Incident, choices: Choices = NO_CHOICES): Assessment {
+  return runAtOnce(assessing(view, incident, choices))
+}
+
+/** `assess`, yielding where a caller can pause: a large outage takes seconds, and the console must answer keys. */
+export function* assessing(view: Reading, incident: Incident, choices: Choices): Generator<void, Assessment> {
+  const world = yield* describing(view, incident, choices)
+  const advice = yield* stepsFrom(world)
+  return { ...advice, view, incident, choices, verdicts: new Verdicts(world, advice.steps) }
 }

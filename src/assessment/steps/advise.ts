@@ -20,7 +20,7 @@ import {
   stepKey,
 } from './step.js'
 import { stepWords } from './text.js'
-import { describing, type Partition, STRIDE, type World, worldOf } from './world.js'
+import { type Partition, STRIDE, type World, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 8
@@ -53,17 +53,19 @@ const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
   'produce',
 ])
 
-/**
- * The steps from the present state to a healthy cluster. Pure. `incident`: the record after this view was observed.
- * It yields where a caller can pause, because a large outage takes seconds and the console must answer keys meanwhile.
- */
 export function* advising(view: Reading, incident: Incident): Generator<void, Advice> {
+  return yield* stepsFrom(worldOf(view, incident))
+}
+
+/** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
+export function* stepsFrom(present: World): Generator<void, Advice> {
+  const { incident } = present
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
-  let world = yield* describing(view, incident, skippedKeys(incident))
+  let world = present
   let nodes = nodesOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
@@ -118,7 +120,7 @@ export function checkStart(
     }),
   )
   const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
-  const world = worldOf(view, assumed, skippedKeys(incident))
+  const world = worldOf(view, assumed)
   const isRunning = world.hosts.get(broker)?.state === 'up'
   const unheld = unheldFor(world, unheldIn(world), broker)
   const blockers: readonly Blocker[] = [
@@ -129,7 +131,7 @@ export function checkStart(
   // A declaration reports a loss that has happened. A change that is only proposed would cause it.
   const hasCopy = ({ copies }: Partition): boolean => copies.some(mayHold)
   const before = new Set(
-    worldOf(view, incident, world.settled)
+    worldOf(view, incident)
       .cases.filter(hasCopy)
       .map(({ state }) => state),
   )
@@ -142,18 +144,6 @@ export function checkStart(
     ...blockers,
     ...onlyCopies.map(({ state }): Blocker => ({ code: 'onlyCopy', holder: broker, partition: state })),
   ]
-}
-
-/**
- * The id of a step that can be skipped is its key, with a number behind it if the step was done before. Skipping a save
- * gives up its records alone: later saves are still needed.
- */
-function skippedKeys({ progress }: Incident): ReadonlySet<string> {
-  return new Set(
-    progress.timeline.flatMap(({ step }) =>
-      step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],
-    ),
-  )
 }
 
 function brokerOf(action: Action): number | null {

@@ -46,7 +46,8 @@ function offersIn(world: World): CopyOffer[] {
     const name = partitionName(state)
     const earlier = named.get(name)
     // One attempt for each partition: what one target refuses, the next would be stopped for in vain.
-    if (earlier === undefined ? !view.isLive : earlier.phase !== 'named') return []
+    if (earlier === undefined ? !view.isLive || partition.choice?.kind === 'leader' : earlier.phase !== 'named')
+      return []
     // A pending move can drop the target, and the remote segments of a tiered log were not measured with a copy.
     if (view.moveTargets.has(name) || view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true) return []
     // An unread replica that will return may make the copy needless. One that may lead with an empty log is not awaited.

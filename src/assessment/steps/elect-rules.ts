@@ -1,8 +1,9 @@
 import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
+import { rankReplicas } from '../../kafka/replication/rank.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
-import type { PlannedPartition, SkippedPartition } from '../plan/plan.js'
+import type { DecidedPartition } from '../plan/plan.js'
 import { isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
 import { lacks, truncatedUnder } from './findings-offline.js'
@@ -23,23 +24,30 @@ export function leaderChoice(designatedLeader: number): LeaderChoice {
   return { designatedLeader, by: 'hand', accepted: ALL_ACCEPTED }
 }
 
-const plans = new WeakMap<Partition, PlannedPartition | SkippedPartition | null>()
+/** The election of `leader`; null: of the replica that ranks first. Null: the state is a forecast, which has no logs. */
+export function planOf(
+  { view }: World,
+  { evidence, choice }: Partition,
+  leader: number | null,
+): DecidedPartition | null {
+  if (evidence === null) return null
+  const planning = stepPlanning(view.planning)
+  const isByRank =
+    leader === null || (choice?.kind !== 'leader' && rankReplicas(evidence, planning).eligible[0]?.broker === leader)
+  return planPartition(evidence, planning, isByRank ? undefined : leaderChoice(leader))
+}
 
-/** Null: the state is a forecast, so there are no logs to plan with. */
-function planOf(world: World, partition: Partition): PlannedPartition | SkippedPartition | null {
-  const known = plans.get(partition)
-  if (known !== undefined) return known
-  const candidate = candidateOf(world, partition)
-  const choice = candidate === null ? undefined : leaderChoice(candidate.broker)
-  const plan =
-    partition.evidence === null ? null : planPartition(partition.evidence, stepPlanning(world.view.planning), choice)
+const plans = new WeakMap<Partition, DecidedPartition | null>()
+
+function candidatePlan(world: World, partition: Partition): DecidedPartition | null {
+  const plan = plans.get(partition) ?? planOf(world, partition, candidateOf(world, partition)?.broker ?? null)
   plans.set(partition, plan)
   return plan
 }
 
-function codesOf(world: World, partition: Partition): StepCode[] {
+export function codesOf(world: World, partition: Partition): StepCode[] {
   const { state, copies } = partition
-  const plan = planOf(world, partition)
+  const plan = candidatePlan(world, partition)
   const candidate = candidateOf(world, partition)
   const codes: StepCode[] = []
   if (plan !== null && isPlanned(plan)) {
@@ -60,8 +68,8 @@ function codesOf(world: World, partition: Partition): StepCode[] {
 }
 
 function isElectable(world: World, partition: Partition): boolean {
-  if (candidateOf(world, partition) === null) return false
-  const plan = planOf(world, partition)
+  if (candidateOf(world, partition) === null || partition.choice?.kind === 'takenOut') return false
+  const plan = candidatePlan(world, partition)
   return plan === null || isPlanned(plan)
 }
 
@@ -74,12 +82,28 @@ function electDraft(world: World, decided: readonly Partition[]): Draft {
     const candidate = candidateOf(world, partition)
     const isKnown = partition.copies.every(({ access, log }) => access !== 'live' || log !== null)
     const { topic, partition: index } = partition.state
-    return { topic, partition: index, leader: isKnown ? (candidate?.broker ?? null) : null }
+    return {
+      topic,
+      partition: index,
+      leader: isKnown || partition.choice?.kind === 'leader' ? (candidate?.broker ?? null) : null,
+    }
   })
   const wanted = new Set(chosen.flatMap(({ codes }) => codes))
   const cases = chosen.map(({ partition }) => partition)
+  const choices = cases.flatMap(({ state: { topic, partition }, choice }, index) => {
+    if (choice === null || choice.kind === 'takenOut') return []
+    const isFollowed = choice.kind === 'leader' && leaders[index]?.leader === choice.broker
+    const change = choice.kind === 'outdated' ? choice.change : isFollowed ? null : 'it cannot be elected by then'
+    return [{ topic, partition, broker: choice.broker, change }]
+  })
   return {
-    action: { kind: 'elect', leaders, ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(cases) }) },
+    action: {
+      kind: 'elect',
+      leaders,
+      ...(choices.length === 0 ? {} : { choices }),
+      ...(world.choicesProblem === null ? {} : { choicesProblem: world.choicesProblem }),
+      ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(cases) }),
+    },
     partitions: leaders,
     accept: STEP_CODES.filter((code) => wanted.has(code)),
   }
@@ -116,9 +140,14 @@ export function chooseLeader(world: World): Draft | null {
   const left = world.cases.filter(({ state }) => state.leader === null)
   const [first] = left
   if (first === undefined) return null
-  const plan = planOf(world, first)
+  const plan = candidatePlan(world, first)
   const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
   const reason = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
-  const problem = isAnyLeft ? reason : 'no broker will return, so start a new one, with a new id and empty disks'
+  const problem =
+    first.choice?.kind === 'takenOut'
+      ? `${partitionName(first.state)} was taken out of the election by hand: press = on it in the console, or use elect`
+      : isAnyLeft
+        ? reason
+        : 'no broker will return, so start a new one, with a new id and empty disks'
   return { action: { kind: 'chooseLeader', problem }, partitions: left.map(({ state }) => state) }
 }

@@ -109,7 +109,7 @@ function ledBy(partition: Partition, leader: number): Partition {
   })
   const isr = brokerLists.of(copies.filter(({ access }) => access === 'live').map(({ broker }) => broker))
   const led = { ...state, leader, leaderEpoch: state.leaderEpoch + 1, isr, elr: NONE, lastKnownElr: NONE }
-  return { ...partition, state: led, copies: following, evidence: null, isDoubtful: false }
+  return { ...partition, state: led, copies: following, evidence: null, choice: null, isDoubtful: false }
 }
 
 /** The state of a partition after a controlled shutdown of one replica's broker. */
@@ -182,7 +182,7 @@ function soleCases({ view, cases, hosts }: World, broker: number): Partition[] {
         return { broker: id, access, returns, fate: 'kept', ...nothing }
       })
       const alone = { ...state, leader: broker, isr: [broker] }
-      const unwatched = { secured: [], saves: 0, evidence: null, isWatched: false, isDoubtful: false }
+      const unwatched = { secured: [], saves: 0, evidence: null, choice: null, isWatched: false, isDoubtful: false }
       return { state: alone, copies, ...unwatched, isInternal: isInternal(state.topic, view.planning.internalTopics) }
     })
 }

@@ -7,7 +7,9 @@ import type { World } from './world.js'
 
 /** Brings partitions back empty whose replicas are all on brokers that will not return. */
 export function recreate(world: World): Draft | null {
-  const states = world.cases.filter((partition) => isAbandoned(world, partition)).map(({ state }) => state)
+  const states = world.cases
+    .filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
+    .map(({ state }) => state)
   const moves = movesOf(world, states)
   return moves.length === 0
     ? null

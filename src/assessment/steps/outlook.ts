@@ -22,7 +22,7 @@ export class Outlook {
   readonly brokers: readonly number[]
   /** The best election before any start. Null: no replica runs. */
   readonly election: Election | null
-  /** Kafka has a replica to elect at the next occasion, whatever the operator chooses. */
+  /** The leader is settled: it was chosen by hand, or Kafka elects it at the next occasion whatever is chosen. */
   readonly #isForced: boolean
   readonly #running: readonly Replica[]
   readonly #waiting = new Map<string, Cost | null>()
@@ -31,12 +31,14 @@ export class Outlook {
     private readonly partition: Partition,
     obeysDesignation: boolean,
   ) {
-    const { state, copies } = partition
+    const { state, copies, choice } = partition
     const { starts, touched } = findingsOf(partition)
     this.brokers = starts.map(({ broker }) => broker).sort((a, b) => a - b)
     this.#running = copies.filter(({ access }) => access === 'live')
-    this.#isForced = touched?.access === 'live' && !obeysDesignation
-    this.election = this.#elect(state, this.#running, this.#isForced ? touched : null)
+    const chosen = this.#running.find(({ broker }) => choice?.kind === 'leader' && choice.broker === broker)
+    const forced = touched?.access === 'live' && !obeysDesignation ? touched : (chosen ?? null)
+    this.#isForced = forced !== null
+    this.election = this.#elect(state, this.#running, forced)
   }
 
   /** The cost if no one is elected before the first of these brokers starts. Null: none of them has a replica. */
@@ -117,6 +119,7 @@ export function candidateOf(world: World, partition: Partition): Replica | null 
 /** All that decides the costs of a partition whose likely leaders cost no known offset. Null: one may. */
 function classOf(partition: Partition, obeys: boolean): string | null {
   const { state, copies } = partition
+  if (partition.choice?.kind === 'leader') return null
   const { live } = findingsOf(partition)
   const { isr, elr, lastKnownElr } = state
   const isRival = ({ broker, access }: Replica): boolean => access === 'away' || hasRole(broker, state)

@@ -152,6 +152,10 @@ export type Action =
       readonly kind: 'elect'
       /** `leader` null: it is chosen once an earlier step has made the logs readable. */
       readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
+      /** Leaders that were chosen by hand. `change`: why the choice is not followed; null: it is. Absent: none. */
+      readonly choices?: readonly (TopicPartition & { readonly broker: number; readonly change: string | null })[]
+      /** Why the saved choices could not be read. */
+      readonly choicesProblem?: string
       /**
        * The best alternative: these brokers start first, which costs `extra` more. Null: no broker that will return has
        * a replica of these partitions. Absent: the step is a forecast.

@@ -8,6 +8,8 @@ import type { Action, ChangedDisk, Draft, StateQuestion, Step, StepCode } from '
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
 
+const BEST = 'the best replica'
+
 /** "ledger-0", "ledger-0 and orders-1", "12 partitions". */
 export function partitionsText(partitions: readonly TopicPartition[]): string {
   const isFew = partitions.length === 1 || partitions.length === 2
@@ -75,11 +77,8 @@ export function stepWords({ action, partitions }: Draft): Words {
       }
     case 'elect': {
       const [only, ...others] = new Set(action.leaders.map(({ leader }) => leader))
-      const leader = only == null || others.length > 0 ? 'the best replica' : `broker ${only}`
-      return {
-        title: `Elect ${leader} for ${names}.`,
-        reason: electReason(action),
-      }
+      const leader = only == null || others.length > 0 ? BEST : `broker ${only}`
+      return electWords(action, leader, names)
     }
     case 'recreate':
       return {
@@ -99,6 +98,23 @@ export function stepWords({ action, partitions }: Draft): Words {
         reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
       }
   }
+}
+
+function electWords(action: ActionOf<'elect'>, leader: string, names: string): Words {
+  const { leaders, choices = [], choicesProblem } = action
+  const followed = choices.filter(({ change }) => change === null)
+  const [outdated, ...others] = choices.filter(({ change }) => change !== null)
+  const isByHand = followed.length === leaders.length
+  const more = others.length === 0 ? '' : ` The same goes for ${counted(others.length, 'more choice')}.`
+  const reasons = [
+    outdated &&
+      `The choice of broker ${outdated.broker} for ${partitionName(outdated)} no longer counts: ${outdated.change}.${more}`,
+    choicesProblem && `The choices saved by the console are ignored: ${choicesProblem}.`,
+    followed.length > 0 && `The leader of ${partitionsText(followed)} was chosen by hand.`,
+    !isByHand && electReason(action),
+  ]
+  const elected = followed.length > 0 && leader === BEST ? `the chosen ${isByHand ? '' : 'or best '}replica` : leader
+  return { title: `Elect ${elected} for ${names}.`, reason: reasons.filter(Boolean).join(' ') }
 }
 
 function electReason({ alternative }: ActionOf<'elect'>): string {

@@ -21,6 +21,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
+import { type Choice, type Choices, checkedChoice, NO_CHOICES } from './choices.js'
 
 /** One replica of a partition, with all that the cluster and the record know of it. */
 export interface Replica {
@@ -69,6 +70,7 @@ export interface Partition {
   /** Its leader's log, or that of the replica that would lead, may have been emptied. */
   readonly isDoubtful: boolean
   readonly isInternal: boolean
+  readonly choice: Choice | null
 }
 
 export interface Host {
@@ -88,6 +90,8 @@ export interface World {
   readonly cases: readonly Partition[]
   /** Keys of steps that need not be given again: the forecast has done them, or the operator has skipped them. */
   readonly settled: ReadonlySet<string>
+  /** Why the saved choices could not be read. */
+  readonly choicesProblem: string | null
   readonly settings: Progress['settings']
   readonly copies: readonly CopyTarget[]
 
@@ -99,12 +103,12 @@ export interface World {
 /** Partitions between two points at which the caller may pause. */
 export const STRIDE = 128
 
-export function worldOf(view: Reading, incident: Incident, settled: ReadonlySet<string>): World {
-  return runAtOnce(describing(view, incident, settled))
+export function worldOf(view: Reading, incident: Incident): World {
+  return runAtOnce(describing(view, incident, NO_CHOICES))
 }
 
 /** `worldOf`, yielding where a caller can pause. */
-export function* describing(view: Reading, incident: Incident, settled: ReadonlySet<string>): Generator<void, World> {
+export function* describing(view: Reading, incident: Incident, choices: Choices): Generator<void, World> {
   const { snapshot, alarms, doubts } = view
   const { remembered, progress } = incident
   const disks = disksIn(incident)
@@ -119,6 +123,7 @@ export function* describing(view: Reading, incident: Incident, settled: Readonly
     new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
   const unread = cutByStart(remembered.unreadDisks, snapshot)
   const facts: Facts = {
+    choices,
     view,
     hosts,
     disks,
@@ -147,7 +152,8 @@ export function* describing(view: Reading, incident: Incident, settled: Readonly
     declared,
     hosts,
     cases,
-    settled,
+    settled: skippedKeys(incident),
+    choicesProblem: choices.problem ?? null,
     settings: progress.settings,
     copies: progress.copies ?? NONE,
 
@@ -156,7 +162,20 @@ export function* describing(view: Reading, incident: Incident, settled: Readonly
   }
 }
 
+/**
+ * The id of a step that can be skipped is its key, with a number behind it if the step was done before. Skipping a save
+ * gives up its records alone: later saves are still needed.
+ */
+function skippedKeys({ progress }: Incident): ReadonlySet<string> {
+  return new Set(
+    progress.timeline.flatMap(({ step }) =>
+      step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],
+    ),
+  )
+}
+
 interface Facts {
+  readonly choices: Choices
   readonly view: Reading
   readonly hosts: ReadonlyMap<number, Host>
   readonly disks: (broker: number) => BrokerDisks
@@ -180,6 +199,10 @@ function caseOf(state: PartitionState, watched: WatchedPartition | undefined, fa
     secured: saved.length === 0 ? givenUp : givenUp.concat(...saved.map(({ ranges }) => ranges)),
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
+    choice:
+      state.leader === null
+        ? checkedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.view.planning)
+        : null,
     isWatched: watched !== undefined,
     isInternal: isInternal(state.topic, facts.view.planning.internalTopics),
     isDoubtful:

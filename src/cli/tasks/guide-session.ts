@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { NO_CHOICES } from '../../assessment/steps/choices.js'
 import type { Progress } from '../../incident/record.js'
 import { progressAt } from '../../incident/store.js'
 import { isOpen } from '../../incident/update.js'
@@ -7,6 +8,8 @@ import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
 import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
 import { configuredHoldMs } from '../../kafka/config/hold-time.js'
+import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { savedChoices } from '../../recovery/drafts/node-draft-storage.js'
 import { nodeGuidePorts } from '../../recovery/guide/node-ports.js'
 import { type GuideOptions, type GuidePorts, type LiveGuide, readAssessment } from '../../recovery/guide/read-guide.js'
 import { rememberedGuide } from '../../recovery/guide/remembered-guide.js'
@@ -50,8 +53,8 @@ export function guideFor(connected: Connected, options: Partial<GuideOptions> = 
   return readAssessment(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }
 
-/** The demo stops the simulated brokers itself, and so knows that its stops hold. */
-export const DEMO_PORTS = { holdMs: 0 } as const
+/** The demo stops the simulated brokers itself, and so knows that its stops hold. It ignores the user's drafts. */
+export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES) } as const
 
 export function guidePortsOf(target: Omit<Target, 'connect'>): GuidePorts & DeclarePorts {
   const { memory, journals, servers, recordFolder } = target
@@ -60,6 +63,7 @@ export function guidePortsOf(target: Omit<Target, 'connect'>): GuidePorts & Decl
   return {
     ...ports,
     ...(holdMs === null ? {} : { holdMs }),
+    choices: (clusterId) => savedChoices(inStateFolder('drafts'), clusterId),
     canInspect: (broker) => inspectCommandOf(target, broker) !== null,
   }
 }

@@ -1,10 +1,9 @@
-import type { Assessment } from '../../assessment/assessment.js'
+import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
-import { advising } from '../../assessment/steps/advise.js'
+import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
 import { withInspectable } from '../../assessment/steps/inspect-rules.js'
 import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
-import type { Advice } from '../../assessment/steps/step.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { declaredBrokers } from '../../incident/detectors/declarations.js'
@@ -42,6 +41,8 @@ export interface GuidePorts extends IncidentStores {
   /** What interrupted elections have left on a cluster. Never rejects. */
   leftByElections(clusterId: string): Promise<Pick<Reading, 'ordersLeft' | 'hasUnfinishedJournal'>>
   hasSalvage(folder: string): Promise<boolean>
+  /** What the operator has chosen by hand. Never rejects. Absent: nothing. */
+  readonly choices?: (clusterId: string) => Promise<Choices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
@@ -144,7 +145,7 @@ async function configuredVoters(
 export async function guideOf(
   read: Reading,
   before: Incident,
-  ports: IncidentStores & Pick<GuidePorts, 'servers' | 'canInspect' | 'holdMs'>,
+  ports: IncidentStores & Pick<GuidePorts, 'servers' | 'canInspect' | 'holdMs' | 'choices'>,
   trouble: string | null = null,
 ): Promise<Assessment> {
   const at = read.snapshot.readAt
@@ -152,16 +153,16 @@ export async function guideOf(
   const incident = await runInSlices(observing(before, observed), sharedSlices)
   const held = ports.holdMs === undefined ? read : { ...read, holdMs: ports.holdMs }
   const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
-  const advise = (from: Reading): Promise<Advice> => runInSlices(advising(from, incident), sharedSlices)
+  const choices = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
+  const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
   const troubled = async (problem: string): Promise<Assessment> => {
     const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
-    const alarmed = { ...view, alarms: [...view.alarms, alarm] }
-    return { ...(await advise(alarmed)), view: alarmed, incident }
+    return advise({ ...view, alarms: [...view.alarms, alarm] })
   }
   if (trouble !== null) return troubled(trouble)
   const advice = await advise(view)
-  if (before.remembered.trouble !== undefined) return { ...advice, view, incident }
+  if (before.remembered.trouble !== undefined) return advice
   if (advice.steps.length === 0 && !isOpen(before.progress)) {
     return { ...advice, view, incident: { ...incident, progress: before.progress } }
   }
