@@ -2,6 +2,7 @@ import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import type { Declaration } from './detectors/declarations.js'
+import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
 import type { CopyTarget, HandledDisk, Progress, StepResult, StepSummary } from './record.js'
 
@@ -38,6 +39,7 @@ export type IncidentEvent = { readonly at: Date } & (
       /** The addresses at which the cluster was reached. */
       readonly servers: readonly string[]
     }
+  | ({ readonly type: 'directoriesRead' } & DirectoriesRead)
   /** `next` null: no step is left. */
   | { readonly type: 'advised'; readonly next: StepSummary | null; readonly nodes?: AdvisedNodes }
   /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */

@@ -4,12 +4,20 @@ import type { ClusterStore } from '../lib/files/cluster-store.js'
 import type { Remembered } from './detectors/remembered.js'
 import type { IncidentEvent } from './event.js'
 import type { Incident, Progress } from './record.js'
+import { NOTHING_SEEN, type SeenCluster } from './seen-placements.js'
 import { update } from './update.js'
 
-/** Where the two parts of the incident record are kept. */
+/** Where the parts of the incident record are kept. */
 export interface IncidentStores {
   readonly memory: ClusterStore<Remembered>
   readonly progress: ClusterStore<Progress>
+  /** Absent: log directories are not recorded. */
+  readonly directories?: ClusterStore<SeenCluster>
+}
+
+/** The part that `loadIncident` leaves out. Rejects with one line if it is damaged. */
+export async function loadDirectories(stores: IncidentStores, clusterId: string): Promise<SeenCluster> {
+  return (await stores.directories?.load(clusterId)) ?? NOTHING_SEEN
 }
 
 /** Rejects with one line if a part is damaged. */
@@ -34,6 +42,22 @@ export async function record(
 
 /** As `record`, where the events were applied already. They are applied again only if the stored record differs. */
 export async function recordApplied(
+  stores: IncidentStores,
+  clusterId: string,
+  events: readonly IncidentEvent[],
+  applied: { readonly before: Incident; readonly after: Incident },
+): Promise<Incident> {
+  const reads = events.filter(({ type }) => type === 'directoriesRead')
+  const incident = reads.length < events.length ? await writeFacts(stores, clusterId, events, applied) : applied.after
+  if (reads.length === 0 || stores.directories === undefined) return incident
+  const directories = await stores.directories.update(clusterId, (kept) => {
+    const isCurrent = kept === applied.before.directories
+    return (isCurrent ? applied.after : reads.reduce(update, { ...incident, directories: kept })).directories ?? kept
+  })
+  return { ...incident, directories }
+}
+
+async function writeFacts(
   stores: IncidentStores,
   clusterId: string,
   events: readonly IncidentEvent[],

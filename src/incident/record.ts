@@ -3,6 +3,7 @@ import type { Broker, PartitionState, TopicPartition } from '../kafka/cluster/sn
 import type { LostRange } from '../kafka/replication/ranges.js'
 import type { StopKind } from '../kafka/replication/return-effect.js'
 import type { Remembered } from './detectors/remembered.js'
+import type { SeenCluster } from './seen-placements.js'
 
 /**
  * All that is known of an incident beyond the present state of the cluster. The parts are stored apart because every
@@ -12,6 +13,8 @@ export interface Incident {
   /** Emptied logs, unsaved disks and declarations: the facts that decide alarms. */
   readonly remembered: Remembered
   readonly progress: Progress
+  /** The replicas that each log directory held. Absent: this part, which is the largest, was not loaded. */
+  readonly directories?: SeenCluster
 }
 
 /** The course of one incident, from its first step to its last. */

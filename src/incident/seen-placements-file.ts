@@ -1,6 +1,8 @@
 import { z } from 'zod'
-import type { Stored } from '../lib/files/node-cluster-store.js'
-import type { SeenCluster, SeenDirectory, SeenReplica } from './seen-placements.js'
+import type { ClusterStore } from '../lib/files/cluster-store.js'
+import { nodeClusterStore, type Stored, type StoredFormat } from '../lib/files/node-cluster-store.js'
+import { runAtOnce, runInSlices, sharedSlices } from '../lib/slices.js'
+import { NOTHING_SEEN, type SeenCluster, type SeenDirectory, type SeenReplica } from './seen-placements.js'
 
 /** What was seen of one cluster's directories, as a file of ours. Replicas stand below their topic: there may be many. */
 
@@ -46,7 +48,7 @@ export function seenPlacementsText(clusterId: string, seen: SeenCluster): string
 }
 
 /** The file's text piece by piece, a directory each. */
-export function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Generator<string, void> {
+function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Generator<string, void> {
   const brokers: z.input<typeof contents>['brokers'] = seen.brokers.map((one) => ({
     ...one,
     seenAt: one.seenAt.toISOString(),
@@ -74,15 +76,12 @@ export function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Gen
 
 /** Reads it back. Null: it cannot be understood, or is of another cluster. */
 export function seenPlacementsOf(bytes: Uint8Array, clusterId: string): SeenCluster | null {
-  const reading = seenPlacementsIn(bytes)
-  for (;;) {
-    const step = reading.next()
-    if (step.done === true) return step.value?.clusterId === clusterId ? step.value.value : null
-  }
+  const stored = runAtOnce(seenPlacementsIn(bytes))
+  return stored?.clusterId === clusterId ? stored.value : null
 }
 
 /** The same in steps, a directory each. */
-export function* seenPlacementsIn(bytes: Uint8Array): Generator<void, Stored<SeenCluster> | null> {
+function* seenPlacementsIn(bytes: Uint8Array): Generator<void, Stored<SeenCluster> | null> {
   let value: unknown
   try {
     value = JSON.parse(new TextDecoder().decode(bytes))
@@ -125,4 +124,17 @@ function flat(topics: z.output<typeof replicas>): SeenReplica[] {
   return topics.flatMap(({ topic, topicId, partitions }) =>
     partitions.map(([partition, sizeBytes, logEndOffset]) => ({ topic, topicId, partition, sizeBytes, logEndOffset })),
   )
+}
+
+const FORMAT: StoredFormat<SeenCluster> = {
+  prefix: 'seen-placements-',
+  version: { key: 'placementsVersion', newest: PLACEMENTS_FORMAT },
+  nothing: NOTHING_SEEN,
+  parse: (bytes) => runInSlices(seenPlacementsIn(bytes), sharedSlices),
+  text: seenPlacementsPieces,
+}
+
+/** The directories of each cluster's incident record, in `seen-placements-<cluster>.json`. */
+export function nodeDirectoriesStore(folder: string): ClusterStore<SeenCluster> {
+  return nodeClusterStore(folder, FORMAT)
 }

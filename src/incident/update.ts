@@ -7,6 +7,7 @@ import { type Declaration, isPending } from './detectors/declarations.js'
 import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
 import type { IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
+import { observeDirectories } from './observe-directories.js'
 import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
 import { withoutOutdatedReads } from './outdated-reads.js'
@@ -29,6 +30,9 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
   switch (event.type) {
     case 'observed':
       return runAtOnce(observing(incident, event))
+    case 'directoriesRead':
+      if (incident.directories === undefined) return incident
+      return { ...incident, directories: observeDirectories(incident.directories, event.snapshot, event) }
     case 'advised':
       return advised(incident, event)
     case 'declared':

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
-import { nodeSeenPlacementsStorage } from '../../src/incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../src/incident/seen-placements-file.js'
 import { ACCEPT_LOSS, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 import { emptiedLeader } from './night.js'
 
@@ -107,7 +107,7 @@ test('an emptied directory that was noted before the partitions were made: what 
   const { server, simulator } = await simulated(emptiedLeader({ clusterId }))
   const noted = { broker: 1, path: '/d', seenAt: new Date(0), lost: null }
   const other = { topic: 'other', topicId: null, partition: 2, sizeBytes: 1, logEndOffset: null }
-  const placements = nodeSeenPlacementsStorage(folder.path('home/seen'))
+  const placements = nodeDirectoriesStore(folder.path('home/seen'))
   await placements.update(clusterId, () => ({ brokers: [], directories: [{ ...noted, replicas: [other] }] }))
   const { seenEmpty, readAt } = documentOf(await recovery('status', '--json', ...server))
   expect(seenEmpty).toEqual([])

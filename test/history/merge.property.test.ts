@@ -7,11 +7,11 @@ import {
   isPending,
 } from '../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
-import { mergePlacements } from '../../src/incident/merge-placements.js'
 import { mergeProgress } from '../../src/incident/merge-progress.js'
 import { mergeRemembered } from '../../src/incident/merge-remembered.js'
 import { NO_PROGRESS, type Progress, type SeenLog } from '../../src/incident/record.js'
 import type { SeenCluster } from '../../src/incident/seen-placements.js'
+import { mergePlacements } from '../../src/incident/seen-placements.js'
 import { mergeRanges } from '../../src/kafka/replication/ranges.js'
 import { minutesIn, SAMPLE_PROGRESS, watchedPartition } from '../recovery/incident/sample-progress.js'
 

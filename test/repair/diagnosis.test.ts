@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { diagnoseDirectories, standingText } from '../../src/assessment/repair/diagnosis.js'
 import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
-import { noteSeen } from '../../src/incident/note-seen.js'
+import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
 
@@ -35,7 +35,7 @@ describe('cases that look alike are told apart', () => {
   })
 
   test('broker down, not allowed to ask, not told for another reason, with what was seen before', () => {
-    const seen = noteSeen(NOTHING_SEEN, snapshotOf({ brokers: [[1, 'up']], logDirs: [good] }))
+    const seen = observeDirectories(NOTHING_SEEN, snapshotOf({ brokers: [[1, 'up']], logDirs: [good] }))
     expect(
       standings(
         snapshotOf({
@@ -68,7 +68,7 @@ describe('cases that look alike are told apart', () => {
   test('a directory that its broker does not name any more', () => {
     const lost = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
     const before = snapshotOf({ partitions: [lost], logDirs: [good, logDir({ holds: [[0, 100]] })] })
-    const seen = noteSeen(NOTHING_SEEN, before)
+    const seen = observeDirectories(NOTHING_SEEN, before)
     const now = snapshotOf({ partitions: [lost], logDirs: [logDir({ path: '/data/a', holds: [[0, 0]] })], at: 5 })
     const found = diagnoseDirectories(now, seen).filter(({ broker }) => broker === 1)
     expect(found.map(({ path, standing }) => [path, standing.kind])).toEqual([
@@ -89,7 +89,10 @@ describe('cases that look alike are told apart', () => {
 
   test('a follower that lags is not one that was made anew; one on a replaced disk is', () => {
     const behind = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    const seen = noteSeen(NOTHING_SEEN, snapshotOf({ partitions: [behind], logDirs: [logDir({ holds: [[0, 100]] })] }))
+    const seen = observeDirectories(
+      NOTHING_SEEN,
+      snapshotOf({ partitions: [behind], logDirs: [logDir({ holds: [[0, 100]] })] }),
+    )
     const at = (bytes: number) =>
       snapshotOf({ partitions: [behind], logDirs: [logDir({ holds: [[0, bytes]] })], at: 1 })
     expect(diagnoseDirectories(at(90), seen)[0]!.madeAnew).toEqual([])
@@ -102,7 +105,7 @@ describe('cases that look alike are told apart', () => {
       partitions: states,
       logDirs: [logDir({ path: '/data/a', holds: [[0, 1]] }), logDir({ holds: [[1, 1]] })],
     })
-    const seen = noteSeen(NOTHING_SEEN, before)
+    const seen = observeDirectories(NOTHING_SEEN, before)
     const both = snapshotOf({ partitions: states, logDirs: [failed('/data/a'), failed()] })
     const held = heldPartitions(1, '/data/b', both, seen)
     expect(held.partitions.map((state) => state.partition)).toEqual([1, 2])

@@ -16,7 +16,7 @@ import { planForGate } from '../../src/console/screens/repair/repair-elect.js'
 import { createRepairKeeper } from '../../src/console/screens/repair/repair-keeper.js'
 import { repairKey } from '../../src/console/screens/repair/repair-state.js'
 import { confirmAndRun } from '../../src/console/screens/repair/run-step.js'
-import { nodeSeenPlacementsStorage } from '../../src/incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../src/incident/seen-placements-file.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import type { RepairCommands } from '../../src/kafka/config/profile-schema.js'
 import { Profiles } from '../../src/kafka/config/profiles.js'
@@ -123,7 +123,7 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
   })
   const keeper = createRepairKeeper({
     cluster,
-    placements: nodeSeenPlacementsStorage(join(folder, 'seen')),
+    placements: nodeDirectoriesStore(join(folder, 'seen')),
     records,
     ports: guidePorts,
     requestTimeoutMs: 5_000,

@@ -14,7 +14,7 @@ import { nextStep, repairSteps } from '../../src/assessment/repair/steps.js'
 import { maybeWiped } from '../../src/assessment/repair/wiped.js'
 import { progressToJson } from '../../src/cli/json/repair-json.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
-import { noteSeen } from '../../src/incident/note-seen.js'
+import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import { progressText } from '../../src/views/text/repair-text.js'
@@ -553,7 +553,7 @@ test('what a failed directory held is known from the metadata alone where placem
     partitions: [state],
     logDirs: [failed(), { ...logDir({ path: '/data/a' }), replicas: null }],
   })
-  expect(heldPartitions(1, '/data/b', snapshot, noteSeen(NOTHING_SEEN, snapshot)).partitions).toEqual([state])
+  expect(heldPartitions(1, '/data/b', snapshot, observeDirectories(NOTHING_SEEN, snapshot)).partitions).toEqual([state])
 })
 
 describe('a return with partitions that were written off', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { affectedPartitions } from '../../src/assessment/repair/affected-partitions.js'
 import { type MethodFacts, methodReasonText, type TakenMethod, takeMethod } from '../../src/assessment/repair/method.js'
-import { noteSeen } from '../../src/incident/note-seen.js'
+import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { findSeen, NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import type { PartitionState } from '../../src/kafka/cluster/snapshot.js'
@@ -188,9 +188,9 @@ describe('a directory that failed', () => {
 
   test('has its last room remembered, in the file too, once it is failed', () => {
     const full = logDir({ holds: [[1, 90]], totalBytes: 100, usableBytes: 1 })
-    let seen = noteSeen(NOTHING_SEEN, snapshotOf({ partitions: [served], logDirs: [full], at: 10 }))
+    let seen = observeDirectories(NOTHING_SEEN, snapshotOf({ partitions: [served], logDirs: [full], at: 10 }))
     seen = seenPlacementsOf(new TextEncoder().encode(seenPlacementsText('c', seen)), 'c')!
-    seen = noteSeen(seen, snapshotOf({ partitions: [served], logDirs: [failed()], at: 20 }))
+    seen = observeDirectories(seen, snapshotOf({ partitions: [served], logDirs: [failed()], at: 20 }))
     expect(findSeen(seen, 1, '/data/b')).toMatchObject({ room: { totalBytes: 100, usableBytes: 1 } })
   })
 })

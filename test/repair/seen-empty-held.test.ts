@@ -3,7 +3,7 @@ import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
 import { showsEmptied } from '../../src/assessment/repair/phase.js'
 import { seenEmptyUnplaced, withSeenEmpty } from '../../src/assessment/repair/seen-empty-held.js'
 import type { SeenEmpty } from '../../src/incident/detectors/seen-empty.js'
-import { noteSeen } from '../../src/incident/note-seen.js'
+import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import { logDir, partition, snapshotOf } from './night.js'
 
@@ -25,7 +25,7 @@ const seenEmpty = (index: number, as: 'partitions' | 'elected', unsure: { unsure
   return [{ broker: 1, seenAt: new Date(5), partitions: [], elected: [], [as]: [one] }]
 }
 /** Noted as: 0 in the first, 1 in the second. */
-const noted = noteSeen(
+const noted = observeDirectories(
   NOTHING_SEEN,
   snapshotOf({
     partitions: partitions.slice(0, 2),

@@ -1,4 +1,4 @@
-import { noteSeen } from '../../incident/note-seen.js'
+import { observeDirectories } from '../../incident/observe-directories.js'
 import { replicasOffDisk, type SeenCluster } from '../../incident/seen-placements.js'
 import type { ClusterSnapshot, LogDir, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
@@ -41,7 +41,7 @@ export interface DiagnosedDirectory {
 export function diagnoseDirectories(snapshot: ClusterSnapshot, seen: SeenCluster): DiagnosedDirectory[] {
   const found: DiagnosedDirectory[] = []
   // With what this reading itself shows: a directory that is gone, or was emptied while no one looked.
-  const noted = noteSeen(seen, snapshot)
+  const noted = observeDirectories(seen, snapshot)
   for (const { id: broker, state } of snapshot.brokers) {
     const reported = (snapshot.logDirs ?? []).filter((dir) => dir.broker === broker)
     const silent = state === 'down' ? ({ kind: 'brokerDown' } as const) : whyNotReported(broker, reported, snapshot)

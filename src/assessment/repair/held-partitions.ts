@@ -1,4 +1,4 @@
-import { noteSeen } from '../../incident/note-seen.js'
+import { observeDirectories } from '../../incident/observe-directories.js'
 import { findSeen, type SeenCluster, type SeenReplica } from '../../incident/seen-placements.js'
 import type { ClusterSnapshot, LogDir, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
@@ -32,7 +32,7 @@ export function heldPartitions(
 ): HeldPartitions {
   const state = snapshot.brokers.find(({ id }) => id === broker)?.state ?? 'down'
   const reported = (snapshot.logDirs ?? []).find((dir) => dir.broker === broker && dir.path === path)
-  const noted = findSeen(noteSeen(seen, snapshot), broker, path)
+  const noted = findSeen(observeDirectories(seen, snapshot), broker, path)
   // What this very reading shows to be in sync again is still what the repair was about.
   const lost = noted?.lost ?? findSeen(seen, broker, path)?.lost ?? null
   const now = (source: HeldSource, list: readonly SeenReplica[], at: Date | null, exact = true) =>

@@ -5,9 +5,8 @@ import { reportsOf } from '../../election/history/list-runs.js'
 import { isNothing } from '../../incident/detectors/remembered.js'
 import { rememberedText } from '../../incident/detectors/seen-empty-file.js'
 import { exportText, type IncidentExport } from '../../incident/export-file.js'
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
 import { progressText } from '../../incident/record-file.js'
-import { seenPlacementsText } from '../../incident/seen-placements-file.js'
+import { nodeDirectoriesStore, seenPlacementsText } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
@@ -27,7 +26,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
   const { clusterId } = await onlyCluster(context, options)
   const remembered = await seenEmptyIn([]).load(clusterId)
   const progress = await nodeProgressStore(seenFolder()).load(clusterId)
-  const placements = await nodeSeenPlacementsStorage(seenFolder()).load(clusterId)
+  const placements = await nodeDirectoriesStore(seenFolder()).load(clusterId)
   const runs = await repairRunsOf(seenFolder(), clusterId)
   if (isNothing(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
     throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${seenFolder()}`)

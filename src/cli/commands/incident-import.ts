@@ -6,14 +6,13 @@ import { contradictionAlarms } from '../../incident/detectors/declarations.js'
 import { isNothing, type Remembered } from '../../incident/detectors/remembered.js'
 import { rememberedOf } from '../../incident/detectors/seen-empty-file.js'
 import { type IncidentExport, parseExport } from '../../incident/export-file.js'
-import { mergePlacements } from '../../incident/merge-placements.js'
 import { isEarlier, mergeProgress } from '../../incident/merge-progress.js'
 import { mergeRemembered } from '../../incident/merge-remembered.js'
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
 import type { Progress } from '../../incident/record.js'
 import { progressOf } from '../../incident/record-file.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
-import { seenPlacementsOf } from '../../incident/seen-placements-file.js'
+import { mergePlacements } from '../../incident/seen-placements.js'
+import { nodeDirectoriesStore, seenPlacementsOf } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
@@ -115,7 +114,7 @@ async function merge(
     })
   const memory = seenEmptyIn([])
   const record = nodeProgressStore(seenFolder())
-  const placements = nodeSeenPlacementsStorage(seenFolder())
+  const placements = nodeDirectoriesStore(seenFolder())
   // A damaged local file stops the import before it has written anything.
   for (const store of [memory, record, placements]) await store.load(clusterId)
   const paths = new Map<string, string>()

@@ -1,4 +1,4 @@
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
 import { type LogDirsReading, readLogDirs } from '../../recovery/repair/read-log-dirs.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
@@ -19,7 +19,7 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
     const { cluster, name, readOnly, connection } = connected
     const { output } = context
     const { snapshot, directories, problems } = await context.interruption.whileReading(
-      readLogDirs(cluster, nodeSeenPlacementsStorage(seenFolder())),
+      readLogDirs(cluster, nodeDirectoriesStore(seenFolder())),
     )
     noteProblems(output, snapshot.problems)
     for (const problem of problems) output.note(`warning: ${problem}`)

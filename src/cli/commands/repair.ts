@@ -1,7 +1,7 @@
 import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
 import type { Repair, RepairReading } from '../../assessment/repair/reading.js'
 import { nothingText } from '../../assessment/repair/repair-lines.js'
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { readRepairSteps } from '../../recovery/repair/read-repair-steps.js'
 import { nodeRunRecords } from '../../recovery/repair/run-records.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
@@ -68,7 +68,7 @@ async function read(
       {
         durationMs: connected.requestTimeoutMs,
         writtenOff,
-        placements: nodeSeenPlacementsStorage(seenFolder()),
+        placements: nodeDirectoriesStore(seenFolder()),
         records: nodeRunRecords(seenFolder()),
         method: options.method ?? null,
         ports: guidePortsOf(connected),

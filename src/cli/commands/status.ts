@@ -1,6 +1,6 @@
 import { acknowledgeWiped } from '../../incident/detectors/remembered.js'
 import { record } from '../../incident/incident-stores.js'
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
 import { noteFailures, type SeenFailure } from '../../recovery/repair/note-failures.js'
@@ -91,7 +91,7 @@ async function readOnce(context: CommandContext, session: GuideSession, tolerant
     if (reading.connected === null) return { reading, status: null, seen: [] }
     const { view, situation } = reading.guide
     const status = statusOf(view.snapshot, situation)
-    const storage = nodeSeenPlacementsStorage(session.folder)
+    const storage = nodeDirectoriesStore(session.folder)
     const { seen, problem } = await noteFailures(view.snapshot, storage, situation.remembered.seenEmpty)
     if (problem !== null) context.output.note(`warning: ${problem}`)
     return { reading, status: { ...status, healthy: status.healthy && view.ordersLeft.length === 0 }, seen }

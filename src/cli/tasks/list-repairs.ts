@@ -1,7 +1,7 @@
 import { type Gate, gateLines } from '../../assessment/repair/gate.js'
 import type { RepairReading } from '../../assessment/repair/reading.js'
 import { repairWords } from '../../assessment/repair/repair-step.js'
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { type BrokerRepairs, readBrokerRepairs } from '../../recovery/repair/read-broker-repairs.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { columns } from '../../views/text/columns.js'
@@ -28,7 +28,7 @@ export function listRepairs(context: CommandContext, options: RepairGiven): Prom
       readBrokerRepairs(cluster, options.broker, {
         durationMs: requestTimeoutMs,
         writtenOff,
-        placements: nodeSeenPlacementsStorage(seenFolder()),
+        placements: nodeDirectoriesStore(seenFolder()),
         ports: guidePortsOf(connected),
       }),
     )

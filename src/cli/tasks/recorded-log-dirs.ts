@@ -1,4 +1,4 @@
-import { nodeSeenPlacementsStorage } from '../../incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { noteLogDirs } from '../../lib/files/log-directories.js'
 import { storedClusterIds } from '../../lib/files/node-cluster-store.js'
@@ -33,7 +33,7 @@ async function watched(clusterId: string): Promise<(string | null)[]> {
 }
 
 async function placed(clusterId: string): Promise<(string | null)[]> {
-  const { brokers, directories } = await nodeSeenPlacementsStorage(seenFolder()).load(clusterId)
+  const { brokers, directories } = await nodeDirectoriesStore(seenFolder()).load(clusterId)
   return [
     ...brokers.flatMap(({ logDirs, metadataLogDir }) => [...logDirs, metadataLogDir]),
     ...directories.map(({ path }) => path),

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../election/journal/found.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { identityOf, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { MANIFEST_NAME } from '../../salvage/manifest-file.js'
@@ -23,6 +24,7 @@ export function nodeGuidePorts({ folder, memory, journals, servers }: LocalState
   return {
     memory,
     progress: nodeProgressStore(folder),
+    directories: nodeDirectoriesStore(folder),
     servers,
     async leftByElections(clusterId) {
       // That the journals cannot be read is said when a command starts, and refuses every election.

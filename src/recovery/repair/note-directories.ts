@@ -1,4 +1,4 @@
-import { noteSeen, REPLICAS_KEPT } from '../../incident/note-seen.js'
+import { observeDirectories, REPLICAS_KEPT } from '../../incident/observe-directories.js'
 import { NOTHING_SEEN, type SeenCluster, type SeenPlacementsStorage } from '../../incident/seen-placements.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
@@ -179,7 +179,7 @@ class RunningNotes implements DirectoryNotes {
     const { snapshot } = this.watcher.current()
     if (snapshot === null || read?.kind !== 'read') return (seen) => seen
     return (seen) =>
-      noteSeen(
+      observeDirectories(
         seen,
         {
           ...snapshot,

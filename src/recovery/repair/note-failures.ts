@@ -1,5 +1,5 @@
 import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
-import { noteSeen } from '../../incident/note-seen.js'
+import { observeDirectories } from '../../incident/observe-directories.js'
 import { findSeen, type SeenCluster, type SeenPlacementsStorage } from '../../incident/seen-placements.js'
 import { type ClusterSnapshot, partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -50,7 +50,7 @@ export async function noteFailures(
   try {
     const now = await storage.update(snapshot.clusterId, (kept) => {
       const isNew = failed.some(({ broker, path }) => (findSeen(kept, broker, path)?.lost ?? null) === null)
-      return isNew ? noteSeen(kept, snapshot) : kept
+      return isNew ? observeDirectories(kept, snapshot) : kept
     })
     return { seen: seenFailures(snapshot, now, seenEmpty), problem: null }
   } catch (error) {

@@ -1,6 +1,6 @@
 import { type DiagnosedDirectory, diagnoseDirectories } from '../../assessment/repair/diagnosis.js'
 import { type HeldPartitions, heldPartitions } from '../../assessment/repair/held-partitions.js'
-import { noteSeen } from '../../incident/note-seen.js'
+import { observeDirectories } from '../../incident/observe-directories.js'
 import { NOTHING_SEEN, type SeenPlacementsStorage } from '../../incident/seen-placements.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
@@ -29,7 +29,7 @@ export async function readLogDirs(cluster: Cluster, placements: SeenPlacementsSt
     held: dir.path === null ? null : heldPartitions(dir.broker, dir.path, snapshot, seen),
   }))
   await placements
-    .update(snapshot.clusterId, (kept) => noteSeen(kept, snapshot))
+    .update(snapshot.clusterId, (kept) => observeDirectories(kept, snapshot))
     .catch((error: unknown) => {
       problems.push(`what was seen of the log directories cannot be kept: ${errorText(error)}`)
     })

@@ -11,7 +11,7 @@ import { maybeWiped } from '../../assessment/repair/wiped.js'
 import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
 import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
 import { disksIn } from '../../incident/disks.js'
-import { noteSeen } from '../../incident/note-seen.js'
+import { observeDirectories } from '../../incident/observe-directories.js'
 import {
   findSeen,
   type SeenBroker,
@@ -124,7 +124,7 @@ export async function readRepair(
   // Logs take seconds to be read: what someone else noted meanwhile stays.
   const note = (latest: SeenCluster): SeenCluster => {
     notedBefore = findSeen(latest, broker, path) ?? notedBefore
-    return noteSeen(latest, options.otherBrokers === false ? onlyOf(broker, snapshot) : snapshot, {
+    return observeDirectories(latest, options.otherBrokers === false ? onlyOf(broker, snapshot) : snapshot, {
       logEnds: logEndsOf(broker, evidences),
       brokers: reported.kind === 'read' && config !== null ? [config] : [],
       // From now on the log counts that was elected.

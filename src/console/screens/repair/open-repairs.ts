@@ -1,4 +1,4 @@
-import { nodeSeenPlacementsStorage } from '../../../incident/node-seen-placements-storage.js'
+import { nodeDirectoriesStore } from '../../../incident/seen-placements-file.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import type { Watcher } from '../../../kafka/cluster/watcher.js'
 import { monotonicTimers } from '../../../lib/clock.js'
@@ -27,7 +27,7 @@ export function openRepairs(
     readonly refreshMs: number
   },
 ): OpenedRepairs {
-  const placements = nodeSeenPlacementsStorage(options.seenFolder)
+  const placements = nodeDirectoriesStore(options.seenFolder)
   const records = nodeRunRecords(options.seenFolder)
   const { guidePorts: ports, requestTimeoutMs, refreshMs } = options
   const keeper = createRepairKeeper({ cluster, placements, records, ports, requestTimeoutMs, refreshMs })

@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
-import { nodeSeenPlacementsStorage } from '../../src/incident/node-seen-placements-storage.js'
-import { noteSeen, REPLICAS_KEPT } from '../../src/incident/note-seen.js'
+import { observeDirectories, REPLICAS_KEPT } from '../../src/incident/observe-directories.js'
 import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
-import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
+import { nodeDirectoriesStore, seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import type { ClusterSnapshot } from '../../src/kafka/cluster/snapshot.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
 
@@ -25,13 +24,13 @@ const stopped = snapshotOf({
 })
 
 const noted = (...looks: readonly ClusterSnapshot[]) =>
-  looks.reduce((seen, snapshot) => noteSeen(seen, snapshot), NOTHING_SEEN)
+  looks.reduce((seen, snapshot) => observeDirectories(seen, snapshot), NOTHING_SEEN)
 
 describe('what a directory held', () => {
   test('is known after its broker was stopped, if anybody looked while it was up', () => {
     for (const looks of [[good], [broken], [good, broken]]) {
       const seen = noted(...looks)
-      expect(heldPartitions(1, '/data/b', stopped, noteSeen(seen, stopped)).partitions).toEqual([lost])
+      expect(heldPartitions(1, '/data/b', stopped, observeDirectories(seen, stopped)).partitions).toEqual([lost])
     }
     expect(heldPartitions(1, '/data/b', stopped, NOTHING_SEEN).source).toBe('unknown')
   })
@@ -45,35 +44,35 @@ describe('what a directory held', () => {
         at,
       })
     for (const not of [back([], null, 30), back([2], 2, 40)]) {
-      seen = noteSeen(seen, not)
+      seen = observeDirectories(seen, not)
       expect(findSeen(seen, 1, '/data/b')!.lost!.replicas).toHaveLength(1)
     }
-    expect(findSeen(noteSeen(seen, back([1, 2], 2, 50)), 1, '/data/b')!.lost).toBeNull()
+    expect(findSeen(observeDirectories(seen, back([1, 2], 2, 50)), 1, '/data/b')!.lost).toBeNull()
   })
 
   test('stays noted where all looks healthy, but the log is shorter than others had; until it is written off', () => {
     const ends = (end: number) => ({ logEnds: new Map([['orders-0', end]]) })
-    const seen = noteSeen(noteSeen(NOTHING_SEEN, good), broken, ends(900))
+    const seen = observeDirectories(observeDirectories(NOTHING_SEEN, good), broken, ends(900))
     const healthy = snapshotOf({ partitions: [led], logDirs: [logDir({ holds: [[0, 0]] })], at: 30 })
-    const wiped = noteSeen(seen, healthy, ends(0))
+    const wiped = observeDirectories(seen, healthy, ends(0))
     expect(findSeen(wiped, 1, '/data/b')!.lost!.replicas).toMatchObject([{ logEndOffset: 900 }])
     // Without reading logs either: the replica has no bytes.
-    expect(findSeen(noteSeen(wiped, healthy), 1, '/data/b')!.lost).not.toBeNull()
-    expect(findSeen(noteSeen(seen, healthy, ends(900)), 1, '/data/b')!.lost).toBeNull()
-    const given = noteSeen(wiped, healthy, { ...ends(0), writtenOff: new Set(['orders-0']) })
+    expect(findSeen(observeDirectories(wiped, healthy), 1, '/data/b')!.lost).not.toBeNull()
+    expect(findSeen(observeDirectories(seen, healthy, ends(900)), 1, '/data/b')!.lost).toBeNull()
+    const given = observeDirectories(wiped, healthy, { ...ends(0), writtenOff: new Set(['orders-0']) })
     expect(findSeen(given, 1, '/data/b')!.lost).toBeNull()
   })
 
   test('of a topic that was deleted and created again nothing is taken over', () => {
-    const seen = noteSeen(NOTHING_SEEN, broken)
+    const seen = observeDirectories(NOTHING_SEEN, broken)
     const anew = snapshotOf({ partitions: [partition({ topicId: 'another' })], brokers: [[1, 'down']] })
     expect(heldPartitions(1, '/data/b', anew, seen)).toMatchObject({ partitions: [], gone: [{ partition: 0 }] })
   })
 
   test('is kept in bounds: what failed directories held first', () => {
     const many = Array.from({ length: REPLICAS_KEPT }, (_, index): [number, number] => [index, 1])
-    const before: SeenCluster = noteSeen(NOTHING_SEEN, broken)
-    const seen = noteSeen(
+    const before: SeenCluster = observeDirectories(NOTHING_SEEN, broken)
+    const seen = observeDirectories(
       before,
       snapshotOf({ logDirs: [failed(), logDir({ path: '/data/c', holds: many })], partitions: [lost] }),
     )
@@ -115,7 +114,7 @@ describe('what several failed directories of a broker held', () => {
         for (const one of looks) {
           most = Math.max(most, one.made)
           const snapshot = reading(where, { ...one, made: most })
-          seen = noteSeen(seen, snapshot)
+          seen = observeDirectories(seen, snapshot)
           for (const path of one.failedPaths) {
             const held = heldPartitions(1, path, snapshot, seen)
             const names = held.partitions.map((state) => state.partition)
@@ -125,7 +124,7 @@ describe('what several failed directories of a broker held', () => {
             expect(names).toEqual(expect.arrayContaining(truth))
             if (held.exact) expect(names).toEqual(truth)
           }
-          expect(noteSeen(seen, snapshot)).toEqual(seen)
+          expect(observeDirectories(seen, snapshot)).toEqual(seen)
         }
       }),
     )
@@ -186,9 +185,9 @@ describe('the file', () => {
   })
 
   test('is for its owner alone', async () => {
-    const storage = nodeSeenPlacementsStorage(join(folder, 'seen'))
+    const storage = nodeDirectoriesStore(join(folder, 'seen'))
     expect(await storage.load('c')).toEqual(NOTHING_SEEN)
-    const seen = noteSeen(NOTHING_SEEN, broken)
+    const seen = observeDirectories(NOTHING_SEEN, broken)
     await storage.update('c', () => seen)
     expect(await storage.load('c')).toEqual(seen)
     const [name] = await readdir(join(folder, 'seen'))
@@ -202,8 +201,8 @@ describe('the file', () => {
     ['\u0000', 'is damaged'],
   ])('%j: one that cannot be understood is reported, not written over', async (text, problem) => {
     const place = await mkdtemp(join(folder, 'aside-'))
-    const storage = nodeSeenPlacementsStorage(place)
-    const seen = noteSeen(NOTHING_SEEN, broken)
+    const storage = nodeDirectoriesStore(place)
+    const seen = observeDirectories(NOTHING_SEEN, broken)
     await storage.update('c', () => seen)
     const [name = ''] = await readdir(place)
     await writeFile(join(place, name), text)

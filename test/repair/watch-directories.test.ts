@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { REPLICAS_KEPT } from '../../../src/incident/note-seen.js'
-import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../../src/incident/seen-placements.js'
-import type { ClusterSnapshot, LogDir } from '../../../src/kafka/cluster/snapshot.js'
-import type { WatchedCluster } from '../../../src/kafka/cluster/watcher.js'
-import { noteDirectories } from '../../../src/recovery/repair/note-directories.js'
-import { memoryStore } from '../../memory-store.js'
-import { failed, logDir, partition, snapshotOf } from '../night.js'
+import { REPLICAS_KEPT } from '../../src/incident/observe-directories.js'
+import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
+import type { ClusterSnapshot, LogDir } from '../../src/kafka/cluster/snapshot.js'
+import type { WatchedCluster } from '../../src/kafka/cluster/watcher.js'
+import { noteDirectories } from '../../src/recovery/repair/note-directories.js'
+import { memoryStore } from '../memory-store.js'
+import { failed, logDir, partition, snapshotOf } from './night.js'
 
 // Proves that a console notes what lies in which directory in time, and that it asks a cluster for that no more than it must.
 

@@ -20,7 +20,9 @@ import {
 /** Replicas that are remembered of one cluster: some 10 MB. What failed directories held always goes first. */
 export const REPLICAS_KEPT = 300_000
 
-export interface SeenNow {
+export interface DirectoriesRead {
+  /** Only the brokers in its `logDirs` are observed. */
+  readonly snapshot: ClusterSnapshot
   /** The furthest log end that was read of each partition, by partitionName; its leader's, where it has one. */
   readonly logEnds?: ReadonlyMap<string, number>
   readonly brokers?: readonly SeenBroker[]
@@ -28,8 +30,10 @@ export interface SeenNow {
   readonly writtenOff?: ReadonlySet<string>
 }
 
+type SeenNow = Omit<DirectoriesRead, 'snapshot'>
+
 /** What is to be remembered after this reading, in which directories were asked for. Pure. */
-export function noteSeen(before: SeenCluster, snapshot: ClusterSnapshot, now: SeenNow = {}): SeenCluster {
+export function observeDirectories(before: SeenCluster, snapshot: ClusterSnapshot, now: SeenNow = {}): SeenCluster {
   if (snapshot.logDirs === null) return before
   const states = new Map(snapshot.partitions.map((state) => [partitionName(state), state]))
   const up = new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
