@@ -68,7 +68,7 @@ export function accountParts(clusterId: string, account: Account): RunPart[] {
   const isLost = (entry: TopicPartition): boolean => lost.has(partitionName(entry))
   return [
     { title: `Incident of cluster ${clusterId}`, heads: ['', ''], rows: factRows(account) },
-    { title: 'Timeline (UTC)', heads: ['time', 'event'], rows: timeline.map(timelineRow) },
+    { title: 'Timeline (UTC)', isTimeline: true, heads: ['time', 'event'], rows: timeline.map(timelineRow) },
     {
       title: 'Partitions',
       heads: ['partition', 'offsets cut', 'saved', 'produced again', 'unknown on'],

@@ -31,6 +31,8 @@ import { salvageTotals, savedText } from '../salvage/report.js'
 /** One table of what is said about an election; text and Markdown are made of the same. Cells are not escaped. */
 export interface RunPart {
   readonly title: string
+  /** The events of an incident, which can be many. */
+  readonly isTimeline?: boolean
   readonly heads: readonly string[]
   readonly rows: readonly (readonly string[])[]
 }

@@ -32,6 +32,8 @@ import {
   type UiState,
   viewKey,
   withList,
+  withoutEndedRefusal,
+  withRefusal,
 } from '../state/ui-state.js'
 import { globalActions } from './global-actions.js'
 import { contextOf, type LayoutParts, layoutOf, type Shown } from './layout.js'
@@ -104,12 +106,8 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     const rows = context.screen.rows?.(context)
     // The cursor is settled with each change, before anyone can press a key on it.
     if (rows !== undefined) next = { ...next, ui: withList(next.ui, settle(context.list, rows)) }
-    const refusal = next.ui.notice?.refusal
-    if (refusal !== undefined) {
-      const found = registry.find(refusal.key, actionScopes(context.screen), context)
-      const holds = found !== null && 'refused' in found && found.refused === refusal.reason
-      if (!holds) next = { ...next, ui: { ...next.ui, notice: null } }
-    }
+    const ui = withoutEndedRefusal(next.ui, (key) => registry.find(key, actionScopes(context.screen), context))
+    if (ui !== next.ui) next = { ...next, ui }
     if (when === 'now') painter.urgent()
     // What is spoken is what is new: rows of another view are, also where the same line stood on the view before.
     if (!terminal.profile.addressable && viewKey(topView(next.ui)) !== viewKey(topView(before.ui))) painter.newView()
@@ -250,10 +248,8 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     }
     const found = registry.find(event.key, actionScopes(context.screen), context)
     if (found === null) return
-    if ('refused' in found) {
-      const refusal = { key: event.key, reason: found.refused }
-      setUi((ui) => ({ ...ui, notice: { text: asSentence(found.refused), token: 'warning', refusal } }))
-    } else start(found.action, context, null)
+    if ('refused' in found) setUi((ui) => withRefusal(ui, event.key, found.refused))
+    else start(found.action, context, null)
   }
 
   /** What goes wrong in an action ends neither the console nor an election that is under way. */

@@ -1,5 +1,5 @@
 import type { Line } from '../engine/layout/line.js'
-import type { Sentence } from '../engine/layout/sentence.js'
+import { asSentence, type Sentence } from '../engine/layout/sentence.js'
 import type { Token } from '../engine/terminal/theme.js'
 import type { LineEdit } from './line-edit.js'
 import { type ListState, newList } from './list-state.js'
@@ -70,6 +70,19 @@ export interface UiState {
 
 export function newUi(screen: string): UiState {
   return { stack: [{ screen, params: {} }], lists: new Map(), sharedMarks: new Map(), overlay: null, notice: null }
+}
+
+/** With the notice that says why a key did nothing. */
+export function withRefusal(ui: UiState, key: string, reason: string): UiState {
+  return { ...ui, notice: { text: asSentence(reason), token: 'warning', refusal: { key, reason } } }
+}
+
+/** Without the notice of a refusal whose reason has ended. `find`: what the key would do now. */
+export function withoutEndedRefusal(ui: UiState, find: (key: string) => object | null): UiState {
+  const refusal = ui.notice?.refusal
+  if (refusal === undefined) return ui
+  const found = find(refusal.key)
+  return found !== null && 'refused' in found && found.refused === refusal.reason ? ui : { ...ui, notice: null }
 }
 
 /** Names a view and what it shows: the same again is the same list. */

@@ -1,11 +1,10 @@
-import type { ReactElement } from 'react'
 import { displayWidth } from '../../../lib/text/display-width.js'
 import { accountParts } from '../../../views/account-parts.js'
 import type { RunPart } from '../../../views/run-parts.js'
-import { ListPanel } from '../../app/list-panel.js'
+import { SummaryAndList } from '../../app/list-panel.js'
 import { type ListLook, lastOf } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
-import { PANEL_EDGES, Panel, panelColumns } from '../../components/panel.js'
+import { panelColumns } from '../../components/panel.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { type Line, plainText, span } from '../../engine/layout/line.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
@@ -62,7 +61,7 @@ export function accountScreen(): Screen<ConsoleData> {
       const { account, problems } = saved.account
       const unread = { title: 'Reports that cannot be read', heads: [''], rows: problems.map((text) => [text]) }
       // The timeline is long, and would push the other tables off the screen.
-      const rank = ({ heads }: RunPart): number => (heads[0] === 'time' ? 1 : 0)
+      const rank = ({ isTimeline }: RunPart): number => (isTimeline ? 1 : 0)
       return [
         ...accountParts(steps.guide?.view.snapshot.clusterId ?? '', account).sort((a, b) => rank(a) - rank(b)),
         ...(problems.length > 0 ? [unread] : []),
@@ -86,40 +85,20 @@ export function accountScreen(): Screen<ConsoleData> {
     id: ACCOUNT_SCREEN,
     title: 'Account',
     rows,
-    render: (view) => <AccountView view={view} totals={partsOf(view)[0]} rows={rows(view)} />,
+    render(view) {
+      const [totals] = partsOf(view)
+      const width = panelColumns(view.body.columns)
+      const summary = totals === undefined ? null : { title: totals.title, lines: tableLines(totals, width) }
+      const list = { view, rows: rows(view), columns: [], look: LOOK }
+      return <SummaryAndList title="Account" summary={summary} leastList={LEAST_LIST} {...list} />
+    },
   }
-}
-
-interface AccountViewProps {
-  readonly view: View
-  readonly totals: RunPart | undefined
-  readonly rows: Rows<AccountRow>
 }
 
 /** Rows that the timeline keeps, with its borders. */
 const LEAST_LIST = 6
 
 const LOOK: ListLook<ConsoleData, AccountRow> = { line: ({ line }) => line, empty: () => 'No line matches the filter.' }
-
-function AccountView({ view, totals, rows }: AccountViewProps): ReactElement {
-  const { columns: width, rows: height } = view.body
-  const lines = totals === undefined ? [] : tableLines(totals, panelColumns(width))
-  const above = Math.min(lines.length + PANEL_EDGES, height - LEAST_LIST)
-  const hasTotals = totals !== undefined && above > PANEL_EDGES
-  return (
-    <>
-      {hasTotals && <Panel title={totals.title} lines={lines} width={width} height={above} />}
-      <ListPanel
-        title="Account"
-        height={hasTotals ? height - above : height}
-        view={view}
-        rows={rows}
-        columns={[]}
-        look={LOOK}
-      />
-    </>
-  )
-}
 
 /** Columns that the last cell needs beside the others. With fewer, it goes below them. */
 const LEAST_LAST_CELL = 10

@@ -4,10 +4,10 @@ import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { count, counted, utcText } from '../../../lib/text/wording.js'
 import { totalLossLine } from '../../../views/account-parts.js'
-import { ListPanel } from '../../app/list-panel.js'
+import { SummaryAndList } from '../../app/list-panel.js'
 import { type ListColumn, type ListLook, lastOf } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { PANEL_EDGES, Panel, panelColumns } from '../../components/panel.js'
+import { panelColumns } from '../../components/panel.js'
 import { type Line, span } from '../../engine/layout/line.js'
 import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -78,27 +78,14 @@ const LEAST_LIST = 9
 
 function SavedFolders({ view, rows, totals, services }: SavedFoldersProps): ReactElement {
   useAccount(view.data, services)
-  const { columns: width, rows: height } = view.body
   // Each salvage adds to the timeline, whichever program takes it.
   const events = view.data.steps.guide?.incident.progress.timeline.length
   // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
   useEffect(() => services.inBackground((control) => readFolders(control, services)), [events])
-  const lines = totals.flatMap((text) => sentenceLines(text, panelColumns(width), 'plain', ''))
-  const above = Math.min(lines.length + PANEL_EDGES, height - LEAST_LIST)
-  const hasTotals = above > PANEL_EDGES
-  return (
-    <>
-      {hasTotals && <Panel title="This incident" lines={lines} width={width} height={above} />}
-      <ListPanel
-        title="Saved records"
-        height={hasTotals ? height - above : height}
-        view={view}
-        rows={rows}
-        columns={rows.total === 0 ? [] : COLUMNS}
-        look={LOOK}
-      />
-    </>
-  )
+  const lines = totals.flatMap((text) => sentenceLines(text, panelColumns(view.body.columns), 'plain', ''))
+  const summary = { title: 'This incident', lines }
+  const list = { view, rows, columns: rows.total === 0 ? [] : COLUMNS, look: LOOK }
+  return <SummaryAndList title="Saved records" summary={summary} leastList={LEAST_LIST} {...list} />
 }
 
 function totalsTexts(data: ConsoleData): string[] {
