@@ -3,8 +3,8 @@ import { followSteps, type StepSources } from '../../src/console/steps/live-step
 import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
+import type { DeclarePorts } from '../../src/recovery/drive/statement.js'
 import type { GuidePorts } from '../../src/recovery/guide/read-guide.js'
-import type { DeclarePorts } from '../../src/recovery/guide/statement.js'
 import { memoryStore } from '../memory-store.js'
 
 export const UNCLEAN_OFF: TopicConfig = {

@@ -10,7 +10,7 @@ import {
   runCommand,
   SHOWN_BYTES,
   succeeded,
-} from '../../src/recovery/repair/run-command.js'
+} from '../../src/recovery/drive/run-command.js'
 
 let folder = ''
 beforeAll(async () => {

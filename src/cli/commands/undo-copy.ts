@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { nodeProgressStore } from '../../incident/store.js'
 import { counted, shareText } from '../../lib/text/wording.js'
-import { problemsOf, undoRecorded } from '../../recovery/guide/perform-copy.js'
+import { problemsOf, undoRecorded } from '../../recovery/drive/perform-copy.js'
 import { checkUndo } from '../../salvage/copy/undo-copy.js'
 import { namesText } from '../../views/text/grouping.js'
 import type { AllOption, JsonOption } from '../options/connection.js'

@@ -4,7 +4,7 @@ import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progr
 import type { RepairReading } from '../../assessment/repair/reading.js'
 import { gateFor, type RepairStep } from '../../assessment/repair/repair-step.js'
 import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { CommandResult } from '../../recovery/repair/run-command.js'
+import type { CommandResult } from '../../recovery/drive/run-command.js'
 import type { RunRecord } from '../../recovery/repair/run-records.js'
 
 /** One directory's repair as a document. Offsets are numbers; what is not known is null with a reason beside it. */

@@ -1,5 +1,5 @@
 import type { DemoHands, StepTools } from '../../console/model/services.js'
-import { previewOfCopy } from '../../recovery/guide/perform-copy.js'
+import { previewOfCopy } from '../../recovery/drive/perform-copy.js'
 import { plannedText } from '../../views/text/produce-text.js'
 import { previewLines } from '../../views/text/step-preview.js'
 import { hostAdvice, labelled } from '../../views/text/steps-text.js'

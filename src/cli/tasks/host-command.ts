@@ -5,7 +5,7 @@ import type { Action, Step } from '../../assessment/steps/step.js'
 import { byHandReason } from '../../assessment/steps/text.js'
 import type { Progress } from '../../incident/record.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
-import type { HostCommand } from '../../recovery/repair/run-host-step.js'
+import type { HostCommand } from '../../recovery/drive/host-command.js'
 import type { Target } from './connected.js'
 
 /** A string: why the profile's command cannot be used. Null: there is none, or nothing may be changed. */

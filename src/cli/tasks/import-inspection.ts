@@ -1,6 +1,6 @@
 import { systemClock } from '../../lib/clock.js'
 import { counted } from '../../lib/text/wording.js'
-import { type JoinPorts, joinInspection } from '../../recovery/guide/join-inspection.js'
+import { type JoinPorts, joinInspection } from '../../recovery/drive/join-inspection.js'
 import type { Inspection } from '../../salvage/inspection/inspection.js'
 import { EXAMPLES, listsEach } from '../../views/text/grouping.js'
 import { nextStepLines } from '../../views/text/steps-text.js'

@@ -3,7 +3,7 @@ import type { Step, StepCode } from '../../assessment/steps/step.js'
 import { ANSWERS } from '../../assessment/steps/text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { isTyped } from '../../lib/text/wording.js'
-import { copyAdvice } from '../../recovery/guide/name-copy-target.js'
+import { copyAdvice } from '../../recovery/drive/name-copy-target.js'
 import {
   type Answerer,
   askStatement,
@@ -11,7 +11,7 @@ import {
   type Statement,
   typedPaths,
   typedState,
-} from '../../recovery/guide/statement.js'
+} from '../../recovery/drive/statement.js'
 import { answerLines } from '../../views/text/steps-text.js'
 import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'

@@ -1,7 +1,7 @@
 import { reportsOf } from '../../election/history/list-runs.js'
 import type { Progress } from '../../incident/record.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
-import { endText } from '../../recovery/repair/run-command.js'
+import { endText } from '../../recovery/drive/run-command.js'
 import { repairRunsOf } from '../../recovery/repair/run-records.js'
 import { type Account, accountOf, isDuring } from '../../views/account.js'
 import type { Output } from '../process/output.js'

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
-import { recordSalvage } from '../../recovery/guide/record-salvage.js'
+import { recordSalvage } from '../../recovery/drive/record-salvage.js'
 import { closingLines, isAlarming } from '../../views/text/advice-text.js'
 import { type NextStep, nextLines } from '../../views/text/command-line.js'
 import { plainText } from '../../views/text/lines.js'

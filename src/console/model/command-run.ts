@@ -1,6 +1,6 @@
 import type { RepairTarget } from '../../assessment/repair/reading.js'
 import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
-import type { CommandResult } from '../../recovery/repair/run-command.js'
+import type { CommandResult } from '../../recovery/drive/run-command.js'
 
 /** A command of a repair that runs, or the last one that ran. Immutable. */
 export interface CommandRun extends RepairTarget {

@@ -1,7 +1,7 @@
+import { idleBrokers } from '../../assessment/left-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { disksIn } from '../../incident/disks.js'
 import { brokerList, counted } from '../../lib/text/wording.js'
-import { idleBrokers } from '../../recovery/guide/left-brokers.js'
 import { cutEnd } from '../engine/layout/cut.js'
 import { type Line, span } from '../engine/layout/line.js'
 import { wrapSentence } from '../engine/layout/wrap.js'

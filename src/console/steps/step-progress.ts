@@ -1,5 +1,5 @@
 import { count, counted } from '../../lib/text/wording.js'
-import type { StepEvent } from '../../recovery/guide/performing.js'
+import type { StepEvent } from '../../recovery/drive/performing.js'
 import { amountSaved, NO_SALVAGE, salvageAfter, shareSaved } from '../../salvage/progress.js'
 import type { StepRun } from '../model/steps-state.js'
 

@@ -7,8 +7,8 @@ import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { identityOf, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { MANIFEST_NAME } from '../../salvage/manifest-file.js'
+import type { DeclarePorts } from '../drive/statement.js'
 import type { GuidePorts } from './read-guide.js'
-import type { DeclarePorts } from './statement.js'
 
 /** What a front end has of a cluster before it is connected. */
 export interface LocalState {

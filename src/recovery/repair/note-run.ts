@@ -4,7 +4,7 @@ import type { RepairMethod } from '../../assessment/repair/repair-step.js'
 import { disksIn } from '../../incident/disks.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { capitalized } from '../../lib/text/wording.js'
-import { declare } from '../guide/declare.js'
+import { declare } from '../drive/declare.js'
 
 /** Declares what a stated method says about the directory, unless the record knows better. Rejects with one line. */
 export async function declareMethod(

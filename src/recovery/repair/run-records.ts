@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { clusterFileName, readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
-import type { KnownEnd } from './run-command.js'
+import type { KnownEnd } from '../drive/run-command.js'
 
 /** A command of a repair that was run: kept, so that the next one who looks sees what was done. */
 export interface RunRecord extends KnownEnd {

@@ -3,8 +3,8 @@ import type { RepairCommandName } from '../../assessment/repair/repair-commands.
 import type { RepairMethod } from '../../assessment/repair/repair-step.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { type CommandResult, type KnownEnd, type RunOptions, runCommand } from '../drive/run-command.js'
 import { declareMethod, expectChange } from './note-run.js'
-import { type CommandResult, type KnownEnd, type RunOptions, runCommand } from './run-command.js'
 import type { RunRecords } from './run-records.js'
 
 export interface RepairCommandRun {

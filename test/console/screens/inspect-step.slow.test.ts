@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { declare } from '../../../src/recovery/guide/declare.js'
+import { declare } from '../../../src/recovery/drive/declare.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
 import { inspectionDocument } from '../../../src/salvage/inspection/inspection-file.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { declare } from '../../../src/recovery/guide/declare.js'
+import { declare } from '../../../src/recovery/drive/declare.js'
 import { held, settled, WatchedNight } from '../../recovery/live/watched-night.js'
 import { memoryPorts, stepsOn, UNCLEAN_OFF } from '../steps-on.js'
 

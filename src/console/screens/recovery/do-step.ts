@@ -4,6 +4,8 @@ import { isFetch } from '../../../assessment/steps/inspect-rules.js'
 import { type Step, takesDown } from '../../../assessment/steps/step.js'
 import { systemClock } from '../../../lib/clock.js'
 import { counted, readOnlyText } from '../../../lib/text/wording.js'
+import { fetchInspection } from '../../../recovery/drive/fetch-inspection.js'
+import { awaitedCommand, commandPhrase, runHostStep } from '../../../recovery/drive/host-command.js'
 import {
   isLocal,
   performStep,
@@ -12,11 +14,9 @@ import {
   skipStep,
   stillAdvised,
   writesToCluster,
-} from '../../../recovery/guide/perform.js'
-import { previewOfReplay } from '../../../recovery/guide/perform-produce.js'
+} from '../../../recovery/drive/perform.js'
+import { previewOfReplay } from '../../../recovery/drive/perform-produce.js'
 import type { LiveGuide } from '../../../recovery/guide/read-guide.js'
-import { fetchInspection } from '../../../recovery/repair/fetch-inspection.js'
-import { awaitedCommand, commandPhrase, runHostStep } from '../../../recovery/repair/run-host-step.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
 import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
 import type { ConsoleControl } from '../../app/screen.js'

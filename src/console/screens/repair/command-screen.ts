@@ -1,5 +1,5 @@
 import { commandText } from '../../../lib/text/command-text.js'
-import { endText, succeeded } from '../../../recovery/repair/run-command.js'
+import { endText, succeeded } from '../../../recovery/drive/run-command.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { ruleLine } from '../../components/section.js'

@@ -6,7 +6,7 @@ import {
 } from '../../../assessment/repair/repair-commands.js'
 import { runCondition, runConfirmation, runRefusal } from '../../../assessment/repair/run-refusal.js'
 import { commandText } from '../../../lib/text/command-text.js'
-import { endText, succeeded } from '../../../recovery/repair/run-command.js'
+import { endText, succeeded } from '../../../recovery/drive/run-command.js'
 import { runRepairCommand } from '../../../recovery/repair/run-repair-command.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { Sentence } from '../../engine/layout/sentence.js'

@@ -1,4 +1,4 @@
-import { withProduceOffered } from '../../../recovery/guide/perform-produce.js'
+import { withProduceOffered } from '../../../recovery/drive/perform-produce.js'
 import type { ActionContext } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
 import type { Action } from '../../engine/keys/registry.js'

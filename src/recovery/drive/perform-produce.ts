@@ -10,7 +10,6 @@ import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/known
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
 import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
-import type { LiveGuide } from './read-guide.js'
 
 /** The steps as they would be if producing had never been skipped: the operator may change their mind. */
 export async function withProduceOffered<Read extends Assessment>(guide: Read): Promise<Read> {
@@ -23,12 +22,12 @@ export async function withProduceOffered<Read extends Assessment>(guide: Read): 
 
 /** What a replay would send. Undefined: the step is of another kind, or no broker answers. */
 export async function previewOfReplay(
-  guide: Assessment | LiveGuide,
+  guide: Assessment,
   step: Step,
   { cluster, ...ports }: Pick<LocalPerformer, 'cluster' | 'clock' | 'folders'>,
 ): Promise<ProducePlan | undefined> {
   const { action } = step
-  if (action.kind !== 'produce' || cluster === null || !('situation' in guide)) return undefined
+  if (action.kind !== 'produce' || cluster === null || !guide.view.isLive) return undefined
   return planOfProduce({ guide, step, action }, { ...ports, cluster })
 }
 

@@ -1,7 +1,7 @@
-import type { Assessment } from '../../assessment/assessment.js'
-import { declaredBrokers } from '../../incident/detectors/declarations.js'
-import { disksIn } from '../../incident/disks.js'
-import { brokerList, capitalized } from '../../lib/text/wording.js'
+import { declaredBrokers } from '../incident/detectors/declarations.js'
+import { disksIn } from '../incident/disks.js'
+import { brokerList, capitalized } from '../lib/text/wording.js'
+import type { Assessment } from './assessment.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
 export function idleBrokers({ view, incident, steps }: Assessment): number[] {

@@ -12,7 +12,6 @@ import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
-import type { LiveGuide } from './read-guide.js'
 
 /** What a step reports while it runs; front ends only render it. */
 export type StepEvent =
@@ -63,7 +62,7 @@ export interface StepOutcome {
 
 /** A step of one kind, with the reading that it was advised from. */
 export interface Job<Kind extends Action['kind']> {
-  readonly guide: LiveGuide
+  readonly guide: Assessment
   readonly step: Step
   readonly action: Action & { readonly kind: Kind }
 }

@@ -17,7 +17,6 @@ import { inspect } from './perform-inspect.js'
 import { produce } from './perform-produce.js'
 import { save, wantedRanges } from './perform-save.js'
 import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
-import type { LiveGuide } from './read-guide.js'
 
 const WRITING: ReadonlySet<Action['kind']> = new Set([
   'restoreAssignments',
@@ -66,11 +65,7 @@ export function stillAdvised(confirmed: Step, { steps }: Assessment): Step | nul
  * Does a step that has `args`, and notes its beginning and its result in the incident record.
  * `guide`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
  */
-export async function performStep(
-  guide: Assessment | LiveGuide,
-  step: Step,
-  performer: LocalPerformer,
-): Promise<StepOutcome> {
+export async function performStep(guide: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
   const { clusterId } = guide.view.snapshot
   const { clock } = performer
   const missing = step.accept.filter((code) => !performer.accepted.has(code))
@@ -123,14 +118,14 @@ export function isLocal({ action }: Step): boolean {
   return kind === 'giveUp' || kind === 'inspect' || kind === 'copy' || (kind === 'save' && action.disk !== null)
 }
 
-async function run(guide: Assessment | LiveGuide, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
+async function run(guide: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
   const { action } = step
   if (action.kind === 'giveUp') return giveUp(action.broker, performer.clock.now())
   if (action.kind === 'inspect') return inspect({ guide, step, action }, performer)
   if (action.kind === 'copy') return copy({ guide, step, action }, performer)
   if (action.kind === 'save') return save({ guide, step, action }, performer)
   const { cluster } = performer
-  if (cluster === null || !('situation' in guide)) throw new TypeError(`step ${step.id} needs a broker`)
+  if (cluster === null || !guide.view.isLive) throw new TypeError(`step ${step.id} needs a broker`)
   return runOnCluster({ guide, step }, action, { ...performer, cluster })
 }
 
@@ -140,7 +135,7 @@ function giveUp(broker: number, at: Date): StepOutcome {
 }
 
 async function runOnCluster(
-  job: { readonly guide: LiveGuide; readonly step: Step },
+  job: { readonly guide: Assessment; readonly step: Step },
   action: Exclude<Action, { readonly kind: 'giveUp' | 'inspect' | 'copy' | 'save' }>,
   performer: Performer,
 ): Promise<StepOutcome> {

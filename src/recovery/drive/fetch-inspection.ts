@@ -4,10 +4,10 @@ import { record } from '../../incident/incident-stores.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
-import { INSPECTION_BYTES, type JoinPorts, joinInspection, parseInspection } from '../guide/join-inspection.js'
-import type { StepOutcome } from '../guide/performing.js'
+import { type HostCommand, runningText } from './host-command.js'
+import { INSPECTION_BYTES, type JoinPorts, joinInspection, parseInspection } from './join-inspection.js'
+import type { StepOutcome } from './performing.js'
 import { endText, type RunOptions, runCommand, succeeded } from './run-command.js'
-import { type HostCommand, runningText } from './run-host-step.js'
 
 const SOURCE = 'its output'
 

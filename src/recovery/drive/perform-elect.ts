@@ -45,7 +45,7 @@ export function planOfStep({ snapshot, logs, planning }: Reading, { leaders }: J
 export async function elect({ guide, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, memory, journals, clock, readOnly, requestTimeoutMs, stop } = performer
   const { view } = guide
-  const capabilities = guide.capabilities ?? (await cluster.capabilities())
+  const capabilities = await cluster.capabilities()
   const refusal = electionRefusal(view.snapshot, capabilities, {
     readOnly,
     method: 'auto',
