@@ -1,7 +1,11 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import type { PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
+import type { Examined } from './detectors/alarms.js'
 import type { Declaration } from './detectors/declarations.js'
+import type { LogsOfReading } from './detectors/held-logs.js'
+import type { ShownEmpty } from './detectors/sightings.js'
+import type { Election, SavedLog } from './detectors/unread-disks.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
 import type { CopyTarget, HandledDisk, Progress, StepResult, StepSummary } from './record.js'
@@ -31,7 +35,33 @@ export interface AdvisedNodes {
   readonly controllerOnly: readonly number[]
 }
 
-/** Everything that changes an incident record. */
+/** Emptied logs as one look shows them. */
+export interface Sighted {
+  readonly shown: ShownEmpty
+  readonly snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'readAt' | 'brokers' | 'controllers'>
+  readonly logs: LogsOfReading
+}
+
+/** The events that change the safety facts alone. They are stored even if the rest of the record is damaged. */
+export type FactEvent =
+  | { readonly type: 'detected'; readonly examined: Examined }
+  | ({ readonly type: 'sighted' } & Sighted)
+  | { readonly type: 'wipesAcknowledged' }
+  /** `report`: the plan's file, where it is handed to Kafka's own tools. Null: this program is about to elect. */
+  | { readonly type: 'electionPlanned'; readonly planned: readonly Election[]; readonly report: string | null }
+  | {
+      readonly type: 'electionEnded'
+      readonly planned: readonly Election[]
+      /** Those that got a leader, or may have. */
+      readonly elected: readonly Election[]
+      /** Those whose empty log was elected as planned: the operator has accepted that the others truncate to it. */
+      readonly emptied: readonly Election[]
+      readonly report: string | null
+    }
+  /** `path`: of the report that the mounted disk was compared with. */
+  | { readonly type: 'logsSaved'; readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] }
+
+/** The events of an incident's course. */
 export type IncidentEvent = { readonly at: Date } & (
   | {
       readonly type: 'observed'

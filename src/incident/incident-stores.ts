@@ -1,11 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import type { ClusterStore } from '../lib/files/cluster-store.js'
-import type { Remembered } from './detectors/remembered.js'
-import type { IncidentEvent } from './event.js'
+import { errorText } from '../lib/text/error-text.js'
+import { isNothing, NOTHING_REMEMBERED, type Remembered, sameRemembered } from './detectors/remembered.js'
+import type { WipedPartition } from './detectors/seen-partition.js'
+import { withNewer } from './detectors/unread-disks.js'
+import type { FactEvent, IncidentEvent } from './event.js'
 import type { Incident, Progress } from './record.js'
 import { NOTHING_SEEN, type SeenCluster } from './seen-placements.js'
-import { update } from './update.js'
+import { update, updateFacts } from './update.js'
 
 /** Where the parts of the incident record are kept. */
 export interface IncidentStores {
@@ -78,6 +81,69 @@ async function writeFacts(
     unlessSame(kept, rebase({ ...before, progress: kept }).progress),
   )
   return { remembered, progress }
+}
+
+/** The safety facts. Never rejects: a file that cannot be read is `trouble`, as it may name a broker with emptied disks. */
+export function loadFacts(memory: IncidentStores['memory'], clusterId: string): Promise<Remembered> {
+  return memory.load(clusterId).catch((error: unknown) => ({ ...NOTHING_REMEMBERED, trouble: unreadable(error) }))
+}
+
+/**
+ * Applies an event to the stored safety facts. Never rejects: if they cannot be read or written, the result has `trouble`.
+ * `last`: an earlier result of this run. What it could not store still counts.
+ */
+export async function keepFacts(
+  memory: IncidentStores['memory'],
+  clusterId: string,
+  event: FactEvent,
+  last: Remembered = NOTHING_REMEMBERED,
+): Promise<Remembered> {
+  const apply = (kept: Remembered): Remembered => updateFacts(withUnsaved(kept, last), event)
+  let now = null as Remembered | null
+  try {
+    await memory.update(clusterId, (kept) => {
+      now = apply(kept)
+      const isSame = sameRemembered(kept, now) && (isNothing(now) || kept.servers.join() === now.servers.join())
+      return isSame ? kept : now
+    })
+    return now ?? NOTHING_REMEMBERED
+  } catch (error) {
+    if (now !== null) return { ...now, trouble: notKept(error) }
+    const { declarations } = last
+    return { ...apply({ ...NOTHING_REMEMBERED, ...(declarations && { declarations }) }), trouble: unreadable(error) }
+  }
+}
+
+/** Stored facts that the file now lacks were acknowledged by another run, so only unsaved ones are carried over. */
+function withUnsaved(kept: Remembered, last: Remembered): Remembered {
+  if (last.trouble === undefined) return kept
+  return {
+    ...kept,
+    seenEmpty: [...last.seenEmpty, ...kept.seenEmpty],
+    wiped: [...last.wiped, ...kept.wiped],
+    unreadDisks: withNewer(last.unreadDisks, kept.unreadDisks),
+  }
+}
+
+function unreadable(error: unknown): string {
+  return `The incident record cannot be read: ${errorText(error)}. It may name a broker that was stopped with emptied disks. Repair that file, or move it away if you know which disks are original. Start no broker before that.`
+}
+
+export function notKept(error: unknown): string {
+  return `The incident record cannot be kept: ${errorText(error)}. Once a broker is stopped, nothing else shows that its disks were emptied. Write down the alarms, and fix that or set KAFKA_RECOVERY_HOME to another folder. Start no broker before that.`
+}
+
+/** Ends the alarm about wiped partitions. Rejects with one line if that cannot be stored. @returns those partitions */
+export async function acknowledgeWiped(
+  memory: IncidentStores['memory'],
+  clusterId: string,
+): Promise<readonly WipedPartition[]> {
+  let known: readonly WipedPartition[] = []
+  await memory.update(clusterId, (kept) => {
+    known = kept.wiped
+    return known.length === 0 ? kept : updateFacts(kept, { type: 'wipesAcknowledged' })
+  })
+  return known
 }
 
 /** The logs that brokers last reported of the watched partitions. */

@@ -1,3 +1,4 @@
+import type { Capabilities } from '../kafka/cluster/cluster.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../kafka/replication/planning-context.js'
@@ -15,6 +16,8 @@ export interface Reading {
   /** Leaders of which it is unknown whether their logs were emptied. */
   readonly doubts: readonly UnsureLeaders[]
   readonly planning: PlanningContext
+  /** Absent: no partition is offline or can be moved, or the brokers did not report them. */
+  readonly capabilities?: Capabilities
   /** The targets of pending reassignments, by partitionName. */
   readonly moveTargets: ReadonlyMap<string, readonly number[]>
   /** Partitions that an interrupted election left reordered. */

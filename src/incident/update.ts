@@ -1,11 +1,15 @@
-import { isCountedOn } from '../kafka/cluster/snapshot.js'
+import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
+import { detected, sighted } from './detect.js'
 import { type Declaration, isPending } from './detectors/declarations.js'
+import type { Remembered } from './detectors/remembered.js'
+import { replicasWithNothing, withLossKnown } from './detectors/seen-empty.js'
+import { disksLeftUnread, type Election, withNewer, withoutElections, withoutSaved } from './detectors/unread-disks.js'
 import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
-import type { IncidentEvent } from './event.js'
+import type { FactEvent, IncidentEvent } from './event.js'
 import { observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { advisedNodes } from './observe-nodes.js'
@@ -101,6 +105,40 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     }
     case 'settingsRestored':
       return withProgress({ settings: progress.settings.filter(({ topic }) => !event.topics.includes(topic)) })
+  }
+}
+
+/** `update` for the events that change the safety facts alone. Pure. */
+export function updateFacts(remembered: Remembered, event: FactEvent): Remembered {
+  const { seenEmpty, unreadDisks } = remembered
+  const leftUnread = (elections: readonly Election[], report: string | null) =>
+    disksLeftUnread(elections, report, replicasWithNothing(seenEmpty))
+  switch (event.type) {
+    case 'detected':
+      return detected(remembered, event.examined)
+    case 'sighted':
+      return sighted(remembered, event)
+    case 'wipesAcknowledged':
+      return { ...remembered, wiped: [] }
+    case 'electionPlanned': {
+      const { planned, report } = event
+      // A runbook replaces every earlier plan from the same leader epochs, and a run only those of killed runs.
+      const others = withoutElections(unreadDisks, planned, (noted) => report !== null || noted === null)
+      return { ...remembered, unreadDisks: [...others, ...leftUnread(planned, report)] }
+    }
+    case 'electionEnded': {
+      const others = withoutElections(unreadDisks, event.planned, (noted) => noted === null)
+      const epochs = new Map(
+        event.emptied.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch + 1]),
+      )
+      return {
+        ...remembered,
+        seenEmpty: withLossKnown(seenEmpty, epochs),
+        unreadDisks: withNewer(others, leftUnread(event.elected, event.report)),
+      }
+    }
+    case 'logsSaved':
+      return { ...remembered, unreadDisks: withoutSaved(unreadDisks, event) }
   }
 }
 

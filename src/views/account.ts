@@ -1,7 +1,7 @@
 import { servedLosses } from '../assessment/plan/served-loss.js'
 import { countsInWords } from '../election/apply/report.js'
 import type { KeptReport } from '../election/history/list-runs.js'
-import { electedOf } from '../incident/detectors/unread-disks.js'
+import { electedOf } from '../incident/detectors/unread-disks-memory.js'
 import { newlyWatched } from '../incident/observe-partitions.js'
 import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../incident/record.js'
 import { type IncidentTotals, totalsOf } from '../incident/totals.js'

@@ -10,8 +10,9 @@ import {
   RESULT_WORDS,
 } from '../election/apply/report.js'
 import { foldersOf, type KeptRun } from '../election/history/kept-run.js'
-import { electedOf, type UnreadDisk } from '../incident/detectors/unread-disks.js'
+import type { UnreadDisk } from '../incident/detectors/unread-disks.js'
 import { saveDisksSteps } from '../incident/detectors/unread-disks-advice.js'
+import { electedOf } from '../incident/detectors/unread-disks-memory.js'
 import { knownLog, type ReplicaRead } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { unknownLossText } from '../kafka/replication/loss.js'

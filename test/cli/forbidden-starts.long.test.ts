@@ -5,11 +5,10 @@ import { reasonWithNextStep } from '../../src/assessment/plan/plan.js'
 import { statusToJson } from '../../src/cli/json/status-json.js'
 import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
-import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { memoryStore } from '../memory-store.js'
-import { readStatus } from '../read-status.js'
+import { planRecovery, readStatus } from '../read-status.js'
 import { OPTIONS } from '../recovery/live/watched-night.js'
 import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
 
@@ -103,7 +102,7 @@ test('status --json says to save an unread disk before its broker starts, and a 
   })
 
   const status = await readStatus(cluster, 10_000, memory)
-  const { start } = statusToJson(status, null, [], status.steps)
+  const { start } = statusToJson(status.guide, null, [])
   expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])
   const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, { ...OPTIONS, memory })
   expect(plan.skipped).not.toEqual([])

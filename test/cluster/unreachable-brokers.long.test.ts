@@ -2,11 +2,10 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { ConnectedCluster } from '../../src/kafka/cluster/connect.js'
 import { acceptableAsLeader } from '../../src/kafka/replication/predicted-winner.js'
 import { reachabilityOf } from '../../src/kafka/replication/reachability.js'
-import { planPartitions } from '../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 import { connectTo } from '../cli/harness.js'
-import { readStatus } from '../read-status.js'
+import { planRecovery, readStatus } from '../read-status.js'
 
 // What is true of a broker that the metadata lists and that does not answer, of one that has no address on this listener, and of one that is cut off
 // from the controllers: neither is called up, nor down where it is not. The same is held on real brokers by test/kafka/unreachable.test.ts.
@@ -110,7 +109,7 @@ describe('a broker that is listed and does not answer', () => {
     const simulator = await simulated()
     const cluster = await connectTo([simulator])
     await simulator.apply({ brokerDown: { broker: 3, kill: true, fencedAfterMs: 600_000 } })
-    const { plan, context } = await planPartitions(
+    const { plan, context } = await planRecovery(
       cluster,
       { kind: 'allOffline' },
       {
@@ -153,7 +152,7 @@ describe('a leader that has no address on this listener', () => {
     ])
     expect(found.map(({ leader }) => leader)).toEqual(['notOnListener', null])
     expect([...brokersUp].sort()).toEqual([1, 2, 3])
-    const { plan } = await planPartitions(
+    const { plan } = await planRecovery(
       cluster,
       { kind: 'named', partitions: [{ topic: 't', partition: 2 }] },
       { durationMs: 5_000, strategy: 'rank', method: 'reorder', accepted: new Set() },

@@ -17,7 +17,7 @@ import { declare } from '../../src/recovery/drive/declare.js'
 import { joinInspection } from '../../src/recovery/drive/join-inspection.js'
 import { performStep } from '../../src/recovery/drive/perform.js'
 import type { Performer } from '../../src/recovery/drive/performing.js'
-import { type GuidePorts, type LiveGuide, readAssessment } from '../../src/recovery/guide/read-guide.js'
+import { type GuidePorts, readAssessment } from '../../src/recovery/guide/read-guide.js'
 import { rememberedGuide } from '../../src/recovery/guide/remembered-guide.js'
 import { memoryStore } from '../memory-store.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
@@ -49,7 +49,7 @@ export const modelProgram: OpenProgram = async (world, beforeRequest, readsContr
   const reports = mkdtempSync(join(tmpdir(), 'robot-'))
   let ports = stateFolder(salvages)
 
-  const readLive = (): Promise<LiveGuide> => {
+  const readLive = (): Promise<Assessment> => {
     world.clock.advance(1_000)
     return readAssessment(cluster, ports, { durationMs: TIMEOUT_MS })
   }
@@ -61,7 +61,7 @@ export const modelProgram: OpenProgram = async (world, beforeRequest, readsContr
       return remembered
     })
 
-  const perform = async (guide: LiveGuide, step: Step, isKilled: boolean): Promise<void> => {
+  const perform = async (guide: Assessment, step: Step, isKilled: boolean): Promise<void> => {
     let onKill = (): void => {}
     const killed = new Promise<null>((resolve) => {
       onKill = () => resolve(null)
@@ -114,7 +114,7 @@ export const modelProgram: OpenProgram = async (world, beforeRequest, readsContr
       const outcome = salvages.perform(guide, step, clock.now(), isKilled)
       if (outcome?.begun !== undefined) await record(ports, clusterId, outcome.begun)
 
-      if (outcome === null) await perform(guide as LiveGuide, step, isKilled)
+      if (outcome === null) await perform(guide as Assessment, step, isKilled)
       else if (!isKilled) {
         const result = outcome.isDone ? 'done' : 'failed'
         world.story.push(`  ${outcome.text}`)

@@ -4,7 +4,7 @@ import type { ClusterToRecover } from '../../src/election/apply/ports.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { ListPartitionReassignments } from '../../src/kafka/protocol/rpc/list-partition-reassignments.js'
 import { systemClock } from '../../src/lib/clock.js'
-import { planPartitions } from '../../src/recovery/use-cases/plan-recovery.js'
+import { planRecovery } from '../read-status.js'
 import { OPTIONS } from '../recovery/apply/recovery-bench.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import type { TestCluster } from './harness/cluster.js'
@@ -36,7 +36,7 @@ async function electWhile(topic: string, theirs: readonly number[]) {
   })
   onTestFinished(() => cluster.close())
   const partitions = ASSIGNMENT.map((_, partition) => ({ topic, partition }))
-  const planned = await planPartitions(
+  const planned = await planRecovery(
     cluster,
     { kind: 'named', partitions },
     { method: 'auto', strategy: 'rank', accepted: new Set(), durationMs: 10_000 },

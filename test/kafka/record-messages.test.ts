@@ -4,7 +4,7 @@ import { runPlan } from '../../src/election/apply/apply-plan.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { ALL_RPCS } from '../../src/kafka/protocol/rpc/all.js'
 import { systemClock } from '../../src/lib/clock.js'
-import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
+import { planRecovery } from '../read-status.js'
 import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 

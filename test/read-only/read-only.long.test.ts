@@ -9,7 +9,6 @@ import { nodeSeenEmptyStorage } from '../../src/incident/detectors/node-seen-emp
 import type { Election } from '../../src/kafka/cluster/cluster.js'
 import { systemClock } from '../../src/lib/clock.js'
 import { systemProcesses } from '../../src/lib/files/process-table.js'
-import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import {
   connectTo,
   contentsOf,
@@ -22,6 +21,7 @@ import {
   WRITES,
 } from '../cli/harness.js'
 import { memoryPorts } from '../console/steps-on.js'
+import { planRecovery } from '../read-status.js'
 import { OPTIONS, RESTORE_OPTIONS } from '../recovery/apply/recovery-bench.js'
 import { batch } from '../salvage/made-salvage.js'
 

@@ -1,10 +1,11 @@
+import type { LostLogs } from '../../src/assessment/plan/election-policy.js'
 import { makePlan } from '../../src/assessment/plan/make-plan.js'
 import { planPartition } from '../../src/assessment/plan/plan-partition.js'
-import { startFindings } from '../../src/incident/detectors/start-advice.js'
+import { startFindings } from '../../src/cli/json/start-advice.js'
 import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName } from '../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../src/kafka/replication/planning-context.js'
-import { groupOf, type LostLogs } from '../../src/recovery/diagnosis/decision-groups.js'
+import { groupOf } from '../../src/recovery/diagnosis/decision-groups.js'
 import type { DiagnosedPartition } from '../../src/recovery/diagnosis/diagnosed-partition.js'
 import type { Diagnosis } from '../../src/recovery/diagnosis/diagnosis.js'
 

@@ -1,8 +1,7 @@
 import { statusToJson } from '../../src/cli/json/status-json.js'
 import { planToJson } from '../../src/election/files/plan-json.js'
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
-import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
-import { readStatus } from '../read-status.js'
+import { planRecovery, readStatus } from '../read-status.js'
 
 /** What differs from run to run. */
 const OF_THE_RUN = new Set(['planId', 'createdAt', 'readAt', 'host', 'port', 'usableBytes', 'controllerHeardAt'])
@@ -25,5 +24,5 @@ export async function diagnosisOf(cluster: Cluster, durationMs: number) {
     { kind: 'allOffline' },
     { durationMs, strategy: 'rank', method: 'auto', accepted: new Set() },
   )
-  return { status: essenceOf(statusToJson(status, null, [], status.steps)), plan: essenceOf(planToJson(plan)) }
+  return { status: essenceOf(statusToJson(status.guide, null, [])), plan: essenceOf(planToJson(plan)) }
 }

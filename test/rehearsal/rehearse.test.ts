@@ -2,9 +2,9 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { Plan } from '../../src/assessment/plan/plan.js'
 import { openCopy } from '../../src/election/rehearsal/open-copy.js'
 import { rehearse } from '../../src/election/rehearsal/rehearse.js'
-import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import type { Scenario } from '../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { planRecovery } from '../read-status.js'
 import { ZOOKEEPER } from './zookeeper.js'
 
 // The cluster that is rehearsed for is a simulated one here, too: what it holds can be compared before and after.

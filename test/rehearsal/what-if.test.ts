@@ -4,10 +4,10 @@ import { rehearse } from '../../src/election/rehearsal/rehearse.js'
 import type { ChangeResult } from '../../src/election/rehearsal/what-if/apply-change.js'
 import { parseChange } from '../../src/election/rehearsal/what-if/change.js'
 import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
-import { planRecovery } from '../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario, type Scenario } from '../../src/simulator/scenario.js'
 import { failedDirectory } from '../../src/simulator/scenarios/lessons.js'
 import { changeLines } from '../../src/views/text/what-if-text.js'
+import { planRecovery } from '../read-status.js'
 
 const open: (() => Promise<void>)[] = []
 afterEach(async () => {

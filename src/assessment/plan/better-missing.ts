@@ -2,6 +2,7 @@ import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-
 import { hasRole } from '../../kafka/cluster/snapshot.js'
 import { diskLogOn, lossOnDisk } from '../../kafka/replication/loss.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
+import { groupBy } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { DecidedPartition, Warning } from './plan.js'
 import { isPlanned } from './plan.js'
@@ -45,21 +46,27 @@ function lastEpoch({ epochs }: ReplicaLog): number {
   return epochs.at(-1)?.epoch ?? -1
 }
 
-/** The warning about these of `missingWithMore`. */
-export function betterMissingWarning(missing: readonly number[], evidence: PartitionEvidence, leader: number): Warning {
-  const read = missing.filter((broker) => holdsMoreOnDisk(broker, evidence, leader) === true)
-  const clause = (brokers: readonly number[], how: string, why: string): string[] =>
-    brokers.length === 0
-      ? []
-      : [
-          `${brokerList(brokers)} cannot be elected now and ${how}${brokers.length === 1 ? 'holds' : 'hold'} more: ${why}`,
-        ]
-  const unread = missing.filter((broker) => !read.includes(broker))
-  const clauses = [
-    ...clause(read, '', 'read from disk'),
-    ...clause(unread, 'probably ', 'in ISR, ELR or last known ELR'),
-  ]
-  return { code: 'betterMissing', text: clauses.join('; ') }
+/** The warning about these of `missingWithMore`. `gone`: brokers that will not bring their log back, by a declaration. */
+export function betterMissingWarning(
+  missing: readonly number[],
+  evidence: PartitionEvidence,
+  leader: number,
+  gone: readonly number[] = [],
+): Warning {
+  const clauses = groupBy(missing, (broker) => {
+    const [how, why] =
+      holdsMoreOnDisk(broker, evidence, leader) === true
+        ? ['', 'read from disk']
+        : ['probably ', 'in ISR, ELR or last known ELR']
+    return gone.includes(broker)
+      ? `${how}held more (${why}) and will not bring it back: waiting does not help`
+      : `cannot be elected now and ${how}holds more: ${why}`
+  })
+  const text = [...clauses].map(([clause, brokers]) => {
+    const said = brokers.length === 1 ? clause : clause.replace('holds', 'hold')
+    return `${brokerList(brokers)} ${said}`
+  })
+  return { code: 'betterMissing', text: text.join('; ') }
 }
 
 /** Replicas that cannot be elected and may hold more. The planned partitions that have one are betterMissing. */

@@ -1,8 +1,8 @@
 import { type Alarm, alarmedBrokers } from '../../incident/detectors/alarm.js'
+import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
-import type { LostLogs } from '../../recovery/diagnosis/decision-groups.js'
 import { betterMissingBrokers } from './better-missing.js'
 import {
   ACKNOWLEDGED_CODES,
@@ -238,4 +238,17 @@ export function refusedText(refused: readonly RefusedPartition[]): string | null
   const brokers = [...new Set(refused.flatMap(({ alarm }) => alarm.broker ?? []))].sort((a, b) => a - b)
   const many = refused.length === 1
   return `an ALARM is active for ${brokerList(brokers)}, and ${many ? '1 partition' : `${refused.length} partitions`} (${partitionName(first.planned)}${many ? '' : ', ...'}) would depend on it: follow the recovery steps first`
+}
+
+/** By broker, partitionName of those whose log there is known to be lost. */
+export type LostLogs = ReadonlyMap<number, ReadonlySet<string>>
+
+/** A log that was seen empty is lost as one is that a repair takes away: nothing waits for it. */
+export function lostLogs(seenEmpty: readonly SeenEmpty[], repaired: LostLogs = new Map()): LostLogs {
+  if (seenEmpty.length === 0) return repaired
+  const all = new Map(repaired)
+  for (const { broker, partitions } of seenEmpty) {
+    all.set(broker, new Set([...(all.get(broker) ?? []), ...partitions.map(partitionName)]))
+  }
+  return all
 }

@@ -83,6 +83,8 @@ export interface PlannedPartition {
   readonly byHand: boolean
   /** Several logs are equally good; absent: the chosen one is better, or was chosen by hand. */
   readonly equalLogs?: EqualLogs
+  /** What the recovery steps do with it. Absent: it was not assessed. */
+  readonly verdict?: VerdictKind
 }
 
 export interface EqualLogs {
@@ -118,6 +120,8 @@ export interface SkippedPartition {
   /** Null where nothing was read (unknownTopic, ...). */
   readonly evidence: PartitionEvidence | null
   readonly ranking: readonly RankedReplica[]
+  /** What the recovery steps do with it. Absent: it is not offline, or was not assessed. */
+  readonly verdict?: VerdictKind
 }
 
 /** Why it is skipped, with what to do about it on the command line. */
@@ -157,3 +161,11 @@ export function rankedLogs({ ranking, evidence }: Pick<PlannedPartition, 'rankin
     .flatMap((one) => (one.kind === 'read' && ranks.get(one.broker) != null ? [one] : []))
     .sort((a, b) => (ranks.get(a.broker) ?? 0) - (ranks.get(b.broker) ?? 0))
 }
+
+/**
+ * ready: a step elects it, and no broker has to start first.
+ * waiting: it gets its leader, or a replica to elect, from the start of a broker.
+ * undecided: the operator has to overrule a doubt about its logs, answer a question about them, or give it up.
+ * held: a protective stop or a copy comes first, it was taken out by hand, or no step can give it a leader.
+ */
+export type VerdictKind = 'ready' | 'waiting' | 'undecided' | 'held'

@@ -13,7 +13,7 @@ import type { ElectionRoute } from './election-order.js'
 import type { Doubt } from './needs-decision.js'
 import type { PlannedPartition, Warning } from './plan.js'
 
-export interface Planned {
+interface Chosen {
   readonly chosen: ReplicaLog
   readonly evidence: PartitionEvidence
   readonly ranking: Ranking
@@ -27,7 +27,7 @@ export interface Planned {
 }
 
 /** What is planned anyway, but must be said. The gravest first. */
-export function warningsOf(planned: Planned, context: PlanningContext): readonly Warning[] {
+export function warningsOf(planned: Chosen, context: PlanningContext): readonly Warning[] {
   const warnings = [
     ...planned.overruled.map(
       ({ code, reason }): Warning =>
@@ -58,25 +58,25 @@ export function warningsOf(planned: Planned, context: PlanningContext): readonly
 
 const shared = new SharedParts<Warning>()
 
-function betterMissing({ chosen, evidence, ranking }: Planned): Warning[] {
+function betterMissing({ chosen, evidence, ranking }: Chosen): Warning[] {
   const missing = missingWithMore(evidence, ranking.replicas, chosen.broker)
   return missing.length === 0 ? [] : [betterMissingWarning(missing, evidence, chosen.broker)]
 }
 
 /** Only where re-ordering is ruled out: else the chosen one stands first. */
-function notFirst({ chosen, route: { order, winner } }: Planned): Warning[] {
+function notFirst({ chosen, route: { order, winner } }: Chosen): Warning[] {
   const before = order.slice(0, order.indexOf(chosen.broker))
   if (winner?.kind !== 'broker' || winner.by !== 'order' || before.length === 0) return []
   const text = `start ${brokerList(before)} only after the election: Kafka elects the first replica that is up, whatever its log holds; --election-method reorder rules this out`
   return [{ code: 'notFirst', text }]
 }
 
-function committedLoss({ committedAtLeast }: Planned): Warning[] {
+function committedLoss({ committedAtLeast }: Chosen): Warning[] {
   if (committedAtLeast === 0) return []
   return [{ code: 'committedLoss', text: `committed data is lost: at least ${offsetsText(committedAtLeast)}` }]
 }
 
-function lossWarning({ loss, evidence }: Planned): Warning[] {
+function lossWarning({ loss, evidence }: Chosen): Warning[] {
   const uncounted = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
   const damaged = uncounted.filter((broker) => diskLogOn(broker, evidence)?.isWhole === false)
   const unknown = uncounted.filter((broker) => !damaged.includes(broker))
@@ -96,7 +96,7 @@ function lossWarning({ loss, evidence }: Planned): Warning[] {
 }
 
 /** Only where it leaves a loss unknown: a log that loses everything, or nothing of unknown epoch, is compared. */
-function divergence({ chosen, loss, ranking }: Planned): Warning[] {
+function divergence({ chosen, loss, ranking }: Chosen): Warning[] {
   const unknown = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
   if (unknown.length === 0) return []
   return ranking.eligible.flatMap((log): Warning[] => {
@@ -107,7 +107,7 @@ function divergence({ chosen, loss, ranking }: Planned): Warning[] {
   })
 }
 
-function late({ evidence }: Planned): Warning[] {
+function late({ evidence }: Chosen): Warning[] {
   return evidence.replicas.flatMap((replica): Warning[] =>
     replica.kind === 'notRead' && replica.cause === 'late'
       ? [{ code: 'late', text: `not a candidate: its log was not reported in time: ${replica.reason}` }]
@@ -115,7 +115,7 @@ function late({ evidence }: Planned): Warning[] {
   )
 }
 
-function longestNotFirst({ chosen, ranking }: Planned): Warning[] {
+function longestNotFirst({ chosen, ranking }: Chosen): Warning[] {
   const [longest] = ranking.eligible
     .filter(({ logEndOffset }) => logEndOffset > chosen.logEndOffset)
     .sort((a, b) => b.logEndOffset - a.logEndOffset)
@@ -129,7 +129,7 @@ function longestNotFirst({ chosen, ranking }: Planned): Warning[] {
   ]
 }
 
-function reassigning({ evidence }: Planned, context: PlanningContext): Warning[] {
+function reassigning({ evidence }: Chosen, context: PlanningContext): Warning[] {
   if (!context.reassigning.has(partitionName(evidence.state))) return []
   const text = 'its reassignment continues after the election; when it completes, Kafka deletes the replicas it removes'
   return [{ code: 'reassigning', text }]
@@ -140,7 +140,7 @@ export function plannedDuringMove({ warnings }: Pick<PlannedPartition, 'warnings
   return warnings.some(({ code }) => code === 'reassigning')
 }
 
-function aboutTheTopic({ evidence, kafkaWouldElect }: Planned, context: PlanningContext): Warning[] {
+function aboutTheTopic({ evidence, kafkaWouldElect }: Chosen, context: PlanningContext): Warning[] {
   const { topic } = evidence.state
   const warnings: Warning[] = []
   const system = systemTopic(topic)

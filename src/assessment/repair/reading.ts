@@ -1,7 +1,7 @@
 import type { Room, SeenBroker } from '../../incident/seen-placements.js'
 import type { BrokerState, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import type { LiveGuide } from '../../recovery/guide/read-guide.js'
 import type { RunRecord } from '../../recovery/repair/run-records.js'
+import type { Assessment } from '../assessment.js'
 import type { AffectedPartition } from './affected-partitions.js'
 import type { DiagnosedDirectory } from './diagnosis.js'
 import type { Gate } from './gate.js'
@@ -39,7 +39,7 @@ export interface RepairReading {
   readonly wiped: readonly MaybeWiped[]
   readonly progress: ReturnProgress
   /** The one list of steps, which gives the next action. */
-  readonly guide: LiveGuide
+  readonly guide: Assessment
   /** The broker's other directories that failed too. */
   readonly otherFailed: readonly OtherFailed[]
   /** When it was first seen up with emptied replicas of the directory: its disk is not the old one any more. Null: it was not. */

@@ -3,20 +3,12 @@ import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapsho
 import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
-import { type DecidedPartition, isPlanned } from '../plan/plan.js'
+import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan.js'
 import type { Choice } from './choices.js'
 import { codesOf, planOf } from './elect-rules.js'
 import { candidateOf } from './outlook.js'
 import type { Step, StepCode } from './step.js'
 import type { Partition, Replica, World } from './world.js'
-
-/**
- * ready: a step elects it, and no broker has to start first.
- * waiting: it gets its leader, or a replica to elect, from the start of a broker.
- * undecided: the operator has to overrule a doubt about its logs, answer a question about them, or give it up.
- * held: a protective stop or a copy comes first, it was taken out by hand, or no step can give it a leader.
- */
-export type VerdictKind = 'ready' | 'waiting' | 'undecided' | 'held'
 
 const DOUBTS: ReadonlySet<StepCode> = new Set(ACCEPTABLE_CODES)
 

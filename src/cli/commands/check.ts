@@ -19,7 +19,7 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     const guide = await context.interruption.whileReading(
       readAssessment(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
     )
-    if (output.json) output.document(checkToJson(checked, guide.situation.alarms))
+    if (output.json) output.document(checkToJson(checked, guide.view.alarms))
     else {
       output.text([
         clusterHeading(checked.snapshot, name, readOnly),

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
+import type { Assessment } from '../../assessment/assessment.js'
 import { reportOf } from '../../election/apply/report.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { totalsOf } from '../../incident/totals.js'
 import { planOfStep } from '../../recovery/drive/perform-elect.js'
-import type { LiveGuide } from '../../recovery/guide/read-guide.js'
 import { statusOf } from '../../recovery/use-cases/read-status.js'
 import { accountOf } from '../../views/account.js'
 import { endLines, offlineIn } from '../../views/text/recover-text.js'
@@ -39,7 +39,7 @@ async function play(context: CommandContext, session: GuideSession, stage: Stage
   }
   const first = await session.read()
   const before = liveGuideOf(first)
-  walk.say(...factLines(statusOf(before.view.snapshot, before.situation), before, width), '')
+  walk.say(...factLines(statusOf(before.view), before, width), '')
 
   const { reading, turn } = await walk.toEnd(first)
   const after = liveGuideOf(reading)
@@ -69,7 +69,7 @@ function walkOptions(folder: string): WalkOptions {
 }
 
 /** The plan and the report are those of all elections together. */
-function demoToJson(before: LiveGuide, after: LiveGuide, performed: readonly Performed[]): object {
+function demoToJson(before: Assessment, after: Assessment, performed: readonly Performed[]): object {
   const elections = performed.flatMap(({ outcome }) => outcome.election ?? [])
   const plan = {
     ...(elections[0]?.plan ?? planOfStep(before.view, { kind: 'elect', leaders: [] })),
@@ -88,14 +88,12 @@ function demoToJson(before: LiveGuide, after: LiveGuide, performed: readonly Per
       openJournal: reports.at(-1)?.openJournal ?? null,
     },
   )
-  const status = ({ view, situation, steps }: LiveGuide): object =>
-    statusToJson(statusOf(view.snapshot, situation), null, [], steps)
   return {
-    status: status(before),
+    status: statusToJson(before, null, []),
     replicas: replicasToJson(comparedIn(plan)),
     plan: planToJson(plan),
     ...reportToJson(report),
-    statusAfter: status(after),
+    statusAfter: statusToJson(after, null, []),
     steps: stepsToJson(after),
     totals: totalsOf(after.incident.progress),
   }

@@ -1,4 +1,6 @@
 import { impactLines } from '../../assessment/consumers/impact-lines.js'
+import type { Planned } from '../../assessment/plan-of.js'
+import { brokersChangedSince, changesSince } from '../../assessment/saved-plan.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { type ElectFile, parseElectFile } from '../../election/files/elect-file.js'
 import { planToJson } from '../../election/files/plan-json.js'
@@ -6,9 +8,7 @@ import type { Change } from '../../election/rehearsal/what-if/change.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
-import { brokersChangedSince, changesSince } from '../../recovery/use-cases/plan-from-file.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
-import { withoutLed } from '../../recovery/use-cases/without-led.js'
+import { withoutLed } from '../../recovery/read-plan.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import { closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
@@ -29,7 +29,7 @@ import { consumersOf } from '../tasks/consumers.js'
 import { electAndReport, refuseElection } from '../tasks/elect.js'
 import { electWhenBetter } from '../tasks/elect-when-better.js'
 import { leadersNamed } from '../tasks/named-partitions.js'
-import { exitOfPlan, type GuidedPlan, planFor, planningOptions, savedPlanFor } from '../tasks/plan.js'
+import { exitOfPlan, planFor, planningOptions, savedPlanFor } from '../tasks/plan.js'
 import { rehearseAndReport } from '../tasks/rehearse.js'
 import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
@@ -118,7 +118,7 @@ async function plannedOf(
   connected: Connected,
   file: ElectFile,
   options: ElectOptions,
-): Promise<GuidedPlan> {
+): Promise<Planned> {
   if (file.kind === 'plan') {
     if (options.strategy !== RECOVERY_DEFAULTS.strategy && options.strategy !== file.plan.strategy) {
       context.output.note(`warning: --strategy has no effect on a saved plan: this one uses ${file.plan.strategy}`)
@@ -141,15 +141,14 @@ async function dryRun(
   context: CommandContext,
   connected: Connected,
   file: ElectFile,
-  planned: GuidedPlan,
+  planned: Planned,
   options: ElectOptions,
 ): Promise<number> {
   const { output, interruption } = context
-  const { cluster, name, readOnly } = connected
+  const { name, readOnly } = connected
   const { plan, snapshot, guide } = planned
   const all = options.all === true
-  const changes =
-    file.kind === 'plan' ? await interruption.whileReading(changesSince(cluster, plan, planningOptions(options))) : []
+  const changes = file.kind === 'plan' ? changesSince(planned) : []
   const stale = changes.map((one) => ({ ...one, code: 'stale', text: one.reason }))
   const terms = termsOf(planned, options)
   const consumers = await consumersOf(context, connected, plan, options)
@@ -184,7 +183,7 @@ async function dryRun(
 }
 
 /** How old a saved plan is, and which brokers came and went since: its numbers are as of then. */
-function ageLines(file: ElectFile, { plan, snapshot }: PlannedRecovery): string[] {
+function ageLines(file: ElectFile, { plan, snapshot }: Planned): string[] {
   return file.kind === 'plan' ? [ageText(plan, snapshot.readAt, brokersChangedSince(plan, snapshot))] : []
 }
 

@@ -1,7 +1,8 @@
-import { diskLogsIn } from '../../assessment/comparison/disk-logs.js'
 import { historyOf } from '../../assessment/comparison/replica-history.js'
+import { selectPartitions } from '../../assessment/plan/select-partitions.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { rankReplicas } from '../../kafka/replication/rank.js'
 import { systemClock } from '../../lib/clock.js'
-import { compareReplicas } from '../../recovery/use-cases/compare-replicas.js'
 import { lastRecordTimes } from '../../recovery/use-cases/last-record-time.js'
 import { compareRecords } from '../../salvage/compare/diverging-records.js'
 import { closingLines } from '../../views/text/advice-text.js'
@@ -36,30 +37,27 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
     const selection = await selectionIn(context, connected, given)
     const { cluster, name, readOnly, requestTimeoutMs } = connected
     const progress = startProgress(output)
-    const compared = await context.interruption
+    const guide = await context.interruption
       .whileReading(
-        compareReplicas(cluster, selection, {
+        guideFor(connected, {
           durationMs: options.recoveryDurationMs,
-          strategy: 'rank',
+          alsoRead: (read) => selectPartitions(selection, read).found,
           onProgress: progress.readingLogs,
         }),
       )
       .finally(progress.stop)
-    noteProblems(output, compared.snapshot.problems)
-    const { snapshot } = compared
+    const { snapshot, logs, planning } = guide.view
+    noteProblems(output, snapshot.problems)
     noteAmbiguousNames(context, given, snapshot)
-    const known = compared.partitions.map(({ evidence }) => evidence)
-    const guide = await context.interruption.whileReading(
-      guideFor(connected, { durationMs: options.recoveryDurationMs, snapshot, known }),
-    )
-    const diskLogs = diskLogsIn(guide.incident, snapshot)
-    const partitions = compared.partitions.map(({ evidence, ranking }) => ({
-      evidence: diskLogs(evidence),
-      ranking,
+    const selected = selectPartitions(selection, snapshot)
+    const known = selected.found.flatMap((state) => logs.get(partitionName(state)) ?? [])
+    const partitions = known.map((evidence) => ({
+      evidence,
+      ranking: rankReplicas(evidence, planning).replicas,
       history: historyOf(snapshot, evidence.state),
     }))
     if (output.json) noteDanger(output, connected, guide)
-    const missing = compared.missing.map(skipRemark)
+    const missing = selected.missing.map(skipRemark)
     noteReported(output, missing, options.all === true)
     const seen =
       options.records === undefined
@@ -78,7 +76,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
             lastRecordTimes(
               cluster,
               // Only of what is listed: brokers read their disks for it.
-              listedPartitions(compared.partitions, all).map(({ evidence: { state } }) => ({
+              listedPartitions(partitions, all).map(({ evidence: { state } }) => ({
                 state,
                 brokers: state.replicas,
               })),
@@ -88,8 +86,8 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
     if (output.json) output.document(replicasToJson(partitions, seen, times))
     else {
       output.text([
-        clusterHeading(compared.snapshot, name, readOnly),
-        ...(compared.partitions.length === 0
+        clusterHeading(snapshot, name, readOnly),
+        ...(partitions.length === 0
           ? [selection.kind === 'allOffline' ? 'no offline partition' : 'no partition was found']
           : replicasText(partitions, { width: output.columns, all }, times)),
         ...seenText(seen ?? [], output.columns),
@@ -97,8 +95,8 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
       ])
     }
     const noneRead =
-      compared.partitions.length > 0 &&
-      compared.partitions.every(({ evidence }) => evidence.replicas.every(({ kind }) => kind !== 'read'))
-    return compared.missing.length === 0 && !noneRead ? EXIT.done : EXIT.failed
+      partitions.length > 0 &&
+      partitions.every(({ evidence }) => evidence.replicas.every(({ kind }) => kind !== 'read'))
+    return selected.missing.length === 0 && !noneRead ? EXIT.done : EXIT.failed
   })
 }

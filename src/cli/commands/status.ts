@@ -1,5 +1,4 @@
-import { acknowledgeWiped } from '../../incident/detectors/remembered.js'
-import { record } from '../../incident/incident-stores.js'
+import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
@@ -89,12 +88,11 @@ async function readOnce(context: CommandContext, session: GuideSession, tolerant
   try {
     const reading = await session.read()
     if (reading.connected === null) return { reading, status: null, seen: [] }
-    const { view, situation } = reading.guide
-    const status = statusOf(view.snapshot, situation)
+    const { view, incident } = reading.guide
     const storage = nodeDirectoriesStore(session.folder)
-    const { seen, problem } = await noteFailures(view.snapshot, storage, situation.remembered.seenEmpty)
+    const { seen, problem } = await noteFailures(view.snapshot, storage, incident.remembered.seenEmpty)
     if (problem !== null) context.output.note(`warning: ${problem}`)
-    return { reading, status: { ...status, healthy: status.healthy && view.ordersLeft.length === 0 }, seen }
+    return { reading, status: statusOf(view), seen }
   } catch (error) {
     if (!tolerant || context.interruption.exit !== null) throw error
     context.output.note(`not read: ${messageOf(error)}`)
@@ -122,7 +120,7 @@ function show(
       const failure = message === null ? {} : { error: { exit: EXIT.unreachable, message } }
       output.document({
         ...failure,
-        ...statusToJson(current, target.name, seen, guide.steps),
+        ...statusToJson(guide, target.name, seen),
         lostEntirely,
         ordersLeft,
         steps,

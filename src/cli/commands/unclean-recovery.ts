@@ -1,5 +1,6 @@
 import { admittedPlan } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
+import type { Planned } from '../../assessment/plan-of.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { outcomeNotAttempted, outcomeOfSkipped } from '../../election/apply/partition-outcome.js'
 import { reportOf } from '../../election/apply/report.js'
@@ -24,7 +25,7 @@ import { noteWhatWillBeDone, savingOf, termsOf } from '../tasks/confirm-election
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { electAndReport, refuseElection } from '../tasks/elect.js'
 import { notePlacement, placementGiven } from '../tasks/placement.js'
-import { exitOfPlan, exitOfPlanned, type GuidedPlan, planFor } from '../tasks/plan.js'
+import { exitOfPlan, exitOfPlanned, planFor } from '../tasks/plan.js'
 import { requestsFor } from '../tasks/requests.js'
 import { saveBefore } from '../tasks/save-before.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
@@ -81,7 +82,7 @@ function isEmpty({ partitions, skipped }: Plan): boolean {
 async function finish(
   context: CommandContext,
   connected: Connected,
-  planned: GuidedPlan,
+  planned: Planned,
   options: UncleanRecoveryOptions,
 ): Promise<number> {
   const { output, interruption } = context

@@ -61,7 +61,7 @@ export function repairToJson(
       blockers: blockersToJson(gate),
     },
     start: { open: start.open, blockers: blockersToJson(start) },
-    alarms: reading.guide.situation.alarms.map(({ code, text, broker: about, partitions }) => ({
+    alarms: reading.guide.view.alarms.map(({ code, text, broker: about, partitions }) => ({
       code,
       text,
       broker: about,

@@ -1,25 +1,28 @@
-import type { Step } from '../../assessment/steps/step.js'
+import type { Assessment } from '../../assessment/assessment.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { replacedDisks } from '../../incident/detectors/replaced-disks.js'
-import { electableBeforeStarts } from '../../incident/detectors/seen-empty-advice.js'
-import type { StartAdvice } from '../../incident/detectors/start-advice.js'
+import { refillsOnStart, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
+import { uncleanByController, uncleanTopics } from '../../incident/detectors/unclean-elections.js'
+import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import {
   type ClusterSnapshot,
   fromControllersText,
   type LogDir,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
 import type { SeenFailure } from '../../recovery/repair/note-failures.js'
-import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
+import { statusOf } from '../../recovery/use-cases/read-status.js'
+import { electableBeforeStarts, startsToJson } from './start-json.js'
 
 /** docs/commands.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
-export function statusToJson(
-  status: ClusterStatus,
-  name: string | null,
-  seen: readonly SeenFailure[],
-  steps: readonly Step[],
-) {
-  const { snapshot } = status
+export function statusToJson(assessment: Assessment, name: string | null, seen: readonly SeenFailure[]) {
+  const { view, incident } = assessment
+  const { snapshot } = view
+  const { remembered } = incident
+  const status = statusOf(view)
+  const context = clusterContext(snapshot)
+  const byController = status.offline.filter((state) => uncleanByController(state, context, snapshot))
   return {
     cluster: clusterToJson(snapshot, name),
     offlinePartitions: status.offline.map((state) => ({
@@ -47,15 +50,23 @@ export function statusToJson(
       isr,
     })),
     alarms: status.alarms.flatMap(alarmToJson),
-    start: inOrderOf(steps, status.situation.starts).map((start) => startToJson(start, status.situation)),
-    seenEmpty: status.situation.seenEmpty.map(({ broker, seenAt, partitions }) => ({ broker, seenAt, partitions })),
-    refills: status.situation.refills.map(({ broker, seenAt, elected }) => ({ broker, seenAt, partitions: elected })),
-    unreadDisks: status.situation.unreadDisks,
-    electBeforeStart: electableBeforeStarts(status.situation),
-    uncleanElections: status.situation.uncleanTopics,
-    uncleanElectionsByController: status.situation.uncleanByController,
-    unsureLeaders: status.situation.unsureLeaders,
-    wiped: status.situation.remembered.wiped,
+    start: startsToJson(assessment),
+    seenEmpty: seenEmptyAway(remembered.seenEmpty, snapshot).map(({ broker, seenAt, partitions }) => ({
+      broker,
+      seenAt,
+      partitions,
+    })),
+    refills: refillsOnStart(remembered.seenEmpty, snapshot).map(({ broker, seenAt, elected }) => ({
+      broker,
+      seenAt,
+      partitions: elected,
+    })),
+    unreadDisks: disksToSave(remembered, snapshot),
+    electBeforeStart: electableBeforeStarts(assessment),
+    uncleanElections: uncleanTopics(view.doubts, snapshot, context),
+    uncleanElectionsByController: [...new Set(byController.map(({ topic }) => topic))].sort(),
+    unsureLeaders: view.doubts,
+    wiped: remembered.wiped,
     fromControllers: fromControllersText(snapshot) !== null,
     controllers: controllersToJson(snapshot),
     problems: snapshot.problems,
@@ -75,34 +86,6 @@ export function alarmToJson({ code, text, broker, partitions, alsoStop, commands
     ...(alsoStop ? { alsoStop } : {}),
     ...(commands ? { commands } : {}),
   }))
-}
-
-/** Without the brokers that the steps never start. None while a running broker endangers records, or may. */
-function inOrderOf(steps: readonly Step[], starts: readonly StartAdvice[]): StartAdvice[] {
-  const isDanger = ({ action, partitions, isUrgent }: Step): boolean =>
-    action.kind === 'declare'
-      ? action.question === 'returned' && partitions.length > 0
-      : action.kind === 'stop' && isUrgent
-  if (steps.some((step) => step.state === 'ready' && isDanger(step))) return []
-
-  const brokers = new Set(steps.filter(({ kind }) => kind === 'start').map(({ broker }) => broker))
-  return [...brokers]
-    .flatMap((id) => starts.filter(({ broker }) => broker === id))
-    .map((start, index) => ({ ...start, order: index + 1 }))
-}
-
-/** In the order in which to start them; none while an alarm is active. Numbers are of partitions. */
-function startToJson(
-  { bringsBack, harms, emptiedWipes, ...start }: StartAdvice,
-  { unreadDisks }: ClusterStatus['situation'],
-) {
-  return {
-    ...start,
-    bringsBack: bringsBack.length,
-    harms: harms.length,
-    emptiedWipes: emptiedWipes.length,
-    saveFirst: unreadDisks.some(({ broker }) => broker === start.broker),
-  }
 }
 
 /** Null: no controller was named, or none answered. */

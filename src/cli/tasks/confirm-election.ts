@@ -12,11 +12,10 @@ import {
   refusedText,
 } from '../../assessment/plan/election-policy.js'
 import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { Planned } from '../../assessment/plan-of.js'
+import { lostLogsOf } from '../../assessment/plan-of.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { capitalized } from '../../lib/text/wording.js'
-import { lostLogs } from '../../recovery/diagnosis/decision-groups.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
-import { readSituationNow } from '../../recovery/use-cases/read-situation.js'
 import { cutBrokers, cutsRecords, expectedSalvage } from '../../salvage/take/expected-salvage.js'
 import { notReadTexts, onlyOnDisksLines, willBeCutText } from '../../salvage/take/saving-words.js'
 import { beforeElectionLines } from '../../views/text/advice-text.js'
@@ -32,9 +31,10 @@ import { CliError, EXIT } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
+import { guideFor } from './guide-session.js'
 
 /** `guide` absent: the steps were shown above an earlier election of the same command. */
-export type PlannedToConfirm = PlannedRecovery & { readonly guide?: Assessment }
+export type PlannedToConfirm = Planned & { readonly guide?: Assessment }
 
 /** What electing a plan wants, and what of it the command line has given already. */
 export interface Terms extends ElectionTerms {
@@ -46,14 +46,14 @@ export interface Terms extends ElectionTerms {
  * `lost`: logs that are known to be lost, beside those that were seen empty.
  */
 export function termsOf(
-  { plan, situation }: Pick<PlannedRecovery, 'plan' | 'situation'>,
+  { plan, guide }: Pick<Planned, 'plan' | 'guide'>,
   { accept = [] }: AcceptOption,
   {
     tool = 'kafka-recovery',
     lost = new Map(),
   }: { readonly tool?: PolicyGround['tool']; readonly lost?: PolicyGround['lost'] } = {},
 ): Terms {
-  const ground = { alarms: situation.alarms, lost: lostLogs(situation.seenEmpty, lost), tool }
+  const ground = { alarms: guide.view.alarms, lost: lostLogsOf(guide, lost), tool }
   const given = new Set<string>(accept)
   return {
     ...electionTerms(plan, ground),
@@ -181,17 +181,15 @@ export async function confirmElection(
 export async function refuseWhatBegan(
   { interruption }: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: Planned,
   options: RecoveryOptions,
   whileDown: number | null,
   since = 'since the question was asked',
 ): Promise<void> {
-  const { cluster, memory } = connected
-  const { snapshot, situation } = await interruption.whileReading(
-    readSituationNow(cluster, { durationMs: options.recoveryDurationMs, memory }),
-  )
+  const reading = guideFor(connected, { durationMs: options.recoveryDurationMs, previous: planned.guide })
+  const { snapshot, alarms } = (await interruption.whileReading(reading)).view
   await refuseElection({ ...planned, snapshot }, connected, options, whileDown)
-  const { refused } = electionTerms(planned.plan, { alarms: situation.alarms, lost: new Map(), tool: 'kafka-recovery' })
+  const { refused } = electionTerms(planned.plan, { alarms, lost: new Map(), tool: 'kafka-recovery' })
   const text = refusedText(refused)
   if (text !== null) throw new CliError(EXIT.refused, `${since} ${text}; nothing was sent`)
 }

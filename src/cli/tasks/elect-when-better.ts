@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import type { Plan } from '../../assessment/plan/plan.js'
+import { lostLogsOf, type Planned } from '../../assessment/plan-of.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { brokerList, offsetsText } from '../../lib/text/wording.js'
-import { lostLogs } from '../../recovery/diagnosis/decision-groups.js'
-import { type PlannedRecovery, planRecovery } from '../../recovery/use-cases/plan-recovery.js'
+import { readPlan } from '../../recovery/read-plan.js'
 import {
   DANGEROUS_TO_WAIT,
   type HeldPartition,
@@ -23,8 +23,8 @@ import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, InterruptedError } from '../process/exit.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
-import { guideFor } from './guide-session.js'
-import { type GuidedPlan, planningOptions, recordedFor } from './plan.js'
+import { guidePortsOf } from './guide-session.js'
+import { planningOptions } from './plan.js'
 import { saveBeforeWait } from './save-before.js'
 import { noteDanger } from './steps-around.js'
 
@@ -39,16 +39,16 @@ type Options = RecoveryOptions & SalvageBeforeOption & { readonly yes?: boolean 
 export async function electWhenBetter<Given extends Options>(
   context: CommandContext,
   connected: Connected,
-  first: GuidedPlan,
+  first: Planned,
   options: Given,
   waitMs: number,
-  electOnce: (planned: PlannedRecovery, options: Given) => Promise<number>,
+  electOnce: (planned: Planned, options: Given) => Promise<number>,
 ): Promise<number> {
   const { output } = context
-  const begun = holdForBetter(first.plan, lostLogs(first.situation.seenEmpty))
+  const begun = holdForBetter(first.plan, lostLogsOf(first.guide))
   if (begun.held.length === 0) return electOnce(first, options)
   await refuseElection(first, connected, options)
-  if (isDangerousToWait(first.situation.alarms)) {
+  if (isDangerousToWait(first.guide.view.alarms)) {
     noteDanger(output, connected, first.guide)
     throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}, then elect without --wait-for-better; nothing was sent`)
   }
@@ -80,10 +80,10 @@ interface Wait extends ReturnType<typeof holdForBetter> {
 async function electInTurn<Given extends Options>(
   context: CommandContext,
   connected: Connected,
-  first: GuidedPlan,
+  first: Planned,
   options: Given,
   wait: Wait,
-  electOnce: (planned: PlannedRecovery, options: Given) => Promise<number>,
+  electOnce: (planned: Planned, options: Given) => Promise<number>,
 ): Promise<number> {
   const { output, interruption } = context
   let { held } = wait
@@ -94,7 +94,7 @@ async function electInTurn<Given extends Options>(
     if (wait.saved === null) return savingApart(options, elections)
     return planId === first.plan.planId ? options : savingApart(options, Math.max(2, elections))
   }
-  const elect = async (planned: PlannedRecovery) => {
+  const elect = async (planned: Planned) => {
     const { partitions, skipped } = planned.plan
     if (partitions.length + skipped.length === 0) return
     elections += 1
@@ -103,15 +103,14 @@ async function electInTurn<Given extends Options>(
   await elect({ ...first, plan: wait.now })
   // By rank: what was chosen by hand was chosen without the replica that may return.
   const look = () =>
-    planRecovery(
+    readPlan(
       connected.cluster,
+      guidePortsOf(connected),
       { kind: 'named', partitions: held.map(({ planned }) => planned) },
       {
         ...planningOptions(options),
         strategy: first.plan.strategy,
         ...(first.plan.placement === undefined ? {} : { placement: first.plan.placement }),
-        memory: connected.memory,
-        recorded: (snapshot) => recordedFor(connected, snapshot),
         readLed: true,
       },
     )
@@ -126,8 +125,7 @@ async function electInTurn<Given extends Options>(
         throw new CliError(error.exit, `${error.message} while waiting: not elected: ${heldText(held)}`)
       })
     if (answer.kind === 'danger') {
-      const guide = await interruption.whileReading(guideFor(connected)).catch(() => null)
-      if (guide !== null) noteDanger(output, connected, guide)
+      noteDanger(output, connected, answer.planned.guide)
       throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}; not elected: ${heldText(held)}`)
     }
     if (answer.kind === 'timeOver') {

@@ -1,5 +1,6 @@
 import { impactLines } from '../../assessment/consumers/impact-lines.js'
 import { electionRefusal } from '../../assessment/plan/election-refusal.js'
+import type { Planned } from '../../assessment/plan-of.js'
 import { runPlan } from '../../election/apply/apply-plan.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { exitCodeOf } from '../../election/apply/report.js'
@@ -8,7 +9,6 @@ import type { FoundJournal } from '../../election/journal/found.js'
 import { applyNotingDisks } from '../../incident/detectors/unread-disks-memory.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/use-cases/read-consumer-impact.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageToJson } from '../../salvage/report-json.js'
@@ -27,7 +27,7 @@ import { startProgress } from './progress.js'
  * @param whileDown the broker under repair, which has to be down; null: none
  */
 export async function refuseElection(
-  { snapshot, capabilities, plan }: PlannedRecovery,
+  { snapshot, capabilities, plan }: Planned,
   { cluster, readOnly, journals }: Connected,
   { electionMethod: method }: Pick<RecoveryOptions, 'electionMethod'>,
   whileDown: number | null = null,
@@ -50,7 +50,7 @@ export async function refuseElection(
 async function electWithProgress(
   { output, interruption }: CommandContext,
   { cluster, readOnly, requestTimeoutMs, journals }: Connected,
-  { plan, context, capabilities }: PlannedRecovery,
+  { plan, context, capabilities }: Planned,
   options: RecoveryOptions,
   salvage: SalvageReport | null,
 ): Promise<RecoveryReport> {
@@ -78,7 +78,7 @@ async function electWithProgress(
 export async function electAndReport(
   context: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: Planned,
   options: RecoveryOptions,
   {
     all,

@@ -12,7 +12,7 @@ import { inStateFolder } from '../../kafka/config/state-folder.js'
 import { savedChoices } from '../../recovery/drafts/node-draft-storage.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
 import { nodeGuidePorts } from '../../recovery/guide/node-ports.js'
-import { type GuideOptions, type GuidePorts, type LiveGuide, readAssessment } from '../../recovery/guide/read-guide.js'
+import { type GuideOptions, type GuidePorts, readAssessment } from '../../recovery/guide/read-guide.js'
 import { rememberedGuide } from '../../recovery/guide/remembered-guide.js'
 import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
@@ -22,12 +22,12 @@ import { noteRemembered } from './journals.js'
 
 /** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
 export type SessionRead = { readonly connection: ConnectionOptions } & (
-  | { readonly guide: LiveGuide; readonly connected: Connected }
+  | { readonly guide: Assessment; readonly connected: Connected }
   | { readonly guide: Assessment; readonly connected: null; readonly error: NoBrokerReachableError }
 )
 
 /** @throws NoBrokerReachableError if the steps come from the record alone */
-export function liveGuideOf(reading: SessionRead): LiveGuide {
+export function liveGuideOf(reading: SessionRead): Assessment {
   if (reading.connected === null) throw reading.error
   return reading.guide
 }
@@ -48,7 +48,7 @@ export interface GuideSession {
 }
 
 /** The steps, for a command that is connected and has read some of the cluster already. */
-export function guideFor(connected: Connected, options: Partial<GuideOptions> = {}): Promise<LiveGuide> {
+export function guideFor(connected: Connected, options: Partial<GuideOptions> = {}): Promise<Assessment> {
   const { cluster, requestTimeoutMs } = connected
   return readAssessment(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }

@@ -1,6 +1,7 @@
 import { type Gate, gateLines } from '../../assessment/repair/gate.js'
 import type { RepairReading } from '../../assessment/repair/reading.js'
 import { repairWords } from '../../assessment/repair/repair-step.js'
+import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { type BrokerRepairs, readBrokerRepairs } from '../../recovery/repair/read-broker-repairs.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
@@ -43,7 +44,9 @@ export function listRepairs(context: CommandContext, options: RepairGiven): Prom
       output.document({
         broker: found.broker,
         repairs: found.repairs.map(repairInShort),
-        unreadDisks: guide.situation.unreadDisks.filter(({ broker }) => broker === found.broker),
+        unreadDisks: disksToSave(guide.incident.remembered, guide.view.snapshot).filter(
+          ({ broker }) => broker === found.broker,
+        ),
       })
     } else {
       output.text([

@@ -1,8 +1,8 @@
 import { admittedPlan } from '../../assessment/plan/election-policy.js'
+import type { Planned } from '../../assessment/plan-of.js'
 import { exitCodeOf } from '../../election/apply/report.js'
 import { rehearse } from '../../election/rehearsal/rehearse.js'
 import type { Change } from '../../election/rehearsal/what-if/change.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import { noteReported } from '../../views/text/noted.js'
 import { rehearsalText } from '../../views/text/rehearsal-text.js'
 import { failuresOf } from '../../views/text/report-text.js'
@@ -23,7 +23,7 @@ import { startProgress } from './progress.js'
 export async function rehearseAndReport(
   context: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: Planned,
   terms: Terms,
   options: RecoveryOptions & { readonly all?: boolean; readonly then?: readonly Change[] },
 ): Promise<number> {

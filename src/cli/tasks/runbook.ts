@@ -2,8 +2,9 @@ import { mkdtemp, rename, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { admittedPlan, missingAcknowledgements, withoutPendingMoves } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
+import type { Planned } from '../../assessment/plan-of.js'
 import { type RecoveryCommand, runbookFiles } from '../../election/runbook/runbook.js'
-import { noteDisksOfRunbook } from '../../incident/detectors/unread-disks-memory.js'
+import { keepFacts } from '../../incident/incident-stores.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { absoluteInput, isOneTimeFile } from '../../lib/standard-input.js'
@@ -16,7 +17,6 @@ import { CliError, EXIT } from '../process/exit.js'
 import type { Terms } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { refuseElection } from './elect.js'
-import type { GuidedPlan } from './plan.js'
 
 /**
  * Writes what an election of this plan would do now as a folder for Kafka's own tools. Refuses what an election refuses; but not under --read-only: others
@@ -25,7 +25,7 @@ import type { GuidedPlan } from './plan.js'
 export async function writeRunbook(
   { output }: CommandContext,
   connected: Connected,
-  planned: GuidedPlan,
+  planned: Planned,
   terms: Terms,
   options: RecoveryOptions,
   folder: string,
@@ -47,13 +47,18 @@ export async function writeRunbook(
   const files = runbookFiles(plan, {
     connection: connected.tools,
     brokers: planned.snapshot.brokers,
-    seenEmpty: planned.situation.remembered.seenEmpty,
+    seenEmpty: planned.guide.incident.remembered.seenEmpty,
     steps: planned.guide.steps,
     recovery: commandIn(resolve(folder), connected.connection),
   })
   await writeFolder(folder, files)
-  const { problem } = await noteDisksOfRunbook(connected.memory, plan, join(resolve(folder), 'plan.json'))
-  if (problem !== null) output.note(`warning: ${problem}`)
+  const event = {
+    type: 'electionPlanned',
+    planned: plan.partitions,
+    report: join(resolve(folder), 'plan.json'),
+  } as const
+  const { trouble } = await keepFacts(connected.memory, plan.clusterId, event)
+  if (trouble !== undefined) output.note(`warning: ${trouble}`)
   const left = plan.skipped.length === 0 ? '' : `; ${counted(plan.skipped.length, 'partition')} not in it: it says why`
   output.note(`written: ${join(folder, 'runbook.sh')}, ${counted(plan.partitions.length, 'partition')}${left}`)
   const { commandConfig } = connected.tools

@@ -1,7 +1,7 @@
 import { acceptText } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
+import type { Planned } from '../../assessment/plan-of.js'
 import { counted, offsetsText } from '../../lib/text/wording.js'
-import type { PlannedRecovery } from '../../recovery/use-cases/plan-recovery.js'
 import type { HeldPartition } from '../../recovery/use-cases/wait-for-better.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageTotals } from '../../salvage/report.js'
@@ -28,7 +28,7 @@ import { type SalvageLimits, saveWithProgress } from './take-salvage.js'
 /** An election with its salvage, if one was asked for. */
 export interface SavedBefore {
   /** Without what must not be elected: its salvage is incomplete, and that was not accepted. */
-  readonly planned: PlannedRecovery
+  readonly planned: Planned
   /** Null: nothing was to be saved. */
   readonly report: SalvageReport | null
   /** For below the election's report. */
@@ -46,7 +46,7 @@ export interface SavedBefore {
 export async function saveBefore(
   context: CommandContext,
   connected: Connected,
-  planned: PlannedRecovery,
+  planned: Planned,
   options: RecoveryOptions & SalvageBeforeOption,
   asks: boolean,
   whileDown: number | null = null,

@@ -35,7 +35,7 @@ export async function printStepAfterElection(
   interruption.deferTo(null)
   const guide = interruption.signal.aborted
     ? null
-    : await interruption.whileReading(guideFor(connected, { previous: before.view.snapshot })).catch(() => null)
+    : await interruption.whileReading(guideFor(connected, { previous: before })).catch(() => null)
   const width = screenWidth(columns)
   const dangerOf = (read: Assessment): string[] => dangerLines(read, width).map(plainText)
   const shown = guide !== null && dangerOf(guide).join() === dangerOf(before).join() ? dangerOf(guide) : []

@@ -1,8 +1,7 @@
 import { resolve } from 'node:path'
 import { type ElectedPartition, type ElectionReport, parseReportFile } from '../../election/files/report-file.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
-import { forgetSaved, type SavedDisk } from '../../incident/detectors/unread-disks-memory.js'
-import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { type IncidentStores, keepFacts, record } from '../../incident/incident-stores.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readInputFile } from '../../lib/files/input-file.js'
@@ -173,6 +172,14 @@ function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition):
   return [{ topic, partition, code: 'unknownResult', text }]
 }
 
+/** A mounted disk that logs were saved from. */
+interface SavedDisk {
+  readonly clusterId: string
+  readonly broker: number
+  /** Absolute, of the report that it was compared with. */
+  readonly path: string
+}
+
 /**
  * Notes in this machine's memory what was saved, and warns of what the broker still holds unsaved.
  * @returns those of `saved`, and those of `empty`, that still count as unsaved
@@ -184,7 +191,14 @@ async function noteSaved(
   saved: readonly ElectedPartition[],
   empty: readonly TopicPartition[],
 ): Promise<Remark[]> {
-  const { disks, problem } = await forgetSaved(stores.memory, source, saved)
+  const { clusterId, broker, path } = source
+  const { unreadDisks, trouble: problem = null } = await keepFacts(stores.memory, clusterId, {
+    type: 'logsSaved',
+    broker,
+    path,
+    saved,
+  })
+  const disks = unreadDisks.filter((disk) => disk.broker === broker)
   if (problem !== null) output.note(`warning: ${problem}`)
   for (const unread of disks) output.note(`warning: ${stillUnsavedText(unread)}`)
   const unsaved = new Set(disks.flatMap(({ partitions }) => partitions.map(partitionName)))

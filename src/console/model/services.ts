@@ -14,7 +14,7 @@ import type { PlanningContext } from '../../kafka/replication/planning-context.j
 import type { HostCommand } from '../../recovery/drive/host-command.js'
 import type { Performer } from '../../recovery/drive/performing.js'
 import type { Answerer, DeclarePorts } from '../../recovery/drive/statement.js'
-import type { GuidePorts, LiveGuide } from '../../recovery/guide/read-guide.js'
+import type { GuidePorts } from '../../recovery/guide/read-guide.js'
 import type { RunRecords } from '../../recovery/repair/run-records.js'
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
@@ -64,7 +64,7 @@ export interface LiveSteps {
   /** The cluster may have changed in a way that no diagnosis shows: it is read, and advised from, again. */
   outdate(): void
   /** The steps from a reading that begins now, for the check before a write. Rejects if the cluster cannot be read. */
-  readNow(): Promise<Assessment | LiveGuide>
+  readNow(): Promise<Assessment>
   /** Resolves when it writes to the record no more. A reading in progress is not waited for. */
   stop(): Promise<void>
 }
@@ -75,7 +75,7 @@ export interface StepTools {
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
   /** What the step changes, and what its codes mean. Sends nothing that writes. */
-  preview(step: Step, guide: Assessment | LiveGuide, width: number, replay?: ProducePlan): Promise<readonly string[]>
+  preview(step: Step, guide: Assessment, width: number, replay?: ProducePlan): Promise<readonly string[]>
   /** The account of an incident, with this machine's reports. */
   account(clusterId: string, progress: Progress): Promise<ReadAccount>
   /** What to know for doing the step on a broker's host by hand. Empty: nothing. */

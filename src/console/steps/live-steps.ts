@@ -11,7 +11,6 @@ import {
   type GuideCluster,
   type GuideOptions,
   type GuidePorts,
-  type LiveGuide,
   readAssessment,
 } from '../../recovery/guide/read-guide.js'
 import { rememberedGuide } from '../../recovery/guide/remembered-guide.js'
@@ -99,7 +98,7 @@ class FollowedSteps implements LiveSteps {
     this.look()
   }
 
-  readNow(): Promise<Assessment | LiveGuide> {
+  readNow(): Promise<Assessment> {
     return this.#inTurn(() => this.#read({}))
   }
 
@@ -176,7 +175,7 @@ class FollowedSteps implements LiveSteps {
     return basis.snapshot?.partitions !== snapshot?.partitions || isWaiting
   }
 
-  async #read(known: Omit<GuideOptions, 'durationMs'>): Promise<Assessment | LiveGuide> {
+  async #read(known: Omit<GuideOptions, 'durationMs'>): Promise<Assessment> {
     const { cluster, live, durationMs } = this.sources
     return readAssessment(cluster, this.#ports, { durationMs, ...known }).catch(async (error: unknown) => {
       const clusterId = live.current()?.clusterId

@@ -1,5 +1,6 @@
-import { recall, type SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
+import { loadFacts } from '../../incident/incident-stores.js'
 import type { KeptRun } from './kept-run.js'
 
 /**
@@ -12,6 +13,6 @@ export async function leftUnread(
   { plan }: Pick<KeptRun, 'plan'>,
   path: string,
 ): Promise<{ readonly disks: readonly UnreadDisk[]; readonly trouble: string | null }> {
-  const { unreadDisks, trouble = null } = await recall(memory, plan.clusterId)
+  const { unreadDisks, trouble = null } = await loadFacts(memory, plan.clusterId)
   return { disks: unreadDisks.filter(({ report }) => report === path), trouble }
 }

@@ -1,11 +1,6 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import {
-  byTopicPartition,
-  type ClusterSnapshot,
-  type PartitionState,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
-import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import { byTopicPartition, type ClusterSnapshot, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { clusterContext, type PlanningContext } from '../../kafka/replication/planning-context.js'
 import { counted } from '../../lib/text/wording.js'
 import { type Alarm, alarmedBrokers } from './alarm.js'
 import { allEmptyLine, emptyLeaderLine, wipedLine } from './alarm-lines.js'
@@ -13,27 +8,12 @@ import { looksNew } from './all-empty.js'
 import { brokerAlarmLine, brokerAlarmsAmong, type TouchFinding, unreadLeadersAmong } from './broker-alarms.js'
 import { contradictionAlarms, type Declared, declaredBrokers } from './declarations.js'
 import { doubtfulTouches, unsureOnStart } from './doubtful-touches.js'
-import { type LedFindings, type LedReading, ledFindings, NOTHING_LED, type UnsureLeaders } from './led-by-emptied.js'
-import { NOTHING_REMEMBERED, type Remembered } from './remembered.js'
+import { type LedFindings, type LedReading, ledFindings, type UnsureLeaders } from './led-by-emptied.js'
+import type { Remembered } from './remembered.js'
 import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
 import type { WipedPartition } from './seen-partition.js'
 import { costOfStopping } from './stopping-cost.js'
 import { maybeElectedUncleanly, type UncleanFinding, uncleanAlarm } from './unclean-elections.js'
-
-/**
- * A leaderless partition of which the logs of brokers that answer decide what a start may do: one of them may become its
- * leader then. Elsewhere only a broker that is down can, whose log cannot be read, so that the metadata is all there is.
- */
-export function logsDecide(
-  state: PartitionState,
-  { brokers, topicConfigs }: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
-): boolean {
-  if (state.leader !== null) return false
-  const { isr, elr, lastKnownElr } = state
-  const rolesUnknown = isr.length === 0 && (elr === null || lastKnownElr === null)
-  if (rolesUnknown || topicConfigs.get(state.topic)?.uncleanLeaderElection === true) return true
-  return [isr, elr, lastKnownElr].some((role) => role?.some((broker) => (brokers.get(broker) ?? 'down') !== 'down'))
-}
 
 /** What alarms follow from, beside the snapshot. */
 export interface AlarmFindings {
@@ -44,24 +24,20 @@ export interface AlarmFindings {
   readonly remembered: Pick<Remembered, 'seenEmpty' | 'wiped' | 'trouble' | 'declarations'>
 }
 
-/** Where nothing else was read, and nothing is remembered. */
-export function touchesAlone(touches: readonly TouchFinding[]): AlarmFindings {
-  return { touches, led: NOTHING_LED, allEmpty: new Map(), remembered: NOTHING_REMEMBERED }
-}
-
-/** What else alarms and doubts follow from. */
-interface WholeReading extends Omit<AlarmFindings, 'led'> {
+/** One reading, and what the detectors find in it whatever is remembered. */
+export interface Examined extends Pick<AlarmFindings, 'touches' | 'allEmpty'> {
+  readonly snapshot: ClusterSnapshot
   readonly led: LedReading
-  /** Of partitions without a leader. */
+  /** The logs of the partitions without a leader. */
   readonly offline: readonly PartitionEvidence[]
 }
 
 /** The alarms, and where it is unknown whether one is due. Pure. */
 export function alarmsAndDoubts(
-  snapshot: Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'internalTopics' | 'controllers'>,
-  { touches, offline, led, allEmpty, remembered }: WholeReading,
-  context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
+  { snapshot, touches, offline, led, allEmpty }: Examined,
+  remembered: AlarmFindings['remembered'],
 ): { readonly alarms: readonly Alarm[]; readonly unsure: readonly UnsureLeaders[] } {
+  const context = clusterContext(snapshot)
   const leaders = ledFindings(
     led,
     offline,
@@ -151,8 +127,14 @@ export function alarmsAmong(
 }
 
 /** The alarms that last from one reading to the next. */
-export function rememberedAlarms({ wiped, declarations }: Pick<Remembered, 'wiped' | 'declarations'>): Alarm[] {
+function rememberedAlarms({ wiped, declarations }: Pick<Remembered, 'wiped' | 'declarations'>): Alarm[] {
   return [...wipedAlarm(wiped), ...contradictionAlarms(declarations)]
+}
+
+/** The alarms once their reading is in the record, which may have shown a wipe or contradicted a declaration. */
+export function withRememberedAlarms(alarms: readonly Alarm[], remembered: Remembered): Alarm[] {
+  const others = alarms.filter(({ code }) => code !== 'wiped' && code !== 'declarationContradicted')
+  return [...others, ...rememberedAlarms(remembered)]
 }
 
 function uncleanFinding({ topic, partition, effect, unclean }: TouchFinding): UncleanFinding[] {

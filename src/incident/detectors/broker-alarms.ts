@@ -111,10 +111,6 @@ function findingOf(
   }
 }
 
-export function touchFindings(evidences: readonly PartitionEvidence[], context: AlarmContext): TouchFinding[] {
-  return evidences.flatMap((evidence) => touchFinding(evidence, context) ?? [])
-}
-
 /** One alarm for each such broker, the one with the most partitions first: what stands above everything on a screen. */
 export function brokerAlarmsAmong(touches: readonly TouchFinding[]): BrokerAlarm[] {
   const found = new Map<number, Found>()

@@ -1,7 +1,5 @@
-import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { isAway, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -36,13 +34,19 @@ export interface UnreadDisk {
   readonly partitions: readonly UnreadPartition[]
 }
 
+/** A partition's logs, and the replica that is elected from them. */
+export interface Election {
+  readonly evidence: PartitionEvidence
+  readonly designatedLeader: number
+}
+
 /**
  * The disks that electing these leaves unread, by broker. Without replicas that cannot hold more: those that were seen empty, those that a fenced broker
  * reported and the elected log has whole, and those without a role where the elected replica is in ISR or ELR and has all that was committed.
  * A log that was read from its disk counts by what it holds.
  */
 export function disksLeftUnread(
-  partitions: readonly PlannedPartition[],
+  partitions: readonly Election[],
   report: string | null,
   hasNothing: (broker: number, partition: TopicPartition) => boolean,
 ): UnreadDisk[] {
@@ -75,37 +79,6 @@ function mayHoldMore({ state, replicas }: PartitionEvidence, leader: number): nu
   })
 }
 
-/**
- * Those that only a start of their broker can cut. One that is up and did not answer in time follows the new leader at once; should it go down before, the
- * others that are remembered say so.
- */
-export function awayAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
-  const evidences = new Map(partitions.map(({ evidence }) => [partitionName(evidence.state), evidence]))
-  return withoutPartitions(disks, (broker, one) => {
-    const evidence = evidences.get(partitionName(one))
-    const replica = evidence?.replicas.find((other) => other.broker === broker)
-    const isOffline = evidence?.state.offlineReplicas.includes(broker) === true
-    return replica?.kind === 'notRead' && !isOffline && !isAway(replica.cause)
-  })
-}
-
-/** Of a plan, what got its leader by this run, or may have. Where Kafka elected another replica, that one is the `designatedLeader`. */
-export function electedOf(
-  partitions: readonly PlannedPartition[],
-  { outcome }: Pick<RecoveryReport, 'outcome'>,
-): PlannedPartition[] {
-  const leaders = new Map(
-    outcome
-      .filter(({ result, leaderLog }) => result === 'elected' || result === 'unknown' || leaderLog !== undefined)
-      .map((one) => [partitionName(one), one.leader]),
-  )
-  return partitions.flatMap((planned) => {
-    const leader = leaders.get(partitionName(planned))
-    if (leader === undefined) return []
-    return leader === null || leader === planned.designatedLeader ? planned : { ...planned, designatedLeader: leader }
-  })
-}
-
 /** With what a new election has left unread. Of the same log the newest election counts: its leader lacks what the one before lacked. */
 export function withNewer(before: readonly UnreadDisk[], newer: readonly UnreadDisk[]): UnreadDisk[] {
   const names = new Map(newer.map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]))
@@ -113,15 +86,6 @@ export function withNewer(before: readonly UnreadDisk[], newer: readonly UnreadD
     ...withoutPartitions(before, (broker, one) => names.get(broker)?.has(partitionName(one)) === true),
     ...newer,
   ])
-}
-
-/** As far as it can change: partitions are only taken out. */
-export function sameDisks(a: readonly UnreadDisk[], b: readonly UnreadDisk[]): boolean {
-  return a.length === b.length && a.every((one, index) => sameDisk(one, b[index]))
-}
-
-function sameDisk(a: UnreadDisk, b: UnreadDisk | undefined): boolean {
-  return a.broker === b?.broker && a.report === b.report && a.partitions.length === b.partitions.length
 }
 
 /** Without those that `isOver` says. */
@@ -196,4 +160,43 @@ export function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
       return first === undefined ? [] : { ...first, partitions: same.flatMap(({ partitions }) => partitions) }
     })
     .sort((a, b) => a.broker - b.broker)
+}
+
+/** Without what was noted for elections from the same leader epochs, as far as `isOver` says so of their report. */
+export function withoutElections(
+  disks: readonly UnreadDisk[],
+  elections: readonly Election[],
+  isOver: (report: string | null) => boolean,
+): UnreadDisk[] {
+  const epochs = new Map(elections.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch]))
+  return withoutPartitions(
+    disks,
+    (_, one, report) => isOver(report) && epochs.get(partitionName(one)) === one.leaderEpoch,
+  )
+}
+
+/** A log that was saved whole from a mounted disk, as far as one election has cut it. */
+export interface SavedLog extends TopicPartition {
+  readonly leader: number
+  readonly leaderLog: { readonly leaderEpoch?: number }
+}
+
+/**
+ * Without the logs that were saved from a broker's disk, unless their partition was elected again: the later leader may lack more.
+ * `path`: of the report that the disk was compared with. It identifies the election where the report has no leader epochs.
+ */
+export function withoutSaved(
+  disks: readonly UnreadDisk[],
+  { broker, path, saved }: { readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] },
+): UnreadDisk[] {
+  const logs = new Map(saved.map((one) => [partitionName(one), one]))
+  return withoutPartitions(disks, (of, one, report) => {
+    const log = logs.get(partitionName(one))
+    if (of !== broker || log === undefined) return false
+    const { leaderEpoch } = log.leaderLog
+    if (leaderEpoch === undefined) return report === path
+    // Several plans may have been made at one epoch, and only one of them was run.
+    if (one.leaderEpoch === leaderEpoch) return one.electedLeader === undefined || one.electedLeader === log.leader
+    return one.leaderEpoch < leaderEpoch
+  })
 }

@@ -1,4 +1,4 @@
-import type { BrokerState, TopicConfig } from '../cluster/snapshot.js'
+import type { BrokerState, ClusterSnapshot, TopicConfig } from '../cluster/snapshot.js'
 
 /** All that planning one partition depends on beside its evidence. */
 export interface PlanningContext {
@@ -12,7 +12,7 @@ export interface PlanningContext {
   readonly reassigning: ReadonlySet<string>
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   readonly internalTopics: ReadonlySet<string>
-  /** Brokers that are up and none of whose logs has a record (missing-brokers/all-empty.ts): what they tell is no proof of an empty partition. */
+  /** Brokers that are up and none of whose logs has a record: what they tell is no proof of an empty partition. */
   readonly emptyBrokers: ReadonlySet<number>
 }
 
@@ -22,3 +22,10 @@ export type Strategy = 'rank' | 'longest-log'
 export type AcceptableCode = 'empty' | 'unread' | 'unknownEpoch' | 'contested'
 
 export const ACCEPTABLE_CODES: readonly AcceptableCode[] = ['empty', 'unread', 'unknownEpoch', 'contested']
+
+export function clusterContext({
+  brokers,
+  topicConfigs,
+}: Pick<ClusterSnapshot, 'brokers' | 'topicConfigs'>): Pick<PlanningContext, 'brokers' | 'topicConfigs'> {
+  return { brokers: new Map(brokers.map(({ id, state }) => [id, state])), topicConfigs }
+}

@@ -1,10 +1,9 @@
 import { betterMissingBrokers } from '../../assessment/plan/better-missing.js'
+import type { LostLogs } from '../../assessment/plan/election-policy.js'
 import { allInMark } from '../../assessment/plan/loss-summary.js'
 import type { DecidedPartition, SkipCode } from '../../assessment/plan/plan.js'
 import { isPlanned } from '../../assessment/plan/plan.js'
-import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
-import type { StartFinding } from '../../incident/detectors/start-advice.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { StartFinding } from '../../cli/json/start-advice.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { addTo, countUp } from '../../lib/groups.js'
 import type { ShownLoss } from '../../lib/text/wording.js'
@@ -155,17 +154,4 @@ function groupOrder(id: GroupId): number {
   const broker = waitsFor(id)
   if (broker !== null) return 4 + broker
   return id === 'reading' ? Number.POSITIVE_INFINITY : 'ABCD'.indexOf(id)
-}
-
-/** By broker, partitionName of those whose log there is known to be lost. */
-export type LostLogs = ReadonlyMap<number, ReadonlySet<string>>
-
-/** A log that was seen empty is lost as one is that a repair takes away: nothing waits for it. */
-export function lostLogs(seenEmpty: readonly SeenEmpty[], repaired: LostLogs = new Map()): LostLogs {
-  if (seenEmpty.length === 0) return repaired
-  const all = new Map(repaired)
-  for (const { broker, partitions } of seenEmpty) {
-    all.set(broker, new Set([...(all.get(broker) ?? []), ...partitions.map(partitionName)]))
-  }
-  return all
 }

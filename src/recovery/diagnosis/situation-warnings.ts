@@ -2,20 +2,22 @@ import { betterMissingBrokers, betterMissingWarning } from '../../assessment/pla
 import type { Plan, PlannedPartition, Warning } from '../../assessment/plan/plan.js'
 import { type Alarm, alarmedBrokers } from '../../incident/detectors/alarm.js'
 import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
-import type { Situation } from '../../incident/detectors/situation.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
 
 /** What the situation of the cluster adds to a plan's warnings. */
-export function withSituation(plan: Plan, { alarms, seenEmpty }: Pick<Situation, 'alarms' | 'seenEmpty'>): Plan {
+export function withSituation(
+  plan: Plan,
+  { alarms, seenEmpty }: { readonly alarms: readonly Alarm[]; readonly seenEmpty: readonly SeenEmpty[] },
+): Plan {
   return withSeenEmpty(withAlarmedLeaders(plan, alarms), seenEmpty)
 }
 
 /** The same for one partition, for where it is reported by itself. */
 export function plannedInSituation(
   planned: PlannedPartition,
-  { alarms, seenEmpty }: Pick<Situation, 'alarms' | 'seenEmpty'>,
+  { alarms, seenEmpty }: { readonly alarms: readonly Alarm[]; readonly seenEmpty: readonly SeenEmpty[] },
 ): PlannedPartition {
   if (alarms.length === 0 && seenEmpty.length === 0) return planned
   const alarmed = alarmedBrokers(alarms)

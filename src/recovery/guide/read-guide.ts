@@ -6,11 +6,18 @@ import { withInspectable } from '../../assessment/steps/inspect-rules.js'
 import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
+import { alarmsAndDoubts, withRememberedAlarms } from '../../incident/detectors/alarms.js'
 import { declaredBrokers } from '../../incident/detectors/declarations.js'
 import { unavailable } from '../../incident/detectors/led-to-read.js'
-import { type Situation, situationContext, withRecorded } from '../../incident/detectors/situation.js'
 import type { IncidentEvent } from '../../incident/event.js'
-import { type IncidentStores, recordApplied, recordedLogs } from '../../incident/incident-stores.js'
+import {
+  type IncidentStores,
+  keepFacts,
+  loadFacts,
+  notKept,
+  recordApplied,
+  recordedLogs,
+} from '../../incident/incident-stores.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
 import { WATCH_LIMIT } from '../../incident/observe-partitions.js'
 import type { Reading } from '../../incident/reading.js'
@@ -19,7 +26,6 @@ import { isOpen, observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
 import { takeSnapshot } from '../../kafka/cluster/cluster.js'
-import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   type Broker,
   type ClusterSnapshot,
@@ -27,12 +33,11 @@ import {
   partitionName,
   passedOverIn,
 } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { errorText } from '../../lib/text/error-text.js'
-import type { WellLed } from '../live/read-led-logs.js'
-import { readConsistently, type SituationCluster } from '../use-cases/read-situation.js'
+import { type Facts, type LogOptions, type LogsCluster, readLogs } from '../read-logs.js'
 
-export type GuideCluster = SituationCluster & Pick<Cluster, 'capabilities' | 'pendingMoves' | 'brokerConfig'>
+export type GuideCluster = LogsCluster & Pick<Cluster, 'capabilities' | 'pendingMoves' | 'brokerConfig'>
 
 /** What the guide needs of this machine. */
 export interface GuidePorts extends IncidentStores {
@@ -49,25 +54,14 @@ export interface GuidePorts extends IncidentStores {
   readonly holdMs?: number
 }
 
-export interface GuideOptions {
-  /** How long logs may take. ms */
-  readonly durationMs: number
+export interface GuideOptions extends LogOptions {
   /** A snapshot that was just read, with ELR, configurations and quorum. It is used if it has the log directories. */
   readonly snapshot?: ClusterSnapshot
-  /** Logs that were read already. Those of offline partitions that have not changed are not read again. */
-  readonly known?: readonly PartitionEvidence[]
-  /** Logs as they were at some earlier time, beside those in the record: they save round trips. */
-  readonly expected?: readonly PartitionEvidence[]
-  /** An earlier snapshot that is still in memory: its unchanged partitions are not kept twice. */
-  readonly previous?: ClusterSnapshot
-  readonly wellLed?: WellLed
+  /** This run's last assessment. Its unchanged partitions are not kept twice, and facts that it could not store still count. */
+  readonly previous?: Assessment
   readonly capabilities?: Capabilities
-}
-
-export interface LiveGuide extends Assessment {
-  readonly situation: Situation
-  /** Null: no partition is offline, or the brokers did not report them. */
-  readonly capabilities: Capabilities | null
+  /** Reject if the pending reassignments cannot be read. The steps do without them, and a plan for Kafka's tools cannot. */
+  readonly needsMoves?: boolean
 }
 
 /** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
@@ -75,58 +69,64 @@ export async function readAssessment(
   cluster: GuideCluster,
   ports: GuidePorts,
   options: GuideOptions,
-): Promise<LiveGuide> {
-  const { snapshot: given, previous = given, capabilities: offered, ...reading } = options
-  const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous) : given
-  const stored = await ports.progress.load(first.clusterId).then(
+): Promise<Assessment> {
+  const { snapshot: given, previous } = options
+  const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous?.view.snapshot ?? given) : given
+  const { clusterId } = first
+  const stored = await ports.progress.load(clusterId).then(
     (progress) => ({ progress, trouble: null }),
-    (error: unknown) => ({ progress: NO_PROGRESS, trouble: errorText(error) }),
+    (error: unknown) => ({ progress: NO_PROGRESS, trouble: notKept(error) }),
   )
-  const alsoRead = (snapshot: ClusterSnapshot): PartitionState[] => toRead(snapshot, stored.progress)
-  const expected = [...(options.expected ?? []), ...recordedLogs(stored.progress)]
-  const read = await readConsistently(cluster, first, { ...reading, memory: ports.memory, expected, alsoRead })
-  const { snapshot, situation } = read
-  const offline = snapshot.partitions.filter(({ leader }) => leader === null)
-  const { withoutRecords } = declaredBrokers(situation.remembered.declarations)
+  const last = previous?.view.snapshot.clusterId === clusterId ? previous.incident.remembered : undefined
+  const facts: Facts = {
+    before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
+    add: (before, event) => keepFacts(ports.memory, clusterId, event, before),
+  }
+  const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
+    ...options,
+    expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
+    alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
+  })
+  const { snapshot, offline } = examined
+  const { withoutRecords } = declaredBrokers(remembered.declarations)
   const mayMove = snapshot.partitions.filter(
     ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
   )
-  const capabilities = offered ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
+  const capabilities =
+    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
   const [moveTargets, left, missingFolders, voters] = await Promise.all([
     capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
-      ? readMoveTargets(cluster, mayMove).catch(() => NO_MOVES)
+      ? readMoveTargets(cluster, mayMove).catch((error: unknown) =>
+          options.needsMoves ? Promise.reject(error) : NO_MOVES,
+        )
       : NO_MOVES,
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports),
     configuredVoters(cluster, snapshot),
   ])
+  const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
   const view: Reading = {
     snapshot,
     isLive: true,
-    logs: new Map(read.logs.map((evidence) => [partitionName(evidence.state), evidence])),
-    alarms: situation.alarms,
-    doubts: situation.unsureLeaders,
+    logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
+    alarms,
+    doubts: unsure,
     planning: {
-      ...situationContext(snapshot),
+      ...clusterContext(snapshot),
       elections: capabilities === null || offline.length === 0 ? 'stock' : electionsBy('auto', capabilities),
       strategy: 'rank',
       accepted: new Set(),
       reassigning: new Set(moveTargets.keys()),
       internalTopics: snapshot.internalTopics,
-      emptyBrokers: situation.emptyBrokers,
+      emptyBrokers: new Set(examined.allEmpty.keys()),
     },
+    ...(capabilities && { capabilities }),
     moveTargets,
     ...left,
     ...voters,
     missingFolders,
   }
-  const guide = await guideOf(
-    view,
-    { remembered: situation.remembered, progress: stored.progress },
-    ports,
-    stored.trouble,
-  )
-  return { ...guide, situation: withRecorded(situation, guide.incident.remembered), capabilities }
+  return guideOf(view, { remembered, progress: stored.progress }, ports, stored.trouble)
 }
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
@@ -151,12 +151,12 @@ export async function guideOf(
   const at = read.snapshot.readAt
   const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
   const incident = await runInSlices(observing(before, observed), sharedSlices)
-  const held = ports.holdMs === undefined ? read : { ...read, holdMs: ports.holdMs }
+  const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
+  const held = { ...read, alarms, ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }) }
   const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const choices = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
   const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
-  const troubled = async (problem: string): Promise<Assessment> => {
-    const text = `The incident record cannot be kept: ${problem}. Fix that, or set KAFKA_RECOVERY_HOME to another folder`
+  const troubled = async (text: string): Promise<Assessment> => {
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
     return advise({ ...view, alarms: [...view.alarms, alarm] })
   }
@@ -175,7 +175,7 @@ export async function guideOf(
   const applied = { before, after: update(incident, advised) }
   return recordApplied(ports, view.snapshot.clusterId, [observed, advised], applied).then(
     (recorded) => ({ ...advice, view, incident: recorded }),
-    (error: unknown) => troubled(errorText(error)),
+    (error: unknown) => troubled(notKept(error)),
   )
 }
 
@@ -186,16 +186,16 @@ function withDiskLogs(view: Reading, incident: Incident): Reading {
 }
 
 /**
- * Every offline partition. Of those with a leader: the watched ones, those whose fenced replica can still be read,
+ * The partitions with a leader whose logs are read: the watched ones, those whose fenced replica can still be read,
  * those whose only replica in sync could come back shorter while the others are unavailable, and those in which an
  * unclean election has passed over an unavailable replica.
  */
-function toRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
-  const { brokers } = situationContext(snapshot)
+function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
+  const { brokers } = clusterContext(snapshot)
   const watched = new Map(partitions.map((partition) => [partitionName(partition), partition]))
   let room = WATCH_LIMIT - watched.size
   return snapshot.partitions.filter((state) => {
-    if (state.leader === null) return true
+    if (state.leader === null) return false
     const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
     if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
     if (room <= 0 || state.isr.length === state.replicas.length) return false

@@ -1,10 +1,10 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { situationContext } from '../../incident/detectors/situation.js'
 import { loadIncident } from '../../incident/incident-stores.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Incident } from '../../incident/record.js'
 import { isOpen } from '../../incident/update.js'
 import type { ClusterSnapshot, PartitionState } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { type GuidePorts, guideOf } from './read-guide.js'
 
 /**
@@ -40,7 +40,7 @@ function rememberedView(incident: Incident, clusterId: string, readAt: Date): Re
     alarms: [],
     doubts: [],
     planning: {
-      ...situationContext(snapshot),
+      ...clusterContext(snapshot),
       elections: 'stock',
       strategy: 'rank',
       accepted: none,

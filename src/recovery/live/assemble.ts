@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { alarmRefusals } from '../../assessment/plan/election-policy.js'
+import { alarmRefusals, lostLogs } from '../../assessment/plan/election-policy.js'
 import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
 import { isPlanned } from '../../assessment/plan/plan.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
@@ -9,14 +9,13 @@ import type { TouchFinding } from '../../incident/detectors/broker-alarms.js'
 import type { LedReading } from '../../incident/detectors/led-by-emptied.js'
 import type { Remembered } from '../../incident/detectors/remembered.js'
 import { type SeenEmpty, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
-import { doubtfulAmong } from '../../incident/detectors/situation.js'
 import type { NotReadCause, PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { countUp } from '../../lib/groups.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
-import { type DecisionGroup, groupCollector, groupOf, isInternal, lostLogs } from '../diagnosis/decision-groups.js'
+import { type DecisionGroup, groupCollector, groupOf, isInternal } from '../diagnosis/decision-groups.js'
 import type { DiagnosedPartition, GroupId } from '../diagnosis/diagnosed-partition.js'
 import { type Overview, overviewOf, type UnreadBroker } from '../diagnosis/overview.js'
 import type { Tracked } from './tracked.js'
@@ -124,7 +123,7 @@ export async function assemble(
     groups: grouped,
     overview,
     alarms,
-    doubtful: doubtfulAmong(unsure),
+    doubtful: unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions)),
     seenEmpty,
     emptyBrokers,
     plan,
@@ -154,7 +153,7 @@ async function alarmsAmongTracked(
     offline.push(evidence)
   })
   const allEmpty = collector.found(snapshot.partitions)
-  const found = alarmsAndDoubts(snapshot, { touches, offline, led, allEmpty, remembered }, context)
+  const found = alarmsAndDoubts({ snapshot, touches, offline, led, allEmpty }, remembered)
   if (slices.due()) await slices.pause()
   return { ...found, emptyBrokers: new Set(allEmpty.keys()) }
 }

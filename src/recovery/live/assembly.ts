@@ -1,12 +1,15 @@
 import type { LogsOfReading } from '../../incident/detectors/held-logs.js'
 import type { LedReading } from '../../incident/detectors/led-by-emptied.js'
 import {
-  acknowledgeWiped,
   NOTHING_REMEMBERED,
   type Remembered,
-  rememberAll,
   type SeenEmptyStorage,
+  sameRemembered,
+  withReplacedDisks,
 } from '../../incident/detectors/remembered.js'
+import type { ShownEmpty } from '../../incident/detectors/sightings.js'
+import { acknowledgeWiped, keepFacts } from '../../incident/incident-stores.js'
+import { updateFacts } from '../../incident/update.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -91,4 +94,23 @@ function logsIn(partitions: Diagnosis['partitions'], led: LedReading): LogsOfRea
     evidenceOf: (partition) => findPartition(partitions, partition)?.decided?.evidence ?? suspects.get(partition),
     offline: () => partitions.flatMap(({ decided }) => decided?.evidence ?? []),
   }
+}
+
+async function rememberAll<Shown extends ShownEmpty>(
+  memory: SeenEmptyStorage | null,
+  before: Remembered,
+  look: (remembered: Remembered) => Promise<Shown>,
+  logsOf: (shown: Shown) => LogsOfReading,
+  snapshot: ClusterSnapshot,
+): Promise<{ readonly remembered: Remembered; readonly shown: Shown }> {
+  let remembered = withReplacedDisks(before, snapshot)
+  let shown = await look(remembered)
+  for (let round = 0; round < 4; round += 1) {
+    const last = remembered
+    const event = { type: 'sighted', shown, snapshot, logs: logsOf(shown) } as const
+    remembered = memory === null ? updateFacts(last, event) : await keepFacts(memory, snapshot.clusterId, event, last)
+    if (sameRemembered(last, remembered) && last.trouble === remembered.trouble) break
+    shown = await look(remembered)
+  }
+  return { remembered, shown }
 }

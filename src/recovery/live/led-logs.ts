@@ -1,9 +1,9 @@
 import { type LedReading, NO_LED } from '../../incident/detectors/led-by-emptied.js'
 import { leadersToAsk, rememberedAndLed } from '../../incident/detectors/led-to-read.js'
 import type { Remembered } from '../../incident/detectors/remembered.js'
-import { situationContext } from '../../incident/detectors/situation.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { type LedCluster, readLedLogs, type WellLed } from './read-led-logs.js'
 
 /**
@@ -37,7 +37,7 @@ export class LedLogs {
 
   /** Starts a read where one is due. `again`: even of what is unchanged. */
   look(snapshot: ClusterSnapshot, remembered: Remembered, again: boolean): void {
-    const { brokers } = situationContext(snapshot)
+    const { brokers } = clusterContext(snapshot)
     const inQuestion = leadersToAsk(snapshot, brokers).filter((state) => !this.wellLed.has(state))
     const toReadAgain = rememberedAndLed(snapshot, remembered.seenEmpty)
     const states = [...inQuestion, ...toReadAgain]

@@ -1,7 +1,6 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { readLog } from '../../incident/detectors/held-logs.js'
 import { unavailable } from '../../incident/detectors/led-to-read.js'
-import { situationContext } from '../../incident/detectors/situation.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
@@ -12,6 +11,7 @@ import {
   type PartitionState,
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
 import type { DiagnosedPartition } from '../diagnosis/diagnosed-partition.js'
 import type { Diagnosis } from '../diagnosis/diagnosis.js'
@@ -52,7 +52,7 @@ export class OpenAlarms {
     this.#open = open
     if (before === null) return []
 
-    const { brokers } = situationContext(snapshot)
+    const { brokers } = clusterContext(snapshot)
     const at = snapshot.readAt
     const cameTrue: Notice[] = []
     for (const [key, { alarm, endangered }] of before) {

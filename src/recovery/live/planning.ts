@@ -1,7 +1,7 @@
 import type { DiskLogs } from '../../assessment/comparison/disk-logs.js'
 import { planPartition } from '../../assessment/plan/plan-partition.js'
+import { startFindings } from '../../cli/json/start-advice.js'
 import { touchFinding } from '../../incident/detectors/broker-alarms.js'
-import { startFindings } from '../../incident/detectors/start-advice.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { eachInSlices, type Slices } from '../../lib/slices.js'
 import type { Tracked } from './tracked.js'

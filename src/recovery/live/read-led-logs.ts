@@ -9,9 +9,9 @@ import {
   rememberedAndLed,
 } from '../../incident/detectors/led-to-read.js'
 import type { Remembered } from '../../incident/detectors/remembered.js'
-import { situationContext } from '../../incident/detectors/situation.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
 
 export type LedCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'directories'>
 
@@ -30,7 +30,7 @@ export async function readLedLogs(
   durationMs: number,
   well: WellLed = new WeakSet(),
 ): Promise<LedReading> {
-  const { brokers } = situationContext(snapshot)
+  const { brokers } = clusterContext(snapshot)
   const inQuestion = leadersToAsk(snapshot, brokers)
   const unasked = inQuestion.filter((state) => !well.has(state))
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)

@@ -1,5 +1,5 @@
+import type { StartFinding } from '../../cli/json/start-advice.js'
 import type { TouchFinding } from '../../incident/detectors/broker-alarms.js'
-import type { StartFinding } from '../../incident/detectors/start-advice.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { sameState } from '../../kafka/cluster/same-reads.js'

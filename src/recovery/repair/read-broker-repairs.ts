@@ -1,7 +1,7 @@
+import type { Assessment } from '../../assessment/assessment.js'
 import type { RepairReading } from '../../assessment/repair/reading.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import type { LiveGuide } from '../guide/read-guide.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { NoSuchDirectoryError, type RepairOptions, readRepair } from './read-repair.js'
 
@@ -13,7 +13,7 @@ export interface BrokerRepairs {
   readonly repairs: readonly RepairReading[]
   /** All its directories that are reported of or remembered. */
   readonly paths: readonly string[]
-  readonly guide: LiveGuide
+  readonly guide: Assessment
   /** What could not be read or kept, one line each. */
   readonly problems: readonly string[]
 }

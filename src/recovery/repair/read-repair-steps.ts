@@ -2,6 +2,7 @@ import { type TakenMethod, takeMethod } from '../../assessment/repair/method.js'
 import type { Repair, RepairReading, RepairTarget } from '../../assessment/repair/reading.js'
 import type { RepairMethod, StepId } from '../../assessment/repair/repair-step.js'
 import { repairSteps } from '../../assessment/repair/steps.js'
+import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type RepairOptions, readRepair } from './read-repair.js'
 import type { RunRecord, RunRecords } from './run-records.js'
@@ -49,7 +50,9 @@ export function stepsOf(
   } = {},
 ): Pick<Repair, 'method' | 'taken' | 'steps'> {
   const { standing } = reading.directory
-  const unreadDisks = reading.guide.situation.unreadDisks.filter(({ broker }) => broker === reading.broker)
+  const unreadDisks = disksToSave(reading.guide.incident.remembered, reading.guide.view.snapshot).filter(
+    ({ broker }) => broker === reading.broker,
+  )
   const taken = takeMethod(chosen, before, { ...reading, unreadDisks, gone: standing.kind === 'missing' })
   const { method } = taken
   const steps = repairSteps({

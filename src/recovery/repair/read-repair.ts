@@ -78,7 +78,8 @@ export async function readRepair(
   const paths = new Set([path, ...directories.flatMap((dir) => dir.path ?? [])])
   const { durationMs, writtenOff } = options
   const guide = await readAssessment(cluster, options.ports, { durationMs, snapshot, capabilities })
-  const { alarms, remembered } = guide.situation
+  const { alarms } = guide.view
+  const { remembered } = guide.incident
   const { seenEmpty } = remembered
   const { held: all, heldIn, unplaced } = heldOf({ broker, path }, paths, snapshot, before, seenEmpty)
   const evidences = [

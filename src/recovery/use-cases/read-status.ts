@@ -1,5 +1,5 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import type { Situation } from '../../incident/detectors/situation.js'
+import type { Reading } from '../../incident/reading.js'
 import type { ClusterSnapshot, LogDir, PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../../kafka/replication/reachability.js'
@@ -13,7 +13,7 @@ export interface ClusterStatus {
   readonly failedLogDirs: readonly LogDir[]
   readonly alarms: readonly Alarm[]
   readonly reachability: Reachability
-  readonly situation: Situation
+  readonly doubts: Reading['doubts']
   /** Nothing of the above, every broker up, and all of it could be read. */
   readonly healthy: boolean
   /** Partitions with a leader and a replica out of sync. They still serve, so `healthy` and exit codes ignore them. */
@@ -21,11 +21,10 @@ export interface ClusterStatus {
 }
 
 /** What is wrong with a cluster. */
-export function statusOf(snapshot: ClusterSnapshot, situation: Situation): ClusterStatus {
+export function statusOf({ snapshot, alarms, doubts, ordersLeft }: Reading): ClusterStatus {
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
   const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
-  const { alarms } = situation
   const reachability = reachabilityOf(snapshot)
   return {
     snapshot,
@@ -35,8 +34,9 @@ export function statusOf(snapshot: ClusterSnapshot, situation: Situation): Clust
     failedLogDirs,
     alarms,
     reachability,
-    situation,
+    doubts,
     healthy:
+      ordersLeft.length === 0 &&
       offline.length + underMinIsr.length + failedLogDirs.length + alarms.length + reachability.unserved.length === 0 &&
       // The controllers are an optional source: that this program cannot read them is no fault of the cluster.
       snapshot.problems.every(({ code }) => code === 'controllers') &&

@@ -1,12 +1,12 @@
-import { holdersOfMore } from '../../assessment/plan/election-policy.js'
+import { holdersOfMore, type LostLogs } from '../../assessment/plan/election-policy.js'
 import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import type { Planned } from '../../assessment/plan-of.js'
+import { lostLogsOf } from '../../assessment/plan-of.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
 import { anyStartHarms } from '../../incident/detectors/alarm.js'
-import type { Situation } from '../../incident/detectors/situation.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import type { Clock } from '../../lib/clock.js'
-import { type LostLogs, lostLogs } from '../diagnosis/decision-groups.js'
-import type { PlannedRecovery } from './plan-recovery.js'
 
 /** Pause between looks at the partitions that wait; longer where a look takes long. ms */
 const LOOK_EVERY_MS = 2_000
@@ -33,7 +33,7 @@ export function holdForBetter(
 }
 
 /** A broker that returns, or Kafka by itself, would make a replica leader that lacks records. */
-export function isDangerousToWait(alarms: Situation['alarms']): boolean {
+export function isDangerousToWait(alarms: readonly Alarm[]): boolean {
   return anyStartHarms(alarms)
 }
 
@@ -44,14 +44,14 @@ export type Answer =
   /** Some need wait no longer: `plan` has them, with a leader or to be elected. `lacking`: their new leader has less than was read before. */
   | {
       readonly kind: 'answered'
-      readonly planned: PlannedRecovery
+      readonly planned: Planned
       readonly held: readonly HeldPartition[]
       readonly lacking: readonly LackingLeader[]
     }
   /** Some start would have a replica with less elected: no partition may wait, and none may be elected. */
-  | { readonly kind: 'danger'; readonly planned: PlannedRecovery }
+  | { readonly kind: 'danger'; readonly planned: Planned }
   /** `planned`: as it was planned before, with the cluster as it was seen last. Null: the last look failed. */
-  | { readonly kind: 'timeOver'; readonly planned: PlannedRecovery | null }
+  | { readonly kind: 'timeOver'; readonly planned: Planned | null }
 
 /** A leader that came by itself, with fewer records than another replica had when this was planned. */
 interface LackingLeader extends TopicPartition {
@@ -68,7 +68,7 @@ interface LackingLeader extends TopicPartition {
  * @param timeMs ms
  */
 export async function untilBetterAnswers(
-  look: () => Promise<PlannedRecovery>,
+  look: () => Promise<Planned>,
   held: readonly HeldPartition[],
   clock: Clock,
   timeMs: number,
@@ -82,7 +82,7 @@ export async function untilBetterAnswers(
     const planned = await look().catch(() => null)
     pauseMs = Math.max(LOOK_EVERY_MS, (clock.monotonicMs() - lookedAt) / LOOKING_SHARE)
     if (planned !== null) {
-      if (isDangerousToWait(planned.situation.alarms)) return { kind: 'danger', planned }
+      if (isDangerousToWait(planned.guide.view.alarms)) return { kind: 'danger', planned }
       const answer = answerOf(held, planned)
       if (answer !== null) return answer
     }
@@ -91,8 +91,8 @@ export async function untilBetterAnswers(
 }
 
 /** Null: every partition still waits. */
-function answerOf(held: readonly HeldPartition[], planned: PlannedRecovery): Answer | null {
-  const lost = lostLogs(planned.situation.seenEmpty)
+function answerOf(held: readonly HeldPartition[], planned: Planned): Answer | null {
+  const lost = lostLogsOf(planned.guide)
   const again = new Map(planned.plan.partitions.map((one) => [partitionName(one), one]))
   const left = new Map(planned.plan.skipped.map((one) => [partitionName(one), one]))
   const partitions: PlannedPartition[] = []

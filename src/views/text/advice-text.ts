@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { ConnectionOptions } from '../../cli/options/connection.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import type { Situation } from '../../incident/detectors/situation.js'
+import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
 import { saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { startedAs } from './command-line.js'
@@ -48,7 +48,7 @@ export function alarmText(alarms: readonly Alarm[]): TextLine[] {
 }
 
 /** Which disks to save before their brokers start, each with the command that does it. */
-export function unreadDisksText(disks: Situation['unreadDisks']): TextLine[] {
+export function unreadDisksText(disks: readonly UnreadDisk[]): TextLine[] {
   return saveDisksSteps(disks).flatMap(({ text, words }) => [
     text,
     ...(words.length === 0

@@ -191,7 +191,7 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
   const led = underMinIsr.filter(({ leader }) => leader !== null)
-  const doubtful = status.situation.unsureLeaders
+  const doubtful = status.doubts
     .filter(({ why }) => why !== 'mayLead')
     .reduce((sum, { partitions }) => sum + partitions.length, 0)
   const away = snapshot.brokers.filter(({ state }) => state !== 'up').length

@@ -6,8 +6,8 @@ import type { ConsoleServices } from '../../../src/console/model/services.js'
 import { openWhatIf, tryChange, undoChange } from '../../../src/console/screens/plan/run/what-if.js'
 import { type OpenCopy, openCopy } from '../../../src/election/rehearsal/open-copy.js'
 import { rehearse } from '../../../src/election/rehearsal/rehearse.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { planRecovery } from '../../read-status.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 // A rehearsal as the console shows it: of a plan whose first partition predicts another loss than comes out.

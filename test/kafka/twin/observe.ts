@@ -1,8 +1,9 @@
 import type { Placement, PlannedPartition, SkippedPartition } from '../../../src/assessment/plan/plan.js'
 import { isPlanned } from '../../../src/assessment/plan/plan.js'
+import { examining } from '../../../src/incident/detect.js'
+import { alarmsAndDoubts } from '../../../src/incident/detectors/alarms.js'
 import { NO_LED } from '../../../src/incident/detectors/led-by-emptied.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { shownEmpty } from '../../../src/incident/detectors/situation.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
@@ -12,7 +13,9 @@ import {
   partitionName,
   type TopicPartition,
 } from '../../../src/kafka/cluster/snapshot.js'
-import { type PlanningOptions, planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
+import { runAtOnce } from '../../../src/lib/slices.js'
+import type { PlanningOptions } from '../../../src/recovery/read-plan.js'
+import { planRecovery } from '../../read-status.js'
 
 /** What this program sees of one partition, and what it would do. What may differ between two right clusters is left out. */
 export interface ObservedPartition {
@@ -94,7 +97,7 @@ export function observe(ports: readonly number[], partitions: readonly TopicPart
     const named = new Set(partitions.map(partitionName))
     return {
       brokers: Object.fromEntries(snapshot.brokers.map(({ id, state }) => [id, state])),
-      alarms: shownEmpty(snapshot, { offline, led: NO_LED, remembered: NOTHING_REMEMBERED })
+      alarms: alarmsAndDoubts(runAtOnce(examining(snapshot, offline, NO_LED)), NOTHING_REMEMBERED)
         .alarms.flatMap(({ code, broker, partitions: about }) =>
           about
             .map(partitionName)

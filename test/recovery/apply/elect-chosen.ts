@@ -4,7 +4,7 @@ import type { ClusterToRecover } from '../../../src/election/apply/ports.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import { systemClock } from '../../../src/lib/clock.js'
-import { planPartitions } from '../../../src/recovery/use-cases/plan-recovery.js'
+import { planRecovery } from '../../read-status.js'
 import { FakeProcesses, MemoryStorage } from '../journal/memory-storage.js'
 import { OPTIONS } from './recovery-bench.js'
 
@@ -12,7 +12,7 @@ import { OPTIONS } from './recovery-bench.js'
 export async function planChosen(cluster: Cluster, partition: TopicPartition, leader: number): Promise<Plan> {
   const choices = new Map([[partitionName(partition), { designatedLeader: leader, by: 'hand' } as const]])
   const options = { method: 'auto', strategy: 'rank', accepted: new Set<never>(), durationMs: 10_000, choices } as const
-  return (await planPartitions(cluster, { kind: 'named', partitions: [partition] }, options)).plan
+  return (await planRecovery(cluster, { kind: 'named', partitions: [partition] }, options)).plan
 }
 
 export function applyPlan(

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest'
-import { type DiskLogs, diskLogsIn, NO_DISK_LOGS } from '../../../src/assessment/comparison/disk-logs.js'
 import type { PlannedPartition } from '../../../src/assessment/plan/plan.js'
-import { loadIncident, record } from '../../../src/incident/incident-stores.js'
+import { record } from '../../../src/incident/incident-stores.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { declare } from '../../../src/recovery/drive/declare.js'
-import { readAssessment } from '../../../src/recovery/guide/read-guide.js'
-import { planPartitions } from '../../../src/recovery/use-cases/plan-recovery.js'
+import { type GuidePorts, readAssessment } from '../../../src/recovery/guide/read-guide.js'
+import { readPlan } from '../../../src/recovery/read-plan.js'
 import type { SimulatedPartition } from '../../../src/simulator/model/partition.js'
 import { epochSpans } from '../../../src/simulator/model/replica-log.js'
 import { memoryPorts } from '../../console/steps-on.js'
@@ -16,6 +15,7 @@ import { ModelSalvages, mountOf } from '../../guide/model-salvages.js'
 import { nameOf } from '../../guide/records.js'
 import { selectedSeeds } from '../../guide/survey.js'
 import { World } from '../../guide/world.js'
+import { portsInMemory } from '../../read-status.js'
 
 const SEEDS = selectedSeeds(Math.ceil(200 * Number(process.env.FC_RUNS ?? 1)))
 
@@ -45,14 +45,10 @@ async function plansOf(
     const step = { ...guide.steps[0]!, action: { kind: 'inspect', broker, mounts } } as const
     await record(ports, clusterId, ...new ModelSalvages(world).perform(guide, step, guide.view.snapshot.readAt)!.events)
   }
-  const { snapshot } = (await read()).view
-  const planWith = async (diskLogs: DiskLogs): Promise<readonly PlannedPartition[]> => {
-    const recorded = async () => ({ expected: [], diskLogs })
-    const options = { durationMs: 200, strategy: 'rank', method: 'auto', accepted: new Set(ACCEPTABLE_CODES) } as const
-    return (await planPartitions(cluster, { kind: 'allOffline' }, { ...options, recorded })).plan.partitions
-  }
-  const incident = await loadIncident(ports, clusterId)
-  return { exact: await planWith(diskLogsIn(incident, snapshot)), open: await planWith(NO_DISK_LOGS) }
+  const options = { durationMs: 200, strategy: 'rank', method: 'auto', accepted: new Set(ACCEPTABLE_CODES) } as const
+  const planWith = async (record: GuidePorts): Promise<readonly PlannedPartition[]> =>
+    (await readPlan(cluster, record, { kind: 'allOffline' }, options)).plan.partitions
+  return { exact: await planWith(ports), open: await planWith(portsInMemory()) }
 }
 
 /** Each record of the simulator's own logs, as "epoch offset". */

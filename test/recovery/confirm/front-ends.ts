@@ -12,11 +12,11 @@ import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/s
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
 import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
 import { diagnoseLive, type LiveOptions } from '../../../src/recovery/use-cases/live-diagnosis.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { NightConsole } from '../../console/app/night-console.js'
+import { planRecovery } from '../../read-status.js'
 import { OPTIONS, settled, type WatchedNight } from '../live/watched-night.js'
 
 // One plan file, given to both front ends of the program on one simulated cluster: what each of them would elect, and what it wants first.

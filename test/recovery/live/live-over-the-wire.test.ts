@@ -6,9 +6,9 @@ import { type Watcher, watchCluster } from '../../../src/kafka/cluster/watcher.j
 import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
 import type { Notice } from '../../../src/recovery/live/notices.js'
 import { diagnoseLive, type LiveDiagnosis } from '../../../src/recovery/use-cases/live-diagnosis.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { planRecovery } from '../../read-status.js'
 import { OPTIONS } from './watched-night.js'
 
 // The simulated night, read over TCP by the real watcher: what the console shows is what `plan` would print, and follows the cluster.

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { startsToJson } from '../../../src/cli/json/start-json.js'
 import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../../src/incident/detectors/remembered.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
@@ -164,8 +165,8 @@ describe('status', () => {
         const read = await cluster.readPartitions(partitions, options)
         return { ...read, found: read.found.map((state) => ({ ...state, leaderEpoch: state.leaderEpoch + 2 })) }
       }
-      const { alarms, situation } = await readStatus({ ...cluster, readPartitions }, 10_000, memory)
+      const { alarms, guide } = await readStatus({ ...cluster, readPartitions }, 10_000, memory)
       expect(alarms).toContainEqual(expect.objectContaining({ code: 'unreadLogMayLead', broker: 6 }))
-      expect(situation.starts).toEqual([])
+      expect(startsToJson(guide)).toEqual([])
     }))
 })

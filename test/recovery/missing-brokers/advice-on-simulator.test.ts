@@ -1,9 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { startFindings } from '../../../src/cli/json/start-advice.js'
 import { forbidsStarts } from '../../../src/incident/detectors/alarm.js'
-import { alarmsAmong, touchesAlone } from '../../../src/incident/detectors/alarms.js'
-import { touchFindings } from '../../../src/incident/detectors/broker-alarms.js'
-import { startFindings } from '../../../src/incident/detectors/start-advice.js'
+import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { epochTimers } from '../../../src/lib/clock.js'
@@ -14,6 +13,7 @@ import { type Inspection, inspect } from '../../../src/simulator/inspect.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
 import { scenarioOf } from '../../simulator/client.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
+import { touchesAlone, touchFindings } from './detected.js'
 
 // What is advised of starts, done on the simulated controller, which real ones were compared with (test/kafka/twin).
 

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { alarmsAmong, touchesAlone } from '../../../src/incident/detectors/alarms.js'
+import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
 import {
   brokerAlarmLine,
   brokerAlarmsAmong,
   costText,
-  touchFindings,
   unreadLeadersAmong,
 } from '../../../src/incident/detectors/broker-alarms.js'
 import type { EmptyLeader } from '../../../src/incident/detectors/led-by-emptied.js'
 import { costOfStopping } from '../../../src/incident/detectors/stopping-cost.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import { notRead, scenarioCase, scenarioNames } from '../scenario-evidence.js'
+import { touchesAlone, touchFindings } from './detected.js'
 
 const EMPTIED_LEADER = 'last-known-leader-alive-but-emptied'
 const WOKEN = 'dead-elr-member-holds-the-designation'

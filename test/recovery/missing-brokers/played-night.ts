@@ -1,10 +1,9 @@
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import type { Situation } from '../../../src/incident/detectors/situation.js'
 import { PartitionMap } from '../../../src/kafka/cluster/partition-map.js'
 import type { LogStart, PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { epochTimers, type Timers } from '../../../src/lib/clock.js'
-import { readSituation, type SituationCluster } from '../../../src/recovery/use-cases/read-situation.js'
+import type { LogsCluster } from '../../../src/recovery/read-logs.js'
 import { buildCluster } from '../../../src/simulator/build.js'
 import { Controller } from '../../../src/simulator/controller/controller.js'
 import { DESIGNATED, Elections } from '../../../src/simulator/controller/elections.js'
@@ -15,6 +14,7 @@ import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
 import { memoryStore } from '../../memory-store.js'
 import { scenarioOf } from '../../simulator/client.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'
+import { readDetected } from './detected.js'
 
 const noTimers: Timers = { ...epochTimers, after: () => () => {} }
 
@@ -110,8 +110,8 @@ export class PlayedNight {
   }
 
   /** What the program makes of it now, with what it remembers from one look to the next. */
-  situation(snapshot: ClusterSnapshot): Promise<Situation> {
-    return readSituation(this.#reader, snapshot, { durationMs: 1_000, memory: this.memory })
+  situation(snapshot: ClusterSnapshot) {
+    return readDetected(this.#reader, snapshot, this.memory)
   }
 
   evidenceOf(state: PartitionState): PartitionEvidence {
@@ -129,7 +129,7 @@ export class PlayedNight {
 
   readonly memory = memoryStore(NOTHING_REMEMBERED)
 
-  readonly #reader: SituationCluster = {
+  readonly #reader: LogsCluster = {
     readReplicaLogs: async (partitions) => partitions.map((state) => this.evidenceOf(state)),
     snapshot: async () => this.snapshot(),
     readPartitions: async () => {

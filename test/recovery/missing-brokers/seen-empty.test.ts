@@ -7,15 +7,15 @@ import type { Declaration } from '../../../src/incident/detectors/declarations.j
 import { type LogsOfReading, NO_LOGS } from '../../../src/incident/detectors/held-logs.js'
 import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/incident/detectors/node-seen-empty-storage.js'
 import {
-  acknowledgeWiped,
   NOTHING_REMEMBERED,
   type Remembered,
-  recall,
-  remember,
+  type SeenEmptyStorage,
 } from '../../../src/incident/detectors/remembered.js'
 import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
 import { seenEmptyNow } from '../../../src/incident/detectors/seen-empty-now.js'
 import { seenPartition } from '../../../src/incident/detectors/seen-partition.js'
+import type { Sighted } from '../../../src/incident/event.js'
+import { acknowledgeWiped, keepFacts, loadFacts } from '../../../src/incident/incident-stores.js'
 import type { PartitionEvidence, ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import type { PartitionState, TopicConfig } from '../../../src/kafka/cluster/snapshot.js'
 import { memoryStore } from '../../memory-store.js'
@@ -266,6 +266,14 @@ describe('records that were seen, and are gone', () => {
   })
 })
 
+const remember = (
+  memory: SeenEmptyStorage,
+  last: Remembered,
+  shown: Sighted['shown'],
+  snapshot: Sighted['snapshot'],
+  logs: Sighted['logs'],
+) => keepFacts(memory, 'a', { type: 'sighted', shown, snapshot, logs }, last)
+
 describe('a memory of one cluster', () => {
   const reading = (part: Partial<PartitionState> = {}) => ({ ...READING, partitions: [state(part)] })
   const sync = state({ leader: 2, isr: [2, 1] })
@@ -412,7 +420,7 @@ describe('on disk', () => {
     const [name = ''] = await readdir(folder)
     await writeFile(join(folder, name), text)
     await expect(storage.load('a')).rejects.toThrow(/seen-empty-a.json is damaged, or not a file of this program$/)
-    const recalled = await recall(storage, 'a')
+    const recalled = await loadFacts(storage, 'a')
     expect(recalled).toMatchObject({ seenEmpty: [], trouble: expect.stringContaining('Start no broker') })
     // Nor is it replaced by what this run sees: it may hold more.
     const empty = logs(state(), [log(1), OLD])
@@ -424,6 +432,6 @@ describe('on disk', () => {
 
   it('a folder in place of the file is no memory either', async () => {
     await mkdir(join(folder, 'seen-empty-a.json'))
-    expect((await recall(nodeSeenEmptyStorage(folder), 'a')).trouble).toContain('seen-empty-a.json: ')
+    expect((await loadFacts(nodeSeenEmptyStorage(folder), 'a')).trouble).toContain('seen-empty-a.json: ')
   })
 })

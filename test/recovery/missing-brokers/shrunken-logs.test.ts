@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { acknowledgeWiped, NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import type { Situation } from '../../../src/incident/detectors/situation.js'
-import { readSituation } from '../../../src/recovery/use-cases/read-situation.js'
+import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { acknowledgeWiped } from '../../../src/incident/incident-stores.js'
 import { memoryStore } from '../../memory-store.js'
 import { WatchedNight } from '../live/watched-night.js'
+import { readDetected } from './detected.js'
 
 const EMPTY = { 1: 0, 2: 0, 3: 0 }
 const LED_BY_EMPTY = { leader: 1, leaderEpoch: 7, isr: [1, 2, 3], lastKnownElr: [] }
 
-/** Reads the situation as separate runs do: only the stored memory connects them. */
-function readerOf(night: WatchedNight, memory = memoryStore(NOTHING_REMEMBERED)): () => Promise<Situation> {
+/** Reads as separate runs do: only the stored memory connects them. */
+function readerOf(night: WatchedNight, memory = memoryStore(NOTHING_REMEMBERED)) {
   const cluster = { ...night.cluster, snapshot: async () => night.snapshot() }
-  return () => readSituation(cluster, night.snapshot(), { durationMs: 1_000, memory })
+  return () => readDetected(cluster, night.snapshot(), memory)
 }
 
 test('a wipe between two reads that both find no leader forbids no start, and is reported with a leader', async () => {

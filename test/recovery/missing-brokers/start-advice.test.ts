@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { startAdvice } from '../../../src/cli/json/start-advice.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { notRead, planningContext, replicaLog, scenarioCase } from '../scenario-evidence.js'
-import { startAdvice } from './advice-of.js'
 
 const CONTEXT = planningContext(
   new Map([
@@ -40,7 +40,7 @@ function partition(
 }
 const named = (...numbers: number[]) => numbers.map((number) => ({ topic: 'orders', partition: number }))
 
-describe('which brokers to start first', () => {
+describe('what the start of a broker does', () => {
   it('is whoever led last and brings back most; others once, or before', () => {
     const advice = startAdvice(
       [
@@ -53,10 +53,10 @@ describe('which brokers to start first', () => {
       ],
       CONTEXT,
     )
-    expect(advice.map(({ broker, state, order }) => [broker, state, order])).toEqual([
-      [7, 'down', 1],
-      [8, 'down', 2],
-      [9, 'fenced', 3],
+    expect(advice.map(({ broker, state }) => [broker, state])).toEqual([
+      [7, 'down'],
+      [8, 'down'],
+      [9, 'fenced'],
     ])
     const [seven, eight, nine] = advice
     expect(seven).toMatchObject({ bringsBack: named(2, 3, 4), before: [], harms: [] })
@@ -67,7 +67,7 @@ describe('which brokers to start first', () => {
   it('has no broker wait for one that is not to be started', () => {
     const both = [partition(2, [7, 8, 1], { isr: [], elr: [7, 8], lastKnownElr: [7] })]
     const eight = (notToStart: readonly number[]) =>
-      startAdvice(both, CONTEXT, notToStart).find(({ broker }) => broker === 8)
+      startAdvice(both, CONTEXT, new Set(notToStart)).find(({ broker }) => broker === 8)
     expect(eight([])).toMatchObject({ before: [{ broker: 7, partitions: 1 }] })
     expect(eight([7])).toMatchObject({ before: [] })
   })
@@ -85,7 +85,7 @@ describe('which brokers to start first', () => {
     expect(eight?.emptiedWipes).toEqual(named(0))
   })
 
-  it('warns of a start that wakes state Z, and puts that broker last', () => {
+  it('warns of a start that wakes state Z', () => {
     const { evidences, context } = scenarioCase('dead-elr-member-holds-the-designation')
     const [two] = startAdvice(evidences, context)
     expect(two).toMatchObject({ broker: 2, harms: [{ topic: 'bar', partition: 0 }] })
@@ -96,8 +96,10 @@ describe('which brokers to start first', () => {
       replicas: [log(1, 0), notRead(7, 'down')],
     }
     const advice = startAdvice([emptiedLeader, quiet], CONTEXT)
-    expect(advice.map(({ broker }) => broker)).toEqual([8, 7])
-    expect(advice[1]).toMatchObject({ harms: [{ topic: 'orders', partition: 6 }] })
+    expect(advice).toMatchObject([
+      { broker: 7, harms: [{ topic: 'orders', partition: 6 }] },
+      { broker: 8, harms: [] },
+    ])
   })
 
   it('says which log it may cut where the last leader is up: elected first, it keeps all that it has', () => {

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { startFindings } from '../../../src/cli/json/start-advice.js'
 import { alarmedBrokers, forbidsStarts } from '../../../src/incident/detectors/alarm.js'
-import { alarmsAmong, touchesAlone } from '../../../src/incident/detectors/alarms.js'
-import { touchFindings } from '../../../src/incident/detectors/broker-alarms.js'
+import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
 import { outcomeOfStart } from '../../../src/incident/detectors/if-started.js'
-import { startFindings } from '../../../src/incident/detectors/start-advice.js'
 import {
   uncleanByController,
   uncleanTopicsLines,
@@ -13,6 +12,7 @@ import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/
 import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
+import { touchesAlone, touchFindings } from './detected.js'
 import { PlayedNight } from './played-night.js'
 
 const log = (broker: number, end: number) =>
@@ -158,7 +158,7 @@ describe('unclean elections while the last leader is down', () => {
     await night.apply({ brokerDown: 1 })
     const stopped = await night.situation(night.snapshot())
     expect(stopped.uncleanTopics).toEqual(['whole'])
-    expect(uncleanTopicsLines(stopped.uncleanTopics, stopped.brokers)).toHaveLength(2)
+    expect(uncleanTopicsLines(stopped.uncleanTopics, night.snapshot().brokers)).toHaveLength(2)
     night.configure('whole', 'unclean.leader.election.enable', 'false')
     expect((await night.situation(night.snapshot())).uncleanTopics).toEqual([])
   })

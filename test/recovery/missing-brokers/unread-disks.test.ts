@@ -6,14 +6,10 @@ import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
 import type { PartitionOutcome, RecoveryReport } from '../../../src/election/apply/outcome.js'
 import { leaderLogIn } from '../../../src/election/apply/partition-outcome.js'
 import { reportOf } from '../../../src/election/apply/report.js'
-import { situationContext } from '../../../src/incident/detectors/situation.js'
-import {
-  applyNotingDisks,
-  forgetSaved,
-  keepUnreadDisks,
-  noteDisksOfRunbook,
-} from '../../../src/incident/detectors/unread-disks-memory.js'
+import { applyNotingDisks, keepUnreadDisks } from '../../../src/incident/detectors/unread-disks-memory.js'
+import { keepFacts } from '../../../src/incident/incident-stores.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
+import { clusterContext } from '../../../src/kafka/replication/planning-context.js'
 import type { ReplicaLog } from '../../../src/simulator/model/replica-log.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
 import { unreadDisksText } from '../../../src/views/text/advice-text.js'
@@ -49,7 +45,7 @@ async function played(night: PlayedNight, events: readonly ScenarioEvent[]): Pro
 
 function planOf(night: PlayedNight): Plan {
   const snapshot = night.snapshot()
-  const { brokers, topicConfigs } = situationContext(snapshot)
+  const { brokers, topicConfigs } = clusterContext(snapshot)
   const context = planningContext(brokers, { topicConfigs, accepted: ACCEPTED, elections: 'designated' })
   const partitions = snapshot.partitions
     .filter(({ leader }) => leader === null)
@@ -171,7 +167,13 @@ describe('after an election that left a disk unread', () => {
       leader: leader ?? one.electedLeader!,
       leaderLog: laterBy === null ? {} : { leaderEpoch: one.leaderEpoch + laterBy },
     }))
-    return forgetSaved(memory, { clusterId: 'night', broker: 3, path: path ?? report! }, saved)
+    const { unreadDisks } = await keepFacts(memory, 'night', {
+      type: 'logsSaved',
+      broker: 3,
+      path: path ?? report!,
+      saved,
+    })
+    return { disks: unreadDisks.filter(({ broker }) => broker === 3) }
   }
 
   it.each([
@@ -208,8 +210,16 @@ describe('after an election that left a disk unread', () => {
   it('knows it where others elect from a runbook, with its plan as the report; silent while no one has run it', async () => {
     const night = await played(nightOf(['ledger']), [append('ledger'), kill(1), kill(2), append('ledger'), kill(3)])
     await played(night, [start(1), start(2)])
-    await noteDisksOfRunbook(night.memory, planOf(night), '/old/plan.json')
-    await noteDisksOfRunbook(night.memory, planOf(night), '/runbook/plan.json')
+    await keepFacts(night.memory, 'night', {
+      type: 'electionPlanned',
+      planned: planOf(night).partitions,
+      report: '/old/plan.json',
+    })
+    await keepFacts(night.memory, 'night', {
+      type: 'electionPlanned',
+      planned: planOf(night).partitions,
+      report: '/runbook/plan.json',
+    })
     expect(await advice(night)).not.toContain('mount its disk')
     night.elect('ledger', 0, 2)
     const said = await advice(night)
@@ -223,7 +233,11 @@ describe('after an election that left a disk unread', () => {
   it('is silent where no one ran the runbook, and the last leader came back by itself', async () => {
     const night = nightOf(['ledger'])
     await played(night, [...[1, 2, 3].flatMap((id) => [append('ledger'), kill(id)]), start(1)])
-    await noteDisksOfRunbook(night.memory, planOf(night), '/runbook/plan.json')
+    await keepFacts(night.memory, 'night', {
+      type: 'electionPlanned',
+      planned: planOf(night).partitions,
+      report: '/runbook/plan.json',
+    })
     await night.apply(start(3))
     expect(night.snapshot().partitions).toMatchObject([{ leader: 3 }])
     expect(await advice(night)).not.toContain('save')

@@ -4,9 +4,9 @@ import type { Plan } from '../../../src/assessment/plan/plan.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import type { ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { planRecovery } from '../../read-status.js'
 import { type Expected, type ScenarioCase, scenarioCase, scenarioNames } from '../scenario-evidence.js'
 
 // The same cases as cases.test.ts, but read over TCP from the simulator: what the readers hand over has to be what the scenario

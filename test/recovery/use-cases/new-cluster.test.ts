@@ -42,8 +42,8 @@ async function statusOf({ isr = [1, 2], more = [] as readonly object[] } = {}) {
     transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
   })
   onTestFinished(() => cluster.close())
-  const { alarms, situation } = await readStatus(cluster, 5_000)
-  return { alarms: alarms.map(({ code }) => code), doubts: situation.unsureLeaders.map(({ why }) => why) }
+  const { alarms, doubts } = await readStatus(cluster, 5_000)
+  return { alarms: alarms.map(({ code }) => code), doubts: doubts.map(({ why }) => why) }
 }
 
 it('is no alarm while several are in sync, and a note', async () => {

@@ -2,19 +2,17 @@ import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
 import { alarmRefusals } from '../../../src/assessment/plan/election-policy.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
-import { type Alarm, anyStartHarms } from '../../../src/incident/detectors/alarm.js'
-import type { Situation } from '../../../src/incident/detectors/situation.js'
+import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
 import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
 import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
 import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
-import { readStatus } from '../../read-status.js'
+import { planRecovery, readStatus } from '../../read-status.js'
 import { withoutSilent } from '../../runs.js'
 import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'
 import { OPTIONS } from '../live/watched-night.js'
@@ -80,11 +78,6 @@ const planned = ({ partitions, skipped }: Plan) => ({
 const alarmsOf = (alarms: readonly Alarm[]) =>
   alarms.map(({ code, broker, partitions }) => `${code} ${broker} ${partitions.map(partitionName).join(' ')}`)
 
-const startsOf = (situation: Situation) => ({
-  forbidden: anyStartHarms(situation.alarms),
-  first: situation.starts.map(({ broker }) => broker),
-})
-
 /** The volumes of broker 2 are not mounted, and whoever led last is down: no role of a live broker has its logs read. */
 const UNMOUNTED = checkScenario(
   {
@@ -135,11 +128,10 @@ describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_
       connect(servers).then((cluster) => readStatus(cluster, DURATION_MS)),
     ])
     expect(planned(diagnosis.plan)).toEqual(planned(plan.plan))
-    expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.situation.alarms))
-    expect(alarmsOf(diagnosis.alarms)).toEqual(alarmsOf(plan.situation.alarms))
+    expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.guide.view.alarms))
+    expect(alarmsOf(diagnosis.alarms)).toEqual(alarmsOf(plan.guide.view.alarms))
     const { offline, partitions } = diagnosis.overview
     expect([offline, partitions]).toEqual([status.offline.length, status.snapshot.partitions.length])
-    expect(startsOf(status.situation)).toEqual(startsOf(plan.situation))
 
     // Each partition is in one group, by what was decided of it; the sums of the groups are those of the plan.
     const grouped = diagnosis.groups.flatMap(({ partitions }) => partitions.map(partitionName)).sort()
@@ -147,7 +139,7 @@ describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_
     const losses = diagnosis.groups.reduce((sum, { loss }) => sum + (loss?.atLeast ?? 0), 0)
     expect(losses).toBe(plan.plan.partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
     const codes = diagnosis.groups.flatMap((group) => group.codes.flatMap((one) => Array(one.count).fill(one.code)))
-    const refusal = alarmRefusals(plan.situation.alarms)
+    const refusal = alarmRefusals(plan.guide.view.alarms)
     const refused = new Set(plan.plan.partitions.filter((one) => refusal(one) !== null).map(partitionName))
     expect(codes.sort()).toEqual(
       [...plan.plan.skipped.map(({ code }) => code), ...[...refused].map(() => 'alarmedLeader')].sort(),

@@ -2,10 +2,9 @@ import { expect, it, onTestFinished } from 'vitest'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import { planFromFile } from '../../../src/recovery/use-cases/plan-from-file.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { planFromFile, planRecovery } from '../../read-status.js'
 import { OPTIONS } from '../live/watched-night.js'
 
 const skippedIn = ({ skipped }: Plan) => new Map(skipped.map((one) => [partitionName(one), one]))

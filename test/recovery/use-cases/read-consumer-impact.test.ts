@@ -6,10 +6,10 @@ import { withResetCommands } from '../../../src/cli/json/consumers-json.js'
 import type { RecoveryReport } from '../../../src/election/apply/outcome.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { MAXIMUM_GROUPS } from '../../../src/kafka/cluster/read-group-offsets.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { impactAfterElection, readConsumers } from '../../../src/recovery/use-cases/read-consumer-impact.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { planRecovery } from '../../read-status.js'
 
 const log = (logEndOffset: number, epochs: readonly (readonly [number, number])[]) => ({
   logDir: '/data/a',

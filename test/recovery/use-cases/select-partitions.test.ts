@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { selectPartitions } from '../../../src/assessment/plan/select-partitions.js'
 import type { ClusterSnapshot, LogDir, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { offlineBecauseOf } from '../../../src/recovery/use-cases/offline-log-dirs.js'
-import { selectPartitions } from '../../../src/recovery/use-cases/select-partitions.js'
 
 function state(
   topic: string,

@@ -1,10 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest'
+import type { Planned } from '../../../src/assessment/plan-of.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { type PlannedRecovery, planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import { type Answer, holdForBetter, untilBetterAnswers } from '../../../src/recovery/use-cases/wait-for-better.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { planRecovery } from '../../read-status.js'
 
 // What ends the waiting for a missing replica that may hold more. Each story is played on the simulator, one event between two looks.
 
@@ -69,7 +70,7 @@ async function waitingFor(
 
   const partitions = held.map(({ planned }) => planned)
   const left = [...steps]
-  const look = async (): Promise<PlannedRecovery> => {
+  const look = async (): Promise<Planned> => {
     const step = left.shift() ?? 'nothing'
     if (step === 'cannot be read') throw new Error('connection lost')
     if (step !== 'nothing') for (const event of [step].flat()) await simulator.apply(event as ScenarioEvent)

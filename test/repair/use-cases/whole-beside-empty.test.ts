@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { electableBeforeStarts } from '../../../src/cli/json/start-json.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { electableBeforeStarts } from '../../../src/incident/detectors/seen-empty-advice.js'
 import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
@@ -67,7 +67,7 @@ test.each([
       transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
     })
     onTestFinished(() => cluster.close())
-    const { situation } = await readStatus(cluster, 5_000, memory)
+    const { guide } = await readStatus(cluster, 5_000, memory)
     const { affected, seenEmptiedAt, gate } = await readRepair(
       cluster,
       { broker: 1, path: whole },
@@ -78,14 +78,14 @@ test.each([
         placements,
       },
     )
-    return { situation, seenEmptiedAt, affected, gate }
+    return { guide, seenEmptiedAt, affected, gate }
   }
   await look()
   await simulator.apply({ brokerDown: 1 })
   await simulator.apply({ brokerUp: 2 })
   await simulator.apply({ brokerUp: 3 })
-  const { situation, seenEmptiedAt, gate } = await look()
-  const first = electableBeforeStarts(situation).map(partitionName)
+  const { guide, seenEmptiedAt, gate } = await look()
+  const first = electableBeforeStarts(guide).map(partitionName)
   expect(first).toEqual(['orders-1', 'orders-3'])
   const wanted = seenEmptiedAt === null ? [] : gate.holds.map(partitionName)
   expect(wanted).toEqual(event === 'removeLogDir' ? first : [])

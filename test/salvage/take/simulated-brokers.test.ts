@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { planRecovery } from '../../../src/recovery/use-cases/plan-recovery.js'
 import type { RunningSimulator } from '../../../src/simulator/simulator.js'
+import { planRecovery } from '../../read-status.js'
 import { log, scenarioOf, start } from '../../simulator/client.js'
 import { salvageFolder, savedValues, take } from './salvage-bench.js'
 

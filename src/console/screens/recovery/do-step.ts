@@ -16,7 +16,6 @@ import {
   writesToCluster,
 } from '../../../recovery/drive/perform.js'
 import { previewOfReplay } from '../../../recovery/drive/perform-produce.js'
-import type { LiveGuide } from '../../../recovery/guide/read-guide.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../salvage/default-limits.js'
 import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
 import type { ConsoleControl } from '../../app/screen.js'
@@ -35,9 +34,9 @@ type Control = ConsoleControl<ConsoleData>
 /** A step with the reading that it was advised from. */
 export interface Advised {
   readonly step: Step
-  readonly guide: Assessment | LiveGuide
+  readonly guide: Assessment
   /** Makes of a fresh reading the steps that `guide` has. Absent: they are the reading's own. */
-  readonly readvise?: (fresh: Assessment | LiveGuide) => Promise<Assessment | LiveGuide>
+  readonly readvise?: (fresh: Assessment) => Promise<Assessment | Assessment>
 }
 
 /** Lines of a command's output that are kept. */

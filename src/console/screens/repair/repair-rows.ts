@@ -117,7 +117,7 @@ function plain(text: string): RepairLine {
 }
 
 function alarmLines({ reading }: Repair): RepairLine[] {
-  return reading.guide.situation.alarms.map(({ text }): RepairLine => ({ ...plain(`ALARM: ${text}`), tone: 'danger' }))
+  return reading.guide.view.alarms.map(({ text }): RepairLine => ({ ...plain(`ALARM: ${text}`), tone: 'danger' }))
 }
 
 /** The row in one line: how many are in which case. */

@@ -1,7 +1,7 @@
 import type { Alarm } from '../../../incident/detectors/alarm.js'
 import type { TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import type { ShownLoss } from '../../../lib/text/wording.js'
-import { readSituationNow } from '../../../recovery/use-cases/read-situation.js'
+import { type LogsCluster, readAlarms } from '../../../recovery/read-logs.js'
 import type { BrokerState } from '../../../simulator/model/broker.js'
 import type { Scenario } from '../../../simulator/scenario.js'
 import type { RunningSimulator } from '../../../simulator/simulator.js'
@@ -18,7 +18,7 @@ interface Copy {
   readonly brokers: Scenario['brokers']
   /** How many. */
   readonly partitions: number
-  readonly cluster: Parameters<typeof readSituationNow>[0]
+  readonly cluster: LogsCluster
 }
 
 /** A partition that a change has touched. */
@@ -113,7 +113,7 @@ async function makeHappen(simulator: RunningSimulator, brokers: Scenario['broker
 /** None where no broker is left to ask. */
 async function alarmsOf({ cluster, simulator }: Copy, durationMs: number): Promise<readonly Alarm[]> {
   if ([...simulator.inspect().brokers.values()].every((state) => state === 'down')) return []
-  return (await readSituationNow(cluster, { durationMs })).situation.alarms
+  return readAlarms(cluster, durationMs)
 }
 
 /** For logs that have to be read to see whether there is an alarm. ms */

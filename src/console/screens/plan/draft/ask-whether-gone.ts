@@ -1,6 +1,6 @@
 import { betterMissingBrokers } from '../../../../assessment/plan/better-missing.js'
+import { lostLogs } from '../../../../assessment/plan/election-policy.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
-import { lostLogs } from '../../../../recovery/diagnosis/decision-groups.js'
 import type { DiagnosedPartition } from '../../../../recovery/diagnosis/diagnosed-partition.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'

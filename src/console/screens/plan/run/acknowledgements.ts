@@ -5,12 +5,13 @@ import {
   electionTerms,
   holdersOfMore,
   type IsAccepted,
+  type LostLogs,
+  lostLogs,
   missingAcknowledgements,
 } from '../../../../assessment/plan/election-policy.js'
 import type { AcknowledgedCode, Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
 import { groupByTopic, INTERNAL_TOPICS, partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { internalLossWarning } from '../../../../kafka/cluster/system-topics.js'
-import { type LostLogs, lostLogs } from '../../../../recovery/diagnosis/decision-groups.js'
 import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { OpenedPlan, PlanScope } from '../../../model/opened-plan.js'

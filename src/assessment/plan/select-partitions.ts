@@ -1,4 +1,3 @@
-import type { SkippedPartition } from '../../assessment/plan/plan.js'
 import {
   byTopicPartition,
   type ClusterSnapshot,
@@ -6,6 +5,7 @@ import {
   partitionName,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
+import type { SkippedPartition } from './plan.js'
 
 /** What a job is asked to work on; keyed by topic and partition, never by a place in a list that may change. */
 export type Selection =

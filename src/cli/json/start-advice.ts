@@ -1,5 +1,11 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import { type BrokerState, isCountedOn, lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import {
+  type BrokerState,
+  isCountedOn,
+  lastLeader,
+  type PartitionState,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import {
@@ -25,8 +31,6 @@ interface WithOther {
 export interface StartAdvice {
   readonly broker: number
   readonly state: Exclude<BrokerState, 'up'>
-  /** From 1: which to start first. */
-  readonly order: number
   /** It may bring these back by itself, and is the one to do it: it led last, or no one who did is missing. */
   readonly bringsBack: readonly TopicPartition[]
   /** Not alone, but once that other broker is up, too. */
@@ -68,41 +72,69 @@ export function startFindings(evidence: PartitionEvidence, context: AdviceContex
 const shared = new SharedParts<StartFinding>()
 
 /**
- * What to say first: for each missing broker (down or fenced) that partitions without a leader have, what its return may do. How it stopped is not known,
- * so each is worked out for a clean and for an unclean stop, and "may" means in one of them. Sums findings up, partition by partition, so that many of
- * them need not be gone through at once.
+ * For each missing broker (down or fenced) that partitions without a leader have, what its return may do; by broker. How
+ * it stopped is not known, so "may" means after a clean or after an unclean stop.
+ * `notToStart`: brokers with emptied disks. They are left out, and no other broker waits for them.
  */
-export interface StartAdviceCollector {
-  add(partition: TopicPartition, findings: readonly StartFinding[]): void
-  /** `notToStart`: brokers with emptied disks. They are left out, and no other broker waits for them. */
-  advice(notToStart: ReadonlySet<number>): StartAdvice[]
+export function startAdvice(
+  evidences: Iterable<PartitionEvidence>,
+  context: AdviceContext,
+  notToStart: ReadonlySet<number> = new Set(),
+): StartAdvice[] {
+  const findingsOf = startFindingsOnce(context)
+  const found = new Map<number, Findings>()
+  for (const evidence of evidences) {
+    for (const finding of evidence.state.leader === null ? findingsOf(evidence) : []) {
+      const sum = found.get(finding.broker) ?? newFindings()
+      found.set(finding.broker, sum)
+      addTo(sum, evidence.state, finding)
+    }
+  }
+  return [...found]
+    .filter(([broker]) => !notToStart.has(broker))
+    .sort(([a], [b]) => a - b)
+    .map(([broker, findings]) => ({
+      broker,
+      state: context.brokers.get(broker) === 'fenced' ? 'fenced' : 'down',
+      ...findings,
+      once: byBroker(findings.once),
+      before: byBroker(findings.before).filter((other) => !notToStart.has(other.broker)),
+      cuts: byBroker(findings.cuts),
+    }))
 }
 
-export function startAdviceCollector({ brokers }: Pick<AdviceContext, 'brokers'>): StartAdviceCollector {
-  const found = new Map<number, Findings>()
-  return {
-    add(partition, findings) {
-      for (const finding of findings) {
-        const sum = found.get(finding.broker) ?? newFindings()
-        found.set(finding.broker, sum)
-        addTo(sum, partition, finding)
-      }
-    },
-    advice: (notToStart) =>
-      inStartOrder(found)
-        .filter(([broker]) => !notToStart.has(broker))
-        .map(([broker, findings], index) => ({
-          broker,
-          state: brokers.get(broker) === 'fenced' ? 'fenced' : 'down',
-          order: index + 1,
-          bringsBack: findings.bringsBack,
-          once: byBroker(findings.once),
-          before: byBroker(findings.before).filter((other) => !notToStart.has(other.broker)),
-          cuts: byBroker(findings.cuts),
-          harms: findings.harms,
-          emptiedWipes: findings.emptiedWipes,
-        })),
+/**
+ * `startFindings`, worked out once for partitions in equal states. Where only a broker that is down can become leader,
+ * no log is compared with another, and all that counts of a log is whether it was read and has records.
+ */
+export function startFindingsOnce(context: AdviceContext): (evidence: PartitionEvidence) => readonly StartFinding[] {
+  const decided = new Map<string, readonly StartFinding[]>()
+  return (evidence) => {
+    const key = logsDecide(evidence.state, context) ? null : stateKey(evidence, context)
+    if (key === null) return startFindings(evidence, context)
+    const findings = decided.get(key) ?? startFindings(evidence, context)
+    decided.set(key, findings)
+    return findings
   }
+}
+
+/** Whether a broker that answers may become the leader of an offline partition. */
+export function logsDecide(state: PartitionState, { brokers, topicConfigs }: AdviceContext): boolean {
+  const { isr, elr, lastKnownElr } = state
+  const rolesUnknown = isr.length === 0 && (elr === null || lastKnownElr === null)
+  if (rolesUnknown || topicConfigs.get(state.topic)?.uncleanLeaderElection === true) return true
+  return [isr, elr, lastKnownElr].some((role) => role?.some((broker) => (brokers.get(broker) ?? 'down') !== 'down'))
+}
+
+/** Null: some log is empty, or was reported by a broker that is not up. */
+function stateKey({ state, replicas }: PartitionEvidence, { brokers }: AdviceContext): string | null {
+  let key = `${state.replicas} ${state.isr} ${state.elr} ${state.lastKnownElr} ${state.offlineReplicas}`
+  for (const log of replicas) {
+    const isPlain = log.kind === 'read' ? !isEmptyLog(log) && brokers.get(log.broker) === 'up' : log.shown === undefined
+    if (!isPlain) return null
+    key += ` ${log.broker}${log.kind}`
+  }
+  return key
 }
 
 interface Findings {
@@ -215,28 +247,4 @@ function leadsTogether(evidence: PartitionEvidence, first: number, second: numbe
 
 function byBroker(counts: ReadonlyMap<number, number>): WithOther[] {
   return [...counts].sort(([a], [b]) => a - b).map(([broker, partitions]) => ({ broker, partitions }))
-}
-
-/**
- * First the one that would lead nothing with less than a broker still missing holds, and harms nothing; among those, who brings
- * back most. Where each of those left would, the one that would do so least.
- */
-function inStartOrder(found: ReadonlyMap<number, Findings>): [number, Findings][] {
-  const left = new Map(found)
-  const ordered: [number, Findings][] = []
-  const premature = ({ before, harms }: Findings): number => {
-    let count = harms.length
-    for (const [broker, partitions] of before) if (left.has(broker)) count += partitions
-    return count
-  }
-  while (left.size > 0) {
-    const [next] = [...left].sort(
-      ([a, one], [b, other]) =>
-        premature(one) - premature(other) || other.bringsBack.length - one.bringsBack.length || a - b,
-    )
-    if (next === undefined) break
-    left.delete(next[0])
-    ordered.push(next)
-  }
-  return ordered
 }

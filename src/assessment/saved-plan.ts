@@ -1,15 +1,6 @@
-import { electionsBy } from '../../assessment/plan/election-method.js'
-import { equalLogs } from '../../assessment/plan/equal-logs.js'
-import { makePlan } from '../../assessment/plan/make-plan.js'
-import { withPresentCause } from '../../assessment/plan/no-candidate.js'
-import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
-import { isPlanned } from '../../assessment/plan/plan.js'
-import { type LeaderChoice, planPartition, skippedNow } from '../../assessment/plan/plan-partition.js'
-import { changedSince } from '../../assessment/plan/stale.js'
-import { plannedDuringMove } from '../../assessment/plan/warnings.js'
-import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
-import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import type { Capabilities } from '../kafka/cluster/cluster.js'
+import { findPartition } from '../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -17,48 +8,41 @@ import {
   type PartitionLeader,
   partitionName,
   type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
-import type { AcceptableCode, PlanningContext, Strategy } from '../../kafka/replication/planning-context.js'
-import { RefusedError } from '../../lib/refused.js'
-import { brokerList } from '../../lib/text/wording.js'
-import { withSituation } from '../diagnosis/situation-warnings.js'
-import { type PlannedRecovery, type PlanningOptions, planPartitions } from './plan-recovery.js'
-import { readSituation, type SituationOptions } from './read-situation.js'
+} from '../kafka/cluster/snapshot.js'
+import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
+import { RefusedError } from '../lib/refused.js'
+import { brokerList } from '../lib/text/wording.js'
+import type { Assessment } from './assessment.js'
+import { electionsBy } from './plan/election-method.js'
+import { equalLogs } from './plan/equal-logs.js'
+import { makePlan } from './plan/make-plan.js'
+import { withPresentCause } from './plan/no-candidate.js'
+import type { Plan, PlannedPartition, SkippedPartition } from './plan/plan.js'
+import { isPlanned } from './plan/plan.js'
+import { type LeaderChoice, planPartition, skippedNow } from './plan/plan-partition.js'
+import { selectPartitions } from './plan/select-partitions.js'
+import { changedSince } from './plan/stale.js'
+import { plannedDuringMove } from './plan/warnings.js'
+import { type Planned, type PlanRequest, wordedPlan } from './plan-of.js'
 
 /**
  * Takes up a saved plan. Its choices and evidence count; all that follows from them (method, order, loss, warnings) is worked
  * out again, so that nothing depends on a number that someone changed in the file. Whether the evidence still holds is
- * checked when it is applied, or by `changesSince`. Throws RefusedError for a plan of another cluster.
+ * checked when it is applied, or by `changesSince`. Pure.
  */
-export async function planFromFile(
-  cluster: Cluster,
+export function savedPlanOf(
   saved: Plan,
-  method: PlanningOptions['method'],
-  options: Pick<SituationOptions, 'durationMs' | 'memory'> & Partial<Pick<PlanningOptions, 'accepted'>> = {
-    durationMs: 30_000,
-  },
-): Promise<PlannedRecovery> {
-  const [snapshot, capabilities] = await Promise.all([
-    cluster.snapshot({ logDirs: false, elr: true, configs: true, quorum: true }),
-    cluster.capabilities(),
-  ])
-  refuseOtherCluster(saved, snapshot)
-  // Its evidence may be old; what threatens now is read now.
-  const situation = await readSituation(cluster, snapshot, options)
-  return planInSituation(saved, { snapshot, capabilities, situation }, method, options.accepted)
-}
-
-/** planFromFile, where the cluster was read already. Pure. */
-export function planInSituation(
-  saved: Plan,
-  { snapshot, capabilities, situation }: Pick<PlannedRecovery, 'snapshot' | 'capabilities' | 'situation'>,
-  method: PlanningOptions['method'],
-  accepted: PlanningOptions['accepted'] = new Set(),
-): PlannedRecovery {
-  const context = {
-    ...contextOf(saved, snapshot, capabilities, method),
+  guide: Assessment,
+  capabilities: Capabilities,
+  { method, accepted }: Pick<PlanRequest, 'method' | 'accepted'>,
+): Planned {
+  const { snapshot, planning } = guide.view
+  const context: PlanningContext = {
+    ...planning,
+    elections: electionsBy(method === 'auto' ? saved.method : method, capabilities),
+    strategy: saved.strategy,
     accepted,
-    emptyBrokers: situation.emptyBrokers,
+    reassigning: new Set(saved.partitions.filter(plannedDuringMove).map(partitionName)),
   }
   const redone = saved.partitions.map((entry) => {
     const choice = choiceOf(entry, saved.strategy)
@@ -80,13 +64,13 @@ export function planInSituation(
   })
   const { placement } = saved
   const whole = { ...plan, ...(placement === undefined ? {} : { placement }), partitions: redone.filter(isPlanned) }
-  const present = withSituation(whole, situation)
+  const present = wordedPlan(whole, guide)
   return {
     plan: { ...present, skipped: present.skipped.map((one) => withPresentReason(one, snapshot)) },
     snapshot,
     capabilities,
     context,
-    situation,
+    guide,
   }
 }
 
@@ -107,21 +91,19 @@ export interface PlanChange extends TopicPartition {
   readonly leader: PartitionLeader
 }
 
-/** What of a plan does not hold any more, by what the cluster shows now; writes nothing. Empty: all is as planned. */
-export async function changesSince(cluster: Cluster, plan: Plan, options: PlanningOptions): Promise<PlanChange[]> {
-  const { partitions } = plan
-  const choices = new Map(partitions.map((entry) => [partitionName(entry), handChoice(entry)]))
-  const selection = { kind: 'named', partitions } as const
-  const now = await planPartitions(cluster, selection, { ...options, strategy: plan.strategy, choices, readLed: true })
-  const evidences = new Map<string, PartitionEvidence | string>()
-  for (const entry of [...now.plan.partitions, ...now.plan.skipped]) {
-    evidences.set(partitionName(entry), entry.evidence ?? ('reason' in entry ? entry.reason : 'it was not read'))
-  }
-  return partitions.flatMap((entry) => {
-    const evidence = evidences.get(partitionName(entry)) ?? 'it was not read'
-    const reason = typeof evidence === 'string' ? evidence : changedSince(entry, evidence, now.context)
-    const leader = typeof evidence === 'string' ? null : evidence.state.leader
-    return reason === null ? [] : [{ topic: entry.topic, partition: entry.partition, reason, leader }]
+/** What of a plan does not hold any more, by what the cluster shows now. Empty: all is as planned. */
+export function changesSince({ plan, guide }: Pick<Planned, 'plan' | 'guide'>): PlanChange[] {
+  const { snapshot, logs, planning } = guide.view
+  const { missing } = selectPartitions({ kind: 'named', partitions: plan.partitions }, snapshot)
+  return plan.partitions.flatMap((entry) => {
+    const { topic, partition } = entry
+    const state = findPartition(snapshot.partitions, entry)
+    if (state === undefined) {
+      return { topic, partition, reason: findPartition(missing, entry)?.reason ?? 'it was not read', leader: null }
+    }
+    const now = logs.get(partitionName(entry)) ?? { state, replicas: [], readAt: snapshot.readAt }
+    const reason = changedSince(entry, now, { ...planning, strategy: plan.strategy })
+    return reason === null ? [] : { topic, partition, reason, leader: state.leader }
   })
 }
 
@@ -155,25 +137,6 @@ export function refuseOtherCluster(saved: Plan, { clusterId }: ClusterSnapshot):
     'otherCluster',
     `the plan is of cluster ${saved.clusterId}, this is ${clusterId}: connect to that one, or make a new plan here`,
   )
-}
-
-function contextOf(
-  saved: Plan,
-  snapshot: ClusterSnapshot,
-  capabilities: Capabilities,
-  method: PlanningOptions['method'],
-): PlanningContext {
-  const asSaved = saved.method === 'designated' ? 'designated' : 'reorder'
-  return {
-    elections: electionsBy(method === 'auto' ? asSaved : method, capabilities),
-    strategy: saved.strategy,
-    brokers: new Map(snapshot.brokers.map(({ id, state }) => [id, state])),
-    accepted: new Set(),
-    reassigning: new Set(saved.partitions.filter(plannedDuringMove).map(partitionName)),
-    topicConfigs: snapshot.topicConfigs,
-    internalTopics: snapshot.internalTopics,
-    emptyBrokers: new Set(),
-  }
 }
 
 /** Who was alive when the evidence was read, as far as it says. */

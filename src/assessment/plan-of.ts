@@ -1,0 +1,118 @@
+import { alarmedBrokers } from '../incident/detectors/alarm.js'
+import { seenEmptyAway } from '../incident/detectors/seen-empty.js'
+import type { Capabilities } from '../kafka/cluster/cluster.js'
+import { type ClusterSnapshot, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
+import { brokerList } from '../lib/text/wording.js'
+import type { Assessment } from './assessment.js'
+import { betterMissingBrokers, betterMissingWarning } from './plan/better-missing.js'
+import { electionsBy, type MethodChoice } from './plan/election-method.js'
+import { type LostLogs, lostLogs } from './plan/election-policy.js'
+import { leadershipOf, NO_PLACEMENT } from './plan/equal-logs.js'
+import { makePlan } from './plan/make-plan.js'
+import type { Placement, Plan, PlannedPartition, Warning } from './plan/plan.js'
+import { type LeaderChoice, skippedAsLed } from './plan/plan-partition.js'
+import { type Selection, selectPartitions } from './plan/select-partitions.js'
+
+/** What the operator asks of a plan. */
+export interface PlanRequest {
+  readonly strategy: Strategy
+  readonly method: MethodChoice
+  readonly accepted: ReadonlySet<AcceptableCode>
+  /** Which leaders suit best among equal logs; left out: none is preferred. */
+  readonly placement?: Placement
+  /** Leaders chosen by hand, by partitionName. */
+  readonly choices?: ReadonlyMap<string, LeaderChoice>
+  /** Partitions that have a leader are shown with their logs, too. */
+  readonly readLed?: boolean
+}
+
+/** A plan with what it was made from. */
+export interface Planned {
+  readonly plan: Plan
+  readonly snapshot: ClusterSnapshot
+  readonly capabilities: Capabilities
+  readonly context: PlanningContext
+  /** Of the whole cluster: alarms do not stop at the partitions that were chosen. */
+  readonly guide: Assessment
+}
+
+/** The election of the selected partitions, from the logs of an assessment. Pure. */
+export function planOf(
+  guide: Assessment,
+  capabilities: Capabilities,
+  selection: Selection,
+  { strategy, method, accepted, placement = NO_PLACEMENT, choices, readLed = false }: PlanRequest,
+  planId: string,
+): Planned {
+  const { snapshot, logs, planning } = guide.view
+  const { found, missing } = selectPartitions(selection, snapshot)
+  const context = { ...planning, elections: electionsBy(method, capabilities), strategy, accepted }
+  const plan = makePlan({
+    clusterId: snapshot.clusterId,
+    evidences: found.flatMap((state) =>
+      readLed || state.leader === null ? (logs.get(partitionName(state)) ?? []) : [],
+    ),
+    skippedAlready: [
+      ...missing,
+      ...found.flatMap((state) =>
+        readLed || state.leader === null ? [] : skippedAsLed(state, state.leader, choices?.get(partitionName(state))),
+      ),
+    ],
+    context,
+    now: snapshot.readAt,
+    planId,
+    spread: { ...leadershipOf(snapshot), placement },
+    ...(choices && { choices }),
+  })
+  return { plan: wordedPlan(plan, guide), snapshot, capabilities, context, guide }
+}
+
+/** The logs that hold no more than the others, whatever their role: seen empty, or `repaired` with an empty disk. */
+export function lostLogsOf({ view, incident }: Assessment, repaired?: LostLogs): LostLogs {
+  return lostLogs(seenEmptyAway(incident.remembered.seenEmpty, view.snapshot), repaired)
+}
+
+/** The plan with the assessment's warnings and verdicts. */
+export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
+  const worded = wordedBy(assessment)
+  const judged = <Decided extends TopicPartition>(decided: Decided): Decided => {
+    const verdict = assessment.verdicts.of(decided)?.kind
+    return verdict === undefined ? decided : { ...decided, verdict }
+  }
+  return { ...plan, partitions: plan.partitions.map((one) => judged(worded(one))), skipped: plan.skipped.map(judged) }
+}
+
+/**
+ * Adds what the assessment knows to a partition's warnings. A leader that an alarm says to stop stays planned: elected
+ * now, its followers can copy the best log while that broker is still up.
+ */
+export function wordedBy(assessment: Assessment): (planned: PlannedPartition) => PlannedPartition {
+  const alarmed = alarmedBrokers(assessment.view.alarms)
+  const seenEmpty = lostLogsOf(assessment)
+  const hasDeclarations = (assessment.incident.remembered.declarations ?? []).length > 0
+  const missingWarnings = (planned: PlannedPartition, warning: Warning): Warning[] => {
+    const missing = betterMissingBrokers(planned)
+    const empty = missing.filter((broker) => seenEmpty.get(broker)?.has(partitionName(planned)))
+    const replicas = hasDeclarations ? (assessment.verdicts.of(planned)?.replicas ?? []) : []
+    const gone = replicas.filter(({ returns, fate }) => !returns || fate === 'lost').map(({ broker }) => broker)
+    if (empty.length + gone.length === 0) return [warning]
+    const better = missing.filter((broker) => !empty.includes(broker))
+    const [is, was] = empty.length === 1 ? ['is', 'was'] : ['are', 'were']
+    const text = `${brokerList(empty)} ${is} not read now, and ${was} seen with an EMPTY log before`
+    return [
+      ...(better.length === 0 ? [] : [betterMissingWarning(better, planned.evidence, planned.designatedLeader, gone)]),
+      ...(empty.length === 0 ? [] : [{ code: 'seenEmpty', text } as const]),
+    ]
+  }
+  return (planned) => {
+    const { designatedLeader } = planned
+    if (!alarmed.has(designatedLeader) && seenEmpty.size === 0 && !hasDeclarations) return planned
+    const warnings = planned.warnings.flatMap((one) =>
+      one.code === 'betterMissing' ? missingWarnings(planned, one) : one,
+    )
+    if (!alarmed.has(designatedLeader)) return { ...planned, warnings }
+    const text = `its leader would be broker ${designatedLeader}, which has to be stopped: then it is offline again unless another is in ISR by that time`
+    return { ...planned, warnings: [{ code: 'alarmedLeader', text }, ...warnings] }
+  }
+}

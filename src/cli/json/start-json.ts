@@ -1,0 +1,67 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { forbidsStarts } from '../../incident/detectors/alarm.js'
+import { replicasWithNothing, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
+import type { SeenEmptyPartition } from '../../incident/detectors/seen-partition.js'
+import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import type { Reading } from '../../incident/reading.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { acceptableAsLeader } from '../../kafka/replication/predicted-winner.js'
+import { eligibleLogs, isEmptyLog } from '../../kafka/replication/rank.js'
+import { startAdvice } from './start-advice.js'
+
+/** The released key `start`: the brokers that the steps start, in their order. None while a start may do harm. */
+export function startsToJson({ view, incident: { remembered }, steps }: Assessment) {
+  if (forbidsStarts(view.alarms) || steps.some((step) => step.state === 'ready' && isDanger(step))) return []
+  const { snapshot, logs, planning } = view
+  const emptied = new Set(seenEmptyAway(remembered.seenEmpty, snapshot).map(({ broker }) => broker))
+  const advice = startAdvice(logs.values(), planning, emptied)
+  const unread = disksToSave(remembered, snapshot)
+  const brokers = new Set(steps.filter(({ kind }) => kind === 'start').map(({ broker }) => broker))
+  return [...brokers]
+    .flatMap((id) => advice.filter(({ broker }) => broker === id))
+    .map(({ broker, state, bringsBack, harms, emptiedWipes, ...others }, index) => ({
+      broker,
+      state,
+      order: index + 1,
+      ...others,
+      bringsBack: bringsBack.length,
+      harms: harms.length,
+      emptiedWipes: emptiedWipes.length,
+      saveFirst: unread.some((disk) => disk.broker === broker),
+    }))
+}
+
+/** A running broker endangers records, or may. */
+function isDanger({ action, partitions, isUrgent }: Step): boolean {
+  if (action.kind === 'declare') return action.question === 'returned' && partitions.length > 0
+  return action.kind === 'stop' && isUrgent
+}
+
+/** The released key `electBeforeStart`: what can be elected now, and has to be before a broker that was seen empty starts. */
+export function electableBeforeStarts({
+  view,
+  incident: { remembered },
+}: Pick<Assessment, 'view' | 'incident'>): TopicPartition[] {
+  const away = seenEmptyAway(remembered.seenEmpty, view.snapshot)
+  const endangered = new Map(away.flatMap(({ partitions }) => partitions.map((at) => [partitionName(at), at])))
+  const hasNothing = replicasWithNothing(remembered.seenEmpty)
+  const forbidden = new Set(away.map(({ broker }) => broker))
+  // Its election would lose what a broker holds that must not be started before another partition is elected.
+  const waitsForForbidden = ({ replicas, ...at }: SeenEmptyPartition): boolean =>
+    replicas.some((id) => forbidden.has(id) && !hasNothing(id, at))
+  return [...endangered]
+    .filter(([name, at]) => hasCandidate(view.logs.get(name), view) && !waitsForForbidden(at))
+    .map(([, { topic, partition }]) => ({ topic, partition }))
+    .sort(byTopicPartition)
+}
+
+/** False: no replica is alive, or only empty logs were read, whose election would be the loss that is to be avoided. */
+function hasCandidate(evidence: PartitionEvidence | undefined, { planning }: Reading): boolean {
+  if (evidence?.state.leader !== null) return true
+  const { state } = evidence
+  if (!state.replicas.some(acceptableAsLeader(state, planning.brokers))) return false
+  const eligible = eligibleLogs(evidence, planning)
+  return eligible.length === 0 || !eligible.every(isEmptyLog)
+}

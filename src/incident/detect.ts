@@ -1,0 +1,90 @@
+import { byPartition } from '../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
+import { type ClusterSnapshot, partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
+import { clusterContext } from '../kafka/replication/planning-context.js'
+import { alarmsAndDoubts, type Examined } from './detectors/alarms.js'
+import { allEmptyBrokers } from './detectors/all-empty.js'
+import { type TouchFinding, touchFinding } from './detectors/broker-alarms.js'
+import type { LogsOfReading } from './detectors/held-logs.js'
+import type { LedReading } from './detectors/led-by-emptied.js'
+import {
+  isNothing,
+  NOTHING_REMEMBERED,
+  type Remembered,
+  sameRemembered,
+  withReplacedDisks,
+} from './detectors/remembered.js'
+import { seenEmptyNow } from './detectors/seen-empty-now.js'
+import type { WipedPartition } from './detectors/seen-partition.js'
+import { stillUnread } from './detectors/unread-disks.js'
+import type { Sighted } from './event.js'
+
+/** Offline partitions between two points at which the caller may pause. */
+const STRIDE = 64
+/** More than the longest chain in which one emptied log shows another. */
+const MOST_ROUNDS = 4
+
+/** Runs the detectors that need no record. It yields where a caller can pause. */
+export function* examining(
+  snapshot: ClusterSnapshot,
+  offline: readonly PartitionEvidence[],
+  led: LedReading,
+): Generator<void, Examined> {
+  const context = clusterContext(snapshot)
+  const read = byPartition(offline)
+  const touches: TouchFinding[] = []
+  let done = 0
+  for (const state of snapshot.partitions) {
+    const evidence = state.leader === null ? read.get(state) : undefined
+    if (evidence === undefined) continue
+    const touch = touchFinding(evidence, context)
+    if (touch !== null) touches.push(touch)
+    done += 1
+    if (done % STRIDE === 0) yield
+  }
+  return { snapshot, offline, led, touches, allEmpty: allEmptyBrokers(offline, snapshot.partitions, context.brokers) }
+}
+
+/** Repeats the detectors until nothing is added: an emptied log can show that others in its directory were emptied, too. */
+export function detected(before: Remembered, examined: Examined): Remembered {
+  const { snapshot } = examined
+  const logs = logsOf(examined.offline, examined.led.suspects)
+  let remembered = withReplacedDisks(before, snapshot)
+  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+    const last = remembered
+    const { alarms, unsure } = alarmsAndDoubts(examined, last)
+    const doubtful = unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
+    remembered = sighted(last, { shown: { alarms, doubtful }, snapshot, logs })
+    if (sameRemembered(last, remembered)) break
+  }
+  return remembered
+}
+
+export function logsOf(offline: readonly PartitionEvidence[], led: readonly PartitionEvidence[] = []): LogsOfReading {
+  let logs: ReturnType<typeof byPartition<PartitionEvidence>> | undefined
+  const evidenceOf: LogsOfReading['evidenceOf'] = (partition) => {
+    logs ??= byPartition([...led, ...offline])
+    return logs.get(partition)
+  }
+  return { evidenceOf, offline: () => offline }
+}
+
+/** Adds the emptied logs and wipes that these logs show, and forgets what is settled. */
+export function sighted(before: Remembered, { shown, snapshot, logs }: Sighted): Remembered {
+  const { seenEmpty, wiped: fresh } = seenEmptyNow(before.seenEmpty, shown, snapshot, logs, snapshot.readAt)
+  const wiped = stillThere([...before.wiped, ...fresh], snapshot)
+  const now = { ...before, seenEmpty, wiped, unreadDisks: stillUnread(before.unreadDisks, snapshot) }
+  if (isNothing(now)) return NOTHING_REMEMBERED
+  const addresses = snapshot.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
+  return { ...now, servers: [...new Set([...before.servers, ...addresses])].sort() }
+}
+
+/** Each partition once, and none whose topic was deleted or created again. */
+function stillThere(wiped: readonly WipedPartition[], { partitions }: Sighted['snapshot']): WipedPartition[] {
+  if (wiped.length === 0) return []
+  const byName = new Map(wiped.map((one) => [partitionName(one), one]))
+  return partitions.flatMap((state) => {
+    const one = byName.get(partitionName(state))
+    return one !== undefined && sameTopic(one, state.topicId) ? [one] : []
+  })
+}
