@@ -5,8 +5,6 @@
 export const SLOW_FILES: readonly string[] = [
   'test/cli/bundle.test.ts',
   'test/cli/commands/incident.test.ts',
-  'test/cli/commands/recover.test.ts',
-  'test/cli/commands/status.test.ts',
   'test/cli/completion/bash.test.ts',
   'test/cli/options/given-options.test.ts',
   'test/cli/repair-record.test.ts',
@@ -21,7 +19,6 @@ export const SLOW_FILES: readonly string[] = [
   'test/console/screens/compare-empty.test.ts',
   'test/console/screens/recovery.test.ts',
   'test/console/screens/views.test.ts',
-  'test/contract/releases.test.ts',
   'test/crash/cluster-store.test.ts',
   'test/crash/damaged-journal.test.ts',
   'test/faults/campaign.test.ts',

@@ -1,14 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { moduleLoader } from './release-modules.js'
 
 /**
  * Stores a draft, and a report where the release's command line keeps none. Only the console writes these, so this
  * calls the release's own writers, with plan.json and elected.json of `work`.
  */
 export async function writeConsoleFiles(root: string, work: string): Promise<void> {
-  const load = (path: string) => import(join(root, 'dist/recovery', path))
-  const { parseElectFile } = await load('files/elect-file.js')
-  const { nodeDraftStorage } = await load('drafts/node-draft-storage.js')
+  const load = moduleLoader(root)
+  const { parseElectFile } = await load('election/files/elect-file.js', 'recovery/files/elect-file.js')
+  const { nodeDraftStorage } = await load('recovery/drafts/node-draft-storage.js')
   const { plan } = await parseElectFile(readFileSync(join(work, 'plan.json')), 'plan.json')
   const choices = [
     { kind: 'leader', planned: plan.partitions[0] },
@@ -20,7 +21,7 @@ export async function writeConsoleFiles(root: string, work: string): Promise<voi
 
   const reports = join(work, 'home/reports')
   if (existsSync(reports)) return
-  const { reportFileText } = await load('files/report-json.js')
+  const { reportFileText } = await load('election/files/report-json.js', 'recovery/files/report-json.js')
   const report: unknown = JSON.parse(readFileSync(join(work, 'elected.json'), 'utf8'))
   const endedAt = new Date()
   const name = `report-${endedAt.toISOString().replace(/[:.]/g, '')}-${plan.planId.slice(0, 8)}.json`

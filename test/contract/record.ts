@@ -8,6 +8,7 @@ import { writeConsoleFiles } from './console-files.js'
 import { readFiles, writeFiles } from './files.js'
 import { GUIDED_SCENARIOS, GUIDED_STORIES } from './guided-stories.js'
 import type { Call, ClusterEvent, RecordedCommand, RecordedStory, Recording } from './recording.js'
+import { moduleLoader } from './release-modules.js'
 import { shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { OWN_SCENARIOS, type Run, STORIES, type Story } from './stories.js'
@@ -18,13 +19,14 @@ import { type Write, watchWrites } from './writes.js'
 const { RELEASE, RELEASE_ROOT } = process.env
 if (!RELEASE || !RELEASE_ROOT) throw new Error('set RELEASE to its name, and RELEASE_ROOT to the folder of its build')
 const root = resolve(RELEASE_ROOT)
-const load = (path: string) => import(join(root, 'dist', path))
+const load = moduleLoader(root)
 const { kafkaRecovery } = await load('cli/programs/kafka-recovery.js')
 const { kafkaUncleanRecovery } = await load('cli/programs/kafka-unclean-recovery.js')
 const { listNamedScenarios, loadNamedScenario } = await load('simulator/scenarios/named.js')
-const { ACKNOWLEDGED_CODES, ACCEPTABLE_CODES } = await load('recovery/planning/plan.js')
+const { ACKNOWLEDGED_CODES, ACCEPTABLE_CODES } = await load('assessment/plan/plan.js', 'recovery/planning/plan.js')
 const codes: string = (ACKNOWLEDGED_CODES ?? ACCEPTABLE_CODES).join()
-const { STEP_CODES = [] } = await load('recovery/advice/step.js').catch(() => ({}))
+// The first releases have no steps.
+const { STEP_CODES = [] } = await load('assessment/steps/step.js', 'recovery/advice/step.js').catch(() => ({}))
 const commands = [kafkaRecovery, kafkaUncleanRecovery]
   .flatMap(commandsOf)
   .filter((command) => command.commands.length === 0 || command.options.length > 0)
