@@ -6,9 +6,9 @@ on:
   pull_request:
   schedule:
     # Nightly: .ci/run full
-    - cron: '17 1 * * *'
+    - cron: "17 1 * * *"
     # Weekly: .ci/run versions. TIER below names this schedule.
-    - cron: '17 8 * * 0'
+    - cron: "17 8 * * 0"
   workflow_dispatch:
     inputs:
       tier:

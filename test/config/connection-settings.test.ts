@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { describe, expect, test } from 'vitest'
-import { clientConfig, clientConfigNames } from '../../src/kafka/config/client-configs.js'
+import { CLIENT_CONFIGS, clientConfig } from '../../src/kafka/config/client-configs.js'
 import { connectionOf, problemsOf } from './command-configs.js'
 
 const SCRAM = [
@@ -23,13 +23,13 @@ describe('connection settings', () => {
     const measured = JSON.parse(
       readFileSync(new URL('./fixtures/admin-client-configs.json', import.meta.url), 'utf8'),
     ) as { name: string; type: string }[]
-    expect(clientConfigNames().sort()).toEqual(measured.map(({ name }) => name).sort())
+    expect(Object.keys(CLIENT_CONFIGS).sort()).toEqual(measured.map(({ name }) => name).sort())
     for (const { name, type } of measured)
       expect(`${name} ${clientConfig(name)?.type}`).toBe(`${name} ${type.toLowerCase()}`)
   })
 
   test('every setting of security is honoured or refused by name, all at once', async () => {
-    const refused = clientConfigNames().filter((name) => clientConfig(name)?.use.kind === 'refused')
+    const refused = Object.keys(CLIENT_CONFIGS).filter((name) => clientConfig(name)?.use.kind === 'refused')
     expect(refused).toEqual(
       expect.arrayContaining([
         'sasl.login.class',

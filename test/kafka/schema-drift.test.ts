@@ -4,9 +4,11 @@ import {
   type RecordSchema,
   SKIPPED_RECORDS,
 } from '../../src/kafka/protocol/metadata-log/record-schemas.js'
-import { ALL_RPCS, CONTROLLER_RPCS } from '../../src/kafka/protocol/rpc/all.js'
+import { ALL_RPCS } from '../../src/kafka/protocol/rpc/all.js'
 import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
 import { DescribeLogDirs } from '../../src/kafka/protocol/rpc/describe-log-dirs.js'
+import { FetchMetadataLog } from '../../src/kafka/protocol/rpc/fetch.js'
+import { FetchSnapshot } from '../../src/kafka/protocol/rpc/fetch-snapshot.js'
 import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
 import type { AnyRpc } from '../../src/kafka/protocol/schema/rpc.js'
 import { array, bool, int32, int64, nullable, since, string, tagged } from '../../src/kafka/protocol/schema/types.js'
@@ -24,7 +26,7 @@ function asReleased(ours: AnyRpc): AnyRpc {
   return { ...ours, versions: VERSIONS_IN_THE_JAR.get(ours.name) ?? ours.versions }
 }
 
-const compared = [...ALL_RPCS, ...CONTROLLER_RPCS, ...HARNESS_RPCS]
+const compared = [...ALL_RPCS, FetchMetadataLog, FetchSnapshot, ...HARNESS_RPCS]
   .filter(({ name }) => !WITHOUT_DEFINITION.has(name))
   .map(asReleased)
 

@@ -42,7 +42,7 @@ const JAVA_ONLY = refused(
  * Every setting of the admin client of Kafka 4.4.0, as AdminClientConfig.configDef() of its kafka-clients jar lists them
  * (test/config/fixtures/admin-client-configs.json), types and ranges from there.
  */
-const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
+export const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   'bootstrap.controllers': { type: 'list', use: HONOURED },
   'bootstrap.resolve.timeout.ms': { type: 'long', min: 0, use: IGNORED },
   'bootstrap.servers': { type: 'list', use: HONOURED },
@@ -178,10 +178,6 @@ const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
 /** Null: no setting of the admin client. */
 export function clientConfig(key: string): ClientConfig | null {
   return Object.hasOwn(CLIENT_CONFIGS, key) ? (CLIENT_CONFIGS[key] ?? null) : null
-}
-
-export function clientConfigNames(): string[] {
-  return Object.keys(CLIENT_CONFIGS)
 }
 
 /** Why a setting is refused; null: it is not. */

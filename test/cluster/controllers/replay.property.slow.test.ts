@@ -1,6 +1,5 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { replayMetadata } from '../../../src/kafka/cluster/controllers/replay/replay.js'
 import { epochTimers } from '../../../src/lib/clock.js'
 import { buildCluster } from '../../../src/simulator/build.js'
 import { ChangeBatch } from '../../../src/simulator/controller/change-batch.js'
@@ -12,6 +11,7 @@ import type { SimulatedPartition } from '../../../src/simulator/model/partition.
 import type { Registration } from '../../../src/simulator/model/registration.js'
 import { runs } from '../../runs.js'
 import { log, scenarioOf } from '../../simulator/client.js'
+import { replayMetadata } from './replay-whole.js'
 
 const BROKERS = [1, 2, 3, 4]
 const broker = fc.constantFrom(...BROKERS)

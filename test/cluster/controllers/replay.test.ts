@@ -2,7 +2,6 @@ import { inspect } from 'node:util'
 import { describe, expect, test } from 'vitest'
 import type { ReplicaHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import type { MetadataImage } from '../../../src/kafka/cluster/controllers/replay/image.js'
-import { replayMetadata } from '../../../src/kafka/cluster/controllers/replay/replay.js'
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
@@ -10,6 +9,7 @@ import {
   UnknownRecordError,
 } from '../../../src/kafka/protocol/metadata-log/record-frame.js'
 import type { MetadataRecord, RecordInput } from '../../../src/kafka/protocol/metadata-log/record-schemas.js'
+import { replayMetadata } from './replay-whole.js'
 
 const id = (name: string): string => Buffer.alloc(16, name).toString('base64url')
 const [A, B, C, D, OTHER, TOPIC] = [id('a'), id('b'), id('c'), id('d'), id('o'), id('t')]

@@ -10,8 +10,7 @@ import { DescribeShareGroupOffsets } from './describe-share-group-offsets.js'
 import { DescribeTopicPartitions } from './describe-topic-partitions.js'
 import { DescribeTransactions } from './describe-transactions.js'
 import { ElectLeaders } from './elect-leaders.js'
-import { FetchMetadataLog, FetchRecords } from './fetch.js'
-import { FetchSnapshot } from './fetch-snapshot.js'
+import { FetchRecords } from './fetch.js'
 import { GetReplicaLogInfo } from './get-replica-log-info.js'
 import { IncrementalAlterConfigs } from './incremental-alter-configs.js'
 import { InitProducerId } from './init-producer-id.js'
@@ -48,6 +47,3 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   OffsetFetch,
   Produce,
 ]
-
-/** Those that it sends to controllers alone. */
-export const CONTROLLER_RPCS: readonly AnyRpc[] = [FetchMetadataLog, FetchSnapshot]

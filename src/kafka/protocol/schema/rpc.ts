@@ -88,7 +88,6 @@ export async function decodeResponseInSlices<R extends AnyRpc>(
   version: number,
   body: Buffer,
 ): Promise<ResponseOf<R>> {
-  const { response } = codecsOf(definition, version)
-  const decoded = body.length < LARGE_BYTES ? response.decode(body) : response.decodeInSlices(body, sharedSlices)
-  return (await decoded) as ResponseOf<R>
+  if (body.length < LARGE_BYTES) return decodeResponse(definition, version, body)
+  return (await codecsOf(definition, version).response.decodeInSlices(body, sharedSlices)) as ResponseOf<R>
 }
