@@ -1,7 +1,7 @@
 import type { BuildProgram } from './process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from './process/exit.js'
 import type { Interruption } from './process/interruption.js'
-import { leaveProcess } from './process/leave.js'
+import { leaveProcess } from './process/interruption.js'
 import type { OutputStreams } from './process/output.js'
 
 const PROGRAMS: Readonly<Record<string, () => Promise<BuildProgram>>> = {

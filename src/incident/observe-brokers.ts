@@ -1,3 +1,4 @@
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -8,10 +9,10 @@ import {
 import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
+import { declaredBrokers } from './detectors/declarations.js'
 import { hasNoQuorum, observeNodes } from './observe-nodes.js'
 import type { Reading } from './reading.js'
-import { type FailedDir, type Incident, isSameDir, type Progress, type TimelineEntry } from './record.js'
-import { unreadBrokersOf } from './unread-brokers.js'
+import { type FailedDir, type Incident, isSameDir, isUntruncated, type Progress, type TimelineEntry } from './record.js'
 
 /** A broker that stops within this time after a step asked for it was stopped for that step. ms */
 const ASKED_FOR_MS = 3_600_000
@@ -194,4 +195,66 @@ function silentBrokers({ silent }: Progress, { snapshot, logs }: Reading, at: Da
   return [...now]
     .sort((a, b) => a - b)
     .map((broker) => silent.find((known) => known.broker === broker) ?? { broker, since: at })
+}
+
+/** What a snapshot has changed in the record. */
+interface Observed {
+  readonly failedDirs: readonly FailedDir[]
+  readonly declarations: readonly Declaration[]
+  /** Brokers that started and stopped again since the last snapshot. */
+  readonly ranUnseen: readonly number[]
+}
+
+/** The brokers that may have lost records that no one saw. */
+function unreadBrokersOf(
+  progress: Progress,
+  snapshot: ClusterSnapshot,
+  { failedDirs, declarations, ranUnseen }: Observed,
+): Pick<Progress, 'unreadBrokers' | 'truncatedBrokers'> {
+  const wasDown = (broker: number): boolean =>
+    progress.brokers.some(({ id, state }) => id === broker && state === 'down')
+  const lacking = (dirs: readonly FailedDir[], others: readonly FailedDir[]): number[] =>
+    dirs.filter((dir) => !others.some((other) => isSameDir(dir, other))).map(({ broker }) => broker)
+  const isStopped = (broker: number): boolean =>
+    declarations.some((fact) => fact.broker === broker && fact.by === 'stop')
+  const left = [
+    ...snapshot.brokers
+      .filter(({ id, state }) => state === 'down' && !wasDown(id) && !isStopped(id))
+      .map(({ id }) => id),
+    ...lacking(failedDirs, progress.failedDirs),
+  ].filter((id) => snapshot.partitions.some(({ replicas }) => replicas.includes(id)))
+  const repaired = lacking(progress.failedDirs, failedDirs)
+  const back = snapshot.brokers
+    .filter(({ id, state }) => state === 'up' && progress.unreadBrokers.includes(id))
+    .map(({ id }) => id)
+    .filter((id) => wasDown(id) || repaired.includes(id))
+  const { emptied } = declaredBrokers(declarations)
+  const whole = back.filter(
+    (id) =>
+      wasDown(id) &&
+      isUntruncated(progress, id) &&
+      !emptied.has(id) &&
+      !failedDirs.some(({ broker }) => broker === id) &&
+      hasFollowedNoOne(id, snapshot, progress),
+  )
+  const ascending = (ids: readonly number[]): number[] => [...new Set(ids)].sort((a, b) => a - b)
+  const truncated = ascending([
+    ...(progress.truncatedBrokers ?? []),
+    ...back.filter((id) => !whole.includes(id)),
+    ...ranUnseen.filter((id) => progress.unreadBrokers.includes(id)),
+  ])
+  return {
+    unreadBrokers: ascending([...progress.unreadBrokers.filter((id) => !whole.includes(id)), ...left]),
+    ...(truncated.length === 0 ? {} : { truncatedBrokers: truncated }),
+  }
+}
+
+/** Each of its partitions is offline, or has had no leader but this broker since it was. */
+function hasFollowedNoOne(broker: number, { partitions }: ClusterSnapshot, progress: Progress): boolean {
+  return partitions.every((state) => {
+    if (!state.replicas.includes(broker) || state.leader === null) return true
+    const before = findPartition(progress.partitions, state)?.state
+    // A second epoch can be that of another leader, from which the preferred replica has taken over.
+    return state.leader === broker && before?.leader === null && state.leaderEpoch === before.leaderEpoch + 1
+  })
 }

@@ -1,4 +1,4 @@
-import { servedLosses } from '../assessment/plan/served-loss.js'
+import { servedLosses } from '../assessment/plan/loss-summary.js'
 import { countsInWords } from '../election/apply/report.js'
 import type { KeptReport } from '../election/history/list-runs.js'
 import { electedOf } from '../incident/detectors/unread-disks-memory.js'

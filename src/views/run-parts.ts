@@ -1,5 +1,6 @@
 import type { PlannedPartition, SkippedPartition } from '../assessment/plan/plan.js'
 import { isPlanned } from '../assessment/plan/plan.js'
+import { choiceReason } from '../assessment/plan/rank-reason.js'
 import type { PartitionOutcome, RecoveryPhase, RecoveryReport } from '../election/apply/outcome.js'
 import {
   countsInWords,
@@ -16,7 +17,6 @@ import { electedOf } from '../incident/detectors/unread-disks-memory.js'
 import { knownLog, type ReplicaRead } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { unknownLossText } from '../kafka/replication/loss.js'
-import { choiceReason } from '../kafka/replication/rank-reason.js'
 import { commandText } from '../lib/text/command-text.js'
 import {
   capitalized,

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/node-seen-empty-storage.js'
+import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
 import { emptiedNight } from './emptied-night.js'
 import { caseFile, contentsOf, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 import { played } from './played.js'

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
 import { seenFolder } from '../../src/cli/tasks/journals.js'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/node-seen-empty-storage.js'
+import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { contentsOf } from './harness.js'

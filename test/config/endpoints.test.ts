@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { parseBootstrapServers } from '../../src/kafka/config/bootstrap-servers.js'
-import { parseBrokerEndpoints } from '../../src/kafka/config/broker-endpoint.js'
+import { parseBootstrapServers, parseBrokerEndpoints } from '../../src/kafka/config/bootstrap-servers.js'
 
 const port = fc.integer({ min: 1, max: 65_535 })
 const host = fc.oneof(

@@ -5,7 +5,7 @@ import { parseExport } from '../../src/incident/export-file.js'
 import { progressOf, progressText } from '../../src/incident/record-file.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import { readEntries, readHeader } from '../../src/salvage/copy/journal.js'
-import { parseInspection } from '../../src/salvage/inspection/inspection-file.js'
+import { parseInspection } from '../../src/salvage/inspection/inspection.js'
 
 // No command prints all of these files. What the program keeps of one, written again, shows that nothing was dropped.
 

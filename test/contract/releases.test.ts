@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, inject, onTestFinished, test, vi } from 'vitest'
-import { fullName } from '../../src/cli/programs/ignored-options.js'
+import { fullName } from '../../src/cli/programs/given-options.js'
 import { nodeDraftStorage } from '../../src/recovery/drafts/node-draft-storage.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'

@@ -5,8 +5,8 @@ import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, inject, onTestFinished, test } from 'vitest'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/node-seen-empty-storage.js'
 import type { Remembered } from '../../src/incident/detectors/remembered.js'
+import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
 import { systemProcesses } from '../../src/lib/files/process-table.js'
 
 let folder = ''

@@ -3,7 +3,7 @@ import type { ControllersRead } from '../../src/kafka/cluster/controllers/reader
 import type { MetadataImage } from '../../src/kafka/cluster/controllers/replay/image.js'
 import { replayMetadata } from '../../src/kafka/cluster/controllers/replay/replay.js'
 import type { ClusterSnapshot } from '../../src/kafka/cluster/snapshot.js'
-import { snapshotOf, withFacts, withOwnUnclean } from '../../src/kafka/cluster/with-controllers/snapshots.js'
+import { snapshotOf, withFacts, withOwnUnclean } from '../../src/kafka/cluster/with-controllers/connect.js'
 import { quorumOf } from './model-cluster.js'
 import type { World } from './world.js'
 

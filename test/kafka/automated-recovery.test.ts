@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { captureCluster } from '../../src/election/rehearsal/capture/capture-cluster.js'
+import { captureCluster } from '../../src/election/rehearsal/capture/scenario-of.js'
 import { openCopy } from '../../src/election/rehearsal/open-copy.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { execa } from 'execa'
 import { describe, expect, inject, test } from 'vitest'
-import { wordsOf } from '../../src/cli/completion/words.js'
+import { wordsOf } from '../../src/cli/completion/wanted.js'
 import type { CommandContext } from '../../src/cli/process/context.js'
 import { kafkaRecovery } from '../../src/cli/programs/kafka-recovery.js'
 import { kafkaUncleanRecovery } from '../../src/cli/programs/kafka-unclean-recovery.js'

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { type TransactionImpact, transactionImpact } from './transaction-impact.js'
+import { type TransactionImpact, transactionImpact } from './impact.js'
 
 /** Of each read, ms. */
 const WITHIN_MS = 10_000

@@ -3,10 +3,8 @@ import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-c
 import { groupBy } from '../../lib/groups.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { count, counted } from '../../lib/text/wording.js'
-import type { GroupImpact } from './group-impact.js'
-import type { ConsumerImpact } from './impact.js'
-import { describeCommand, resetCommand, type ShareGroupImpact } from './share-group-impact.js'
-import type { TransactionImpact } from './transaction-impact.js'
+import type { ConsumerImpact, GroupImpact, TransactionImpact } from './impact.js'
+import { describeCommand, resetCommand, type ShareGroupImpact } from './impact.js'
 
 const EXAMPLES = 3
 const SHOWN = 20

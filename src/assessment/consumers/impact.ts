@@ -1,11 +1,20 @@
-import type { CoordinatorsRead, GroupOffsetsRead, TransactionsRead } from '../../kafka/cluster/consumers.js'
+import type {
+  CommittedOffset,
+  CoordinatedTransaction,
+  CoordinatorsRead,
+  GroupOffsetsRead,
+  OpenInLog,
+  ShareOffset,
+  TransactionsRead,
+} from '../../kafka/cluster/consumers.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
+import { endOfEpoch } from '../../kafka/replication/truncation.js'
+import { commandText } from '../../lib/text/command-text.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { PlannedPartition } from '../plan/plan.js'
-import { type GroupImpact, resumption } from './group-impact.js'
-import { type ShareGroupImpact, shareGroupImpact } from './share-group-impact.js'
-import { type TransactionImpact, transactionImpact } from './transaction-impact.js'
 
 /** What electing the leaders of a plan means for those who read its partitions. */
 export interface ConsumerImpact {
@@ -63,4 +72,102 @@ function offlineLine({ offline, partitions }: CoordinatorsRead, topic: string, w
   return [
     `${count(offline.length)} of ${counted(partitions, 'partition')} of ${topic} ${has} no leader (${names}): their ${what} cannot be read now, and stand still until then`,
   ]
+}
+
+/** Where a group goes on reading once this log leads. */
+export type Resumption =
+  /** A client that checks leader epochs (KIP-320; Kafka's own does) goes back to this offset. */
+  | { readonly kind: 'offset'; readonly offset: number }
+  /** auto.offset.reset decides, which is a setting of the consumer: to the start or the end of the log, or an error. Offsets; end exclusive. */
+  | { readonly kind: 'reset'; readonly logStartOffset: number; readonly logEndOffset: number }
+
+export interface GroupImpact extends CommittedOffset {
+  readonly resumes: Resumption
+}
+
+/**
+ * Where a group goes on that committed this offset; null: where it was. As Kafka's consumer does it (OffsetsForLeaderEpochUtils and
+ * SubscriptionState.maybeCompleteValidation, 4.4.0): it asks the new leader where the epoch of its last record ends, and goes back to there. Without
+ * an epoch it notices only that its offset is out of range.
+ */
+function resumption(
+  { offset, leaderEpoch }: Pick<CommittedOffset, 'offset' | 'leaderEpoch'>,
+  { logStartOffset, logEndOffset, epochs }: Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs'>,
+): Resumption | null {
+  const end = leaderEpoch === null ? offset : endOfEpoch(epochs, epochs.length, logEndOffset, leaderEpoch).endOffset
+  const next = Math.min(offset, end)
+  if (next < logStartOffset || next > logEndOffset) return { kind: 'reset', logStartOffset, logEndOffset }
+  return next === offset ? null : { kind: 'offset', offset: next }
+}
+
+/** A share group that is, or may be, past the end of the elected log. Unlike a consumer group, it never goes back. */
+export interface ShareGroupImpact extends ShareOffset {
+  /** End of the elected log, where new records begin. */
+  readonly logEndOffset: number
+  /** Never above `startOffset`: records from there on may be unacknowledged. Null: the start offset is unknown. */
+  readonly resetTo: number | null
+  /** New offsets that the group skips unless it is reset; null: its offset is unknown. */
+  readonly skips: number | null
+}
+
+/** Null: the group is not past the end of the elected log. */
+function shareGroupImpact(position: ShareOffset, logEndOffset: number): ShareGroupImpact | null {
+  const { offset, startOffset } = position
+  const skips = offset === null ? null : offset - logEndOffset
+  const resetTo = startOffset === null ? null : Math.min(startOffset, logEndOffset)
+  return skips !== null && skips <= 0 ? null : { ...position, logEndOffset, resetTo, skips }
+}
+
+/** An offset read before the election wins: running consumers may have moved on in the new log since. */
+export function earliestKnownOffsets(before: readonly ShareOffset[], after: readonly ShareOffset[]): ShareOffset[] {
+  const positions = new Map<string, ShareOffset>()
+  for (const position of [...before, ...after]) {
+    const key = `${partitionName(position)} ${position.group}`
+    if (positions.get(key)?.offset == null) positions.set(key, position)
+  }
+  return [...positions.values()]
+}
+
+/** Has a placeholder while the target is unknown: a guess could move the group forward, past unread records. */
+export function resetCommand({ group, topic, partition, resetTo }: ShareGroupImpact, tools: ToolConnection): string {
+  const target = ['--topic', `${topic}:${partition}`, '--to-offset', String(resetTo ?? 'OFFSET')]
+  return shareGroupsCommand(group, ['--reset-offsets', ...target, '--execute'], tools)
+}
+
+export function describeCommand({ group }: ShareGroupImpact, tools: ToolConnection): string {
+  return shareGroupsCommand(group, ['--describe'], tools)
+}
+
+function shareGroupsCommand(group: string, action: readonly string[], tools: ToolConnection): string {
+  return commandText(['kafka-share-groups.sh', ...connectingWords(tools), '--group', group, ...action])
+}
+
+/** A transaction that is open in the designated leader's log. Until it ends, consumers with isolation.level=read_committed stop at its first record. */
+export interface TransactionImpact extends OpenInLog {
+  /** What its coordinator has of it; null: none reports it. */
+  readonly coordinated: Pick<CoordinatedTransaction, 'transactionalId' | 'state'> | null
+  /**
+   * yes: its coordinator ends it once the partition has a leader. no: the coordinator has ended it already, and the log that has the end marker loses it.
+   * unknown: not every coordinator could be read.
+   */
+  readonly ends: 'yes' | 'no' | 'unknown'
+}
+
+export function transactionImpact({
+  openInLogs,
+  coordinated,
+  offline,
+  partitions,
+  notRead,
+}: Pick<TransactionsRead, 'openInLogs' | 'coordinated' | 'offline' | 'partitions' | 'notRead'>): TransactionImpact[] {
+  const allRead = partitions !== null && offline.length === 0 && notRead.length === 0
+  return openInLogs.map((open) => {
+    const found = coordinated.find(
+      ({ producerId, partitions: some }) =>
+        producerId === open.producerId &&
+        some.some(({ topic, partition }) => topic === open.topic && partition === open.partition),
+    )
+    if (found === undefined) return { ...open, coordinated: null, ends: allRead ? 'no' : 'unknown' }
+    return { ...open, coordinated: { transactionalId: found.transactionalId, state: found.state }, ends: 'yes' }
+  })
 }

@@ -14,10 +14,9 @@ import { acceptableAsLeader, predictedWinner, winnerOrNull } from '../../kafka/r
 import { isAsGood, type Ranking, rankReplicas } from '../../kafka/replication/rank.js'
 import { sharedText } from '../../kafka/replication/shared-parts.js'
 import { brokerLists } from '../../lib/shared-lists.js'
-import { electionRoute } from './election-order.js'
+import { electionRoute, obstacleTo } from './election-order.js'
 import { doubtsAbout } from './needs-decision.js'
 import { nextWithoutCandidate, whyNoCandidate } from './no-candidate.js'
-import { obstacleTo } from './obstacle.js'
 import type { PlannedPartition, SkipCode, SkippedPartition } from './plan.js'
 import { warningsOf } from './warnings.js'
 

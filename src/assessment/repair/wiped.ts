@@ -1,4 +1,4 @@
-import { CUT_SEGMENTS_ADVICE } from '../../incident/detectors/cut-segments.js'
+import { CUT_SEGMENTS_ADVICE } from '../../incident/detectors/alarm-lines.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { type BrokerState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { AffectedPartition } from './affected-partitions.js'

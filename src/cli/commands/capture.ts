@@ -1,5 +1,5 @@
 import { anonymized } from '../../election/rehearsal/capture/anonymize.js'
-import { captureCluster } from '../../election/rehearsal/capture/capture-cluster.js'
+import { captureCluster } from '../../election/rehearsal/capture/scenario-of.js'
 import { scenarioText } from '../../election/rehearsal/capture/scenario-text.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { brokerList } from '../../lib/text/wording.js'

@@ -1,7 +1,7 @@
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
-import { inspectionDocument } from '../../salvage/inspection/inspection-file.js'
+import { inspectionDocument } from '../../salvage/inspection/inspection.js'
 import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { inspectionHeadline, inspectionText } from '../../views/text/inspection-text.js'
 import type { JsonOption } from '../options/connection.js'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
-import { parseBrokerEndpoints } from '../../kafka/config/broker-endpoint.js'
+import { parseBrokerEndpoints } from '../../kafka/config/bootstrap-servers.js'
 import { endpointText } from '../../kafka/config/endpoint.js'
 import { PROFILE_COLOURS, type RepairCommands } from '../../kafka/config/profile-schema.js'
 import { maskedProfile, type Profile, Profiles } from '../../kafka/config/profiles.js'

@@ -1,7 +1,7 @@
 import { parseElectFile } from '../../election/files/elect-file.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
-import { salvageToJson } from '../../salvage/report-json.js'
+import { salvageToJson } from '../../salvage/report.js'
 import { noteReported } from '../../views/text/noted.js'
 import { incompleteIn, takenText } from '../../views/text/taken-text.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'

@@ -2,8 +2,7 @@ import { Profiles } from '../../kafka/config/profiles.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { clusterNames, partitionNames } from './cluster-names.js'
-import { typedWords, type Wanted, wantedAt } from './wanted.js'
-import { wordsOf } from './words.js'
+import { typedWords, type Wanted, wantedAt, wordsOf } from './wanted.js'
 
 /**
  * What the completions of a shell call: prints a line for each word that fits, then a space and its description. `<file>` or `<dir>` alone: the shell

@@ -1,5 +1,5 @@
 import type { ConsumerImpact } from '../../assessment/consumers/impact.js'
-import { resetCommand, type ShareGroupImpact } from '../../assessment/consumers/share-group-impact.js'
+import { resetCommand, type ShareGroupImpact } from '../../assessment/consumers/impact.js'
 import type { ToolConnection } from '../../kafka/cluster/tool-connection.js'
 
 interface ConsumersJson extends ConsumerImpact {

@@ -1,4 +1,8 @@
 import type { Command, Option } from 'commander'
+import { refuseInLogDir } from '../../lib/files/log-directories.js'
+import { LIMITS } from '../../lib/limits.js'
+import { loadStandardInput, STANDARD_STREAM } from '../../lib/standard-input.js'
+import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 
 /** Options that were typed with a value. Two names can share one value, and a message names the one that was typed. */
@@ -42,7 +46,7 @@ export function takeOptionsBefore(command: Command): void {
 }
 
 /** The value from the command line; undefined for a default. */
-export function givenValue(command: Command, option: Option): unknown {
+function givenValue(command: Command, option: Option): unknown {
   const name = option.attributeName()
   return command.getOptionValueSource(name) === 'cli' ? command.getOptionValue(name) : undefined
 }
@@ -71,4 +75,141 @@ function refuseOptionAsValue(command: Command, { long, flags }: Option, text: st
 function valueText(flags: string): string {
   if (flags.includes('<dir')) return 'a folder'
   return flags.includes('<file>') ? 'a file' : 'a value'
+}
+
+/** A mode of a command, with the options that it accepts and does not use. */
+interface Mode {
+  /** Completes "has no effect ...". */
+  readonly name: string
+  readonly applies: (values: Readonly<Record<string, unknown>>) => boolean
+  readonly ignores: readonly string[]
+}
+
+const SALVAGE_LIMITS: readonly string[] = ['--max-bytes-per-second', '--read-failing-broker']
+const ELECTION_LIMITS: readonly string[] = ['--recovery-election-attempts', '--time-limit-ms']
+const SCREEN: readonly string[] = ['--refresh-ms', '--ascii']
+
+/** `--rehearse` refuses these limits, and a dry run passes them on to the command that it suggests. */
+const WITHOUT_SALVAGE: Mode = {
+  name: 'without --salvage',
+  applies: ({ salvage, rehearse, dryRun }) => !salvage && !rehearse && !dryRun,
+  ignores: SALVAGE_LIMITS,
+}
+
+const WITH_JSON: Mode = { name: 'with --json', applies: ({ json }) => json === true, ignores: ['--markdown'] }
+
+/** By command. The first mode that ignores an option gives the reason. */
+const MODES: Readonly<Record<string, readonly Mode[]>> = {
+  'kafka-recovery plan': [{ name: 'on a plan, only on elect', applies: () => true, ignores: ELECTION_LIMITS }],
+  'kafka-recovery elect': [WITHOUT_SALVAGE],
+  'kafka-recovery repair': [
+    { name: 'without --run', applies: ({ run }) => !run, ignores: ['--dry-run', '--yes', '--time-limit-ms'] },
+    {
+      name: 'without --run elect',
+      applies: ({ run }) => run !== 'elect',
+      ignores: ['--accept', '--salvage', ...SALVAGE_LIMITS],
+    },
+    WITHOUT_SALVAGE,
+  ],
+  'kafka-recovery salvage take': [
+    { name: 'with --log-dir', applies: ({ logDir }) => logDir !== undefined, ignores: SALVAGE_LIMITS },
+  ],
+  'kafka-recovery history show': [WITH_JSON],
+  'kafka-recovery incident': [WITH_JSON],
+  'kafka-recovery incident show': [WITH_JSON],
+  'kafka-recovery demo': [
+    { name: 'with --list', applies: ({ list }) => list === true, ignores: ['--scenario', ...SCREEN] },
+    { name: 'with --json', applies: ({ json }) => json === true, ignores: SCREEN },
+  ],
+  'kafka-unclean-recovery': [
+    { name: 'with --dry-run', applies: ({ dryRun }) => dryRun === true, ignores: ['--manual-recovery-output-file'] },
+    {
+      name: 'without --automated-recovery',
+      applies: ({ automatedRecovery }) => !automatedRecovery,
+      ignores: ['--salvage', ...SALVAGE_LIMITS, ...ELECTION_LIMITS],
+    },
+    WITHOUT_SALVAGE,
+  ],
+}
+
+/** A warning for each given option that this call does not use. Not an error: scripts pass such options. */
+export function ignoredOptionWarnings(command: Command): string[] {
+  const modes = (MODES[fullName(command)] ?? []).filter(({ applies }) => applies(command.opts()))
+  return command.options.flatMap((option) => {
+    const mode = modes.find(({ ignores }) => ignores.includes(option.long ?? ''))
+    if (mode === undefined || givenValue(command, option) === undefined) return []
+    return [`warning: ${option.long} has no effect ${mode.name}`]
+  })
+}
+
+/** For example `kafka-recovery salvage take`. */
+export function fullName(command: Command): string {
+  return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`
+}
+
+const WRITING_OPTIONS = ['output', 'outputRunbook', 'salvage', 'manualRecoveryOutputFile', 'requestLog']
+const WRITING_COMMANDS = ['kafka-recovery capture', 'kafka-recovery incident export']
+
+/**
+ * Refuses a named output inside a log directory before the command has asked or changed anything. Each write is
+ * checked again, by then with the directories that the brokers report.
+ */
+export async function checkNamedOutputs(command: Command): Promise<void> {
+  const name = fullName(command)
+  const outputs = [
+    ...WRITING_OPTIONS.map((option): unknown => command.getOptionValue(option)),
+    ...(WRITING_COMMANDS.includes(name) ? command.args : []),
+  ].filter((value): value is string => typeof value === 'string' && value !== '' && value !== STANDARD_STREAM)
+  // The console asks for its outputs later.
+  if (outputs.length === 0 && name !== 'kafka-recovery') return
+  const { noteRecordedLogDirs } = await import('../tasks/recorded-log-dirs.js')
+  await noteRecordedLogDirs()
+  outputs.forEach(refuseInLogDir)
+}
+
+/** Options that read stdin for `-`, with their limit in bytes. */
+const READING_OPTIONS: Readonly<Record<string, number>> = {
+  '--path-to-json-file': LIMITS.documentBytes,
+  '--plan': LIMITS.documentBytes,
+  '--command-config': LIMITS.propertiesBytes,
+  '--controller-config': LIMITS.propertiesBytes,
+}
+
+/** Options that write to stdout for `-`. */
+const PIPED_OUTPUTS: readonly string[] = ['plan', 'inspect'].map((name) => `kafka-recovery ${name} --output`)
+
+/** Commands whose arguments read stdin. */
+const READING_COMMANDS: readonly string[] = ['replicas', 'plan', 'incident import'].map(
+  (name) => `kafka-recovery ${name}`,
+)
+
+/**
+ * Reads stdin if the command line names `-` as an input, before the command starts.
+ * @throws CliError (exit 2) where `-` stands for two inputs, or for a file or folder that needs a name
+ */
+export async function takeStandardInput({ output, interruption }: CommandContext, command: Command): Promise<void> {
+  const name = fullName(command)
+  // The console needs stdin for keys, and a profile for later commands cannot keep it.
+  const canRead = name !== 'kafka-recovery' && name !== 'kafka-recovery profiles add'
+  const limits: number[] = []
+  for (const option of command.options.filter(({ hidden }) => !hidden)) {
+    const { long = '', flags } = option
+    if (!/<(file|dir)>/.test(flags) || command.getOptionValue(option.attributeName()) !== STANDARD_STREAM) continue
+    const limit = canRead ? READING_OPTIONS[long] : undefined
+    if (limit !== undefined) limits.push(limit)
+    else if (!PIPED_OUTPUTS.includes(`${name} ${long}`)) throw needsName(long)
+  }
+  if (command.args.includes(STANDARD_STREAM)) {
+    if (READING_COMMANDS.includes(name)) limits.push(LIMITS.documentBytes)
+    else if (command.registeredArguments[0]?.name() === 'file') throw needsName(command.name())
+  }
+  const [limit] = limits
+  if (limit === undefined) return
+  if (limits.length > 1) throw new CliError(EXIT.usage, "'-' is given twice, and stdin can be read once: name a file")
+  if (process.stdin.isTTY) output.note('reading from the terminal: paste the text, then press Ctrl-D on an empty line')
+  await interruption.whileReading(loadStandardInput(limit))
+}
+
+function needsName(what: string): CliError {
+  return new CliError(EXIT.usage, `${what} does not take '-' for stdin or stdout here: give a path`)
 }

@@ -86,3 +86,55 @@ export function guideCommands(program: Command, run: Run): void {
     async () => (await import('../commands/undo-copy.js')).undoCopyCommand,
   )
 }
+
+/** The commands that work on the disks of a stopped broker, without a cluster. */
+export function diskCommands(program: Command, run: Run): void {
+  run(
+    withAll(withJson(program.command('inspect')))
+      .description("report what a stopped broker's log directories hold; only reads them")
+      .addOption(
+        option('--log-dir <dir...>', 'read these log directories of one broker; repeatable, or a comma list')
+          .argParser(repeatable)
+          .makeOptionMandatory(),
+      )
+      .addOption(option('--output <file>', 'write the inspection to this new file, for incident import; - is stdout')),
+    async () => (await import('../commands/inspect.js')).inspect,
+  )
+}
+
+/** `kafka-recovery incident ...`: the account of an incident, and its handover to a colleague. */
+export function incidentCommands(group: Command, run: Run): void {
+  group.description('show the account of an incident, or hand it to a colleague')
+  const show = group
+    .command('show')
+    .description('print the timeline and the totals: cut, saved, produced again, unknown')
+  for (const command of [group, show]) {
+    run(
+      withCluster(command).addOption(option('--markdown', 'print Markdown, for a post-mortem')),
+      async () => (await import('../commands/incident-show.js')).incidentShow,
+    )
+  }
+  run(
+    withCluster(group.command('export'))
+      .description('write the incident record to one file, for a colleague')
+      .argument('<file>', 'the file to create'),
+    async () => (await import('../commands/incident-export.js')).incidentExport,
+  )
+  run(
+    withCluster(group.command('import'))
+      .description(
+        "add a colleague's export, or a broker's inspection, to this machine's record; writes nothing to the cluster",
+      )
+      .argument('<file>', 'a file from incident export or inspect'),
+    async () => (await import('../commands/incident-import.js')).incidentImport,
+  )
+}
+
+function withCluster(command: Command): Command {
+  return withJson(withConnection(command)).addOption(
+    option(
+      '--cluster <id>',
+      'use the record of this cluster (default: the cluster that answers, or the only one recorded)',
+    ),
+  )
+}

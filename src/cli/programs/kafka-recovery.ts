@@ -26,9 +26,7 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { diskCommands } from './disks.js'
-import { guideCommands } from './guide.js'
-import { incidentCommands } from './incident.js'
+import { diskCommands, guideCommands, incidentCommands } from './guide.js'
 import { profileCommands } from './profiles.js'
 import { salvageCommands } from './salvage.js'
 

@@ -1,10 +1,13 @@
 import { type Command, CommanderError } from 'commander'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { keepEveryValue, takeOptionsBefore } from './given-options.js'
-import { ignoredOptionWarnings } from './ignored-options.js'
-import { checkNamedOutputs } from './named-outputs.js'
-import { takeStandardInput } from './piped-input.js'
+import {
+  checkNamedOutputs,
+  ignoredOptionWarnings,
+  keepEveryValue,
+  takeOptionsBefore,
+  takeStandardInput,
+} from './given-options.js'
 
 /** Parses and runs. Usage errors come out as a CliError with exit 2, in one line; help has been printed and is 0. */
 export async function runProgram(

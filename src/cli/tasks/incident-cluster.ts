@@ -1,4 +1,4 @@
-import { rememberedAt } from '../../incident/detectors/node-seen-empty-storage.js'
+import { rememberedAt } from '../../incident/detectors/seen-empty-file.js'
 import { progressAt } from '../../incident/store.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { storedClusterIds } from '../../lib/files/node-cluster-store.js'

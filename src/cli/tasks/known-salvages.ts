@@ -2,7 +2,7 @@ import { salvageFoldersOf } from '../../election/history/list-runs.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { KnownSalvages } from '../../salvage/produce/history-folders.js'
-import { pathsIn, rememberedSalvages, rememberSalvage } from '../../salvage/produce/known-salvages.js'
+import { pathsIn, rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { Output } from '../process/output.js'
 
 /** The folders that this user has saved to or produced from: by an election, in the console, or with `salvage`. */

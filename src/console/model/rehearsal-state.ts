@@ -1,5 +1,5 @@
 import type { Plan } from '../../assessment/plan/plan.js'
-import type { Capture } from '../../election/rehearsal/capture/capture-cluster.js'
+import type { Capture } from '../../election/rehearsal/capture/scenario-of.js'
 import type { ElectionOnCopy, Rehearsal } from '../../election/rehearsal/rehearse.js'
 import type { ChangeResult } from '../../election/rehearsal/what-if/apply-change.js'
 import type { Change } from '../../election/rehearsal/what-if/change.js'

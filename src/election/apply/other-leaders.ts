@@ -8,7 +8,7 @@ import {
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import type { Candidate } from './candidate.js'
-import { measuredLoss } from './measured-loss.js'
+import { measuredLoss } from './measure.js'
 import type { Run } from './run.js'
 
 /** A planned partition, and a state of it in which another broker than the designated one leads. */

@@ -6,13 +6,11 @@ import type { Scenario } from '../../simulator/scenario.js'
 import { runPlan } from '../apply/apply-plan.js'
 import type { RecoveryEvent, RecoveryReport } from '../apply/outcome.js'
 import type { ApplyOptions } from '../apply/ports.js'
-import { captureCluster } from './capture/capture-cluster.js'
+import { captureCluster } from './capture/scenario-of.js'
 import { compareWithPlan, type RehearsedPartition } from './compare.js'
-import { memoryJournals } from './memory-journals.js'
-import { type OpenCopy, openCopy } from './open-copy.js'
-import { applyChanges, type ChangeResult } from './what-if/apply-change.js'
+import { memoryJournals, type OpenCopy, openCopy } from './open-copy.js'
+import { applyChanges, type ChangeResult, UnreadLogs } from './what-if/apply-change.js'
 import type { Change } from './what-if/change.js'
-import { UnreadLogs } from './what-if/unread-logs.js'
 
 export interface ElectionOnCopy extends Pick<ApplyOptions, 'context' | 'electionAttempts'> {
   readonly mode: Capabilities['mode']

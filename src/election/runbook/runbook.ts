@@ -1,4 +1,5 @@
 import { type Plan, type PlannedPartition, reasonWithNextStep } from '../../assessment/plan/plan.js'
+import { choiceReason } from '../../assessment/plan/rank-reason.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { replicasWithNothing, type SeenEmpty } from '../../incident/detectors/seen-empty.js'
 import { disksLeftUnread } from '../../incident/detectors/unread-disks.js'
@@ -7,7 +8,6 @@ import { awayAmong } from '../../incident/detectors/unread-disks-memory.js'
 import { type ClusterSnapshot, isCountedOn, partitionName } from '../../kafka/cluster/snapshot.js'
 import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import { unknownLossText } from '../../kafka/replication/loss.js'
-import { choiceReason } from '../../kafka/replication/rank-reason.js'
 import { chunks } from '../../lib/groups.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
@@ -15,8 +15,7 @@ import { counted, lossText, utcText } from '../../lib/text/wording.js'
 import { MAX_BATCH } from '../apply/ports.js'
 import { reassignmentJson, sameOrder } from '../apply/restore-guard.js'
 import { planFileText } from '../files/plan-json.js'
-import { guardScript } from './guard-script.js'
-import { SET_ORDER_SOURCE } from './set-order-source.js'
+import { guardScript, SET_ORDER_SOURCE } from './guard-script.js'
 
 export interface RunbookOptions {
   readonly connection: ToolConnection

@@ -9,14 +9,15 @@ import {
   utcText,
 } from '../../lib/text/wording.js'
 import { costText } from './broker-alarms.js'
-import { CUT_SEGMENTS_ADVICE } from './cut-segments.js'
 import type { EmptyLeader } from './led-by-emptied.js'
+import type { Remembered } from './remembered.js'
+import type { SeenEmpty } from './seen-empty.js'
 import type { WipedPartition } from './seen-partition.js'
 import type { StoppingCost } from './stopping-cost.js'
 import { furthestHeld } from './wiped-partition.js'
 
 /** " (directory /d1)"; nothing where none is known. */
-export function directoriesText(directories: readonly string[]): string {
+function directoriesText(directories: readonly string[]): string {
   if (directories.length === 0) return ''
   return ` (${directories.length === 1 ? 'directory' : 'directories'} ${directories.join(', ')})`
 }
@@ -68,4 +69,31 @@ function heldText({ held, seenAt }: WipedPartition): string {
   const logs = held.filter(({ logEndOffset }) => logEndOffset > 0)
   const each = logs.map(({ broker, logEndOffset }) => `broker ${broker} up to ${count(logEndOffset)}`)
   return `${each.join(', ')} (${utcText(seenAt)})`
+}
+
+/**
+ * How to keep the segments that followers cut. No Kafka API lists segments, so only the disk shows whether any are
+ * left. A hard link outlives both the delayed deletion and a restart, so no broker has to stop. Measured on 4.4.0 by
+ * test/kafka/log-dirs-wiped.test.ts.
+ */
+export const CUT_SEGMENTS_ADVICE: string = [
+  'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',
+  'No broker needs to stop. Whether any exist is unknown: a log with one segment from offset 0 leaves none.',
+  'Kafka deletes them file.delete.delay.ms after the cut (60 s by default), or when a stopped broker starts.',
+].join(' ')
+
+/** The same advice for a header line. */
+export const CUT_SEGMENTS_SHORT: string = 'Hard-link their *.log.deleted files now, if any exist (ln FILE FILE.keep)'
+
+/** What is remembered about a cluster of which no broker answers, for commands that give no steps. */
+export function rememberedLines({ seenEmpty, wiped }: Remembered): string[] {
+  return [
+    ...seenEmpty.filter(({ partitions }) => partitions.length > 0).map(seenEmptyText),
+    ...(wiped.length === 0 ? [] : [wipedLine(wiped)]),
+  ]
+}
+
+function seenEmptyText({ broker, seenAt, partitions }: SeenEmpty): string {
+  const where = directoriesText([...new Set(partitions.flatMap(({ logDir }) => logDir ?? []))].sort())
+  return `Do NOT start broker ${broker}: at ${utcText(seenAt)} it was up with an EMPTY log of ${counted(partitions.length, 'partition')} that no other broker leads now${where}: ${someNames(partitions)}. Other replicas have to lead first. Run the status command for the order of the starts.`
 }

@@ -1,11 +1,13 @@
 import { z } from 'zod'
+import { nodeClusterStore, type StoredFormat, storedAt } from '../../lib/files/node-cluster-store.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
 import { DECLARATION_PHASES, type Declaration, DISK_STATES } from './declarations.js'
 import type { Remembered } from './remembered.js'
+import { isNothing, NOTHING_REMEMBERED, type SeenEmptyStorage } from './remembered.js'
 
 /** Files of the first releases have no format number and count as format 1. */
-export const SEEN_EMPTY_FORMAT = 1
+const SEEN_EMPTY_FORMAT = 1
 
 const date = z.iso.datetime().transform((at) => new Date(at))
 const unsure = z.literal(true).exactOptional()
@@ -80,4 +82,39 @@ export function rememberedOf(
     if (error instanceof InputFileError) return null
     throw error
   }
+}
+
+const FORMAT: StoredFormat<Remembered> = {
+  prefix: 'seen-empty-',
+  version: { key: 'format', newest: SEEN_EMPTY_FORMAT },
+  nothing: NOTHING_REMEMBERED,
+  parse(bytes, path) {
+    const read = rememberedOf(bytes, path)
+    return read === null ? null : { clusterId: read.clusterId, value: read.remembered }
+  },
+  text: (clusterId, remembered) => (isNothing(remembered) ? null : rememberedText(clusterId, remembered)),
+}
+
+/**
+ * In a folder of this machine, one file for each cluster, for its owner alone (folder 0700, file 0600). `servers`: where the cluster is reached; kept
+ * with what is remembered.
+ */
+export function nodeSeenEmptyStorage(folder: string, servers: readonly string[] = []): SeenEmptyStorage {
+  const store = nodeClusterStore(folder, FORMAT)
+  return {
+    load: store.load,
+    update: (clusterId, change) =>
+      store.update(clusterId, (kept) => {
+        const next = change(kept)
+        return next === kept ? kept : { ...next, servers: [...new Set([...next.servers, ...servers])].sort() }
+      }),
+  }
+}
+
+/** What is remembered about clusters that were reached at one of these servers. Unreadable files count as nothing. */
+export async function rememberedAt(
+  folder: string,
+  servers: readonly string[],
+): Promise<{ readonly clusterId: string; readonly remembered: Remembered }[]> {
+  return (await storedAt(folder, FORMAT, servers)).map(({ clusterId, value }) => ({ clusterId, remembered: value }))
 }

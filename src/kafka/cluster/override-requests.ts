@@ -1,11 +1,13 @@
 import { chunks } from '../../lib/groups.js'
 import { errorName, isRetriable } from '../protocol/error-codes.js'
 import { DescribeConfigs, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
-import type { IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
+import { IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
 import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 import type { OverrideRead, TopicAnswer } from './cluster.js'
-import { TOPICS_PER_REQUEST } from './read-topic-configs.js'
+import { booleanSetting, TOPICS_PER_REQUEST } from './read-topic-configs.js'
+import type { ClusterSession } from './session.js'
+import { write } from './write.js'
 
 // Brokers and controllers take the same requests for a topic's unclean.leader.election.enable.
 
@@ -15,11 +17,6 @@ const DYNAMIC_TOPIC_CONFIG = 1
 /** AlterConfigOp of KIP-339. */
 const SET = 0
 const DELETE = 1
-
-/** Kafka reads a boolean setting in any case, and with spaces around it. */
-export function booleanSetting(text: string | null | undefined): boolean | null {
-  return text === null || text === undefined ? null : text.trim().toLowerCase() === 'true'
-}
 
 /** Every topic is in the result. @throws TransportError */
 export async function readOverrides(
@@ -67,4 +64,23 @@ export function overridesAnswers({ responses }: ResponseOf<typeof IncrementalAlt
     message: errorMessage,
     retriable: isRetriable(errorCode),
   }))
+}
+
+/** @throws NoBrokerReachableError, TransportError */
+export async function uncleanOverrides(
+  session: ClusterSession,
+  topics: readonly string[],
+): Promise<ReadonlyMap<string, OverrideRead>> {
+  if (topics.length === 0) return new Map()
+  return readOverrides((await session.freshView()).link, topics, session.requestTimeoutMs)
+}
+
+/** @throws RequestFailedError */
+export async function alterUncleanOverrides(
+  session: ClusterSession,
+  values: ReadonlyMap<string, boolean | null>,
+  timeoutMs: number,
+): Promise<TopicAnswer[]> {
+  const { body } = await write(session, IncrementalAlterConfigs, timeoutMs, () => overridesRequest(values))
+  return overridesAnswers(body)
 }

@@ -1,21 +1,25 @@
 import pLimit from 'p-limit'
+import { addTo } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
-import { errorName, isNotAllowed } from '../protocol/error-codes.js'
+import { ErrorCode, errorName, isNotAllowed } from '../protocol/error-codes.js'
+import { EARLIEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import type { SnapshotOptions } from './cluster.js'
-import { hiddenTopicsProblem } from './hidden-topics.js'
+import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
 import { listedBrokers, PROBE_TIMEOUT_MS, readBrokers, unreachableBy } from './read-brokers.js'
-import { readElr } from './read-elr.js'
 import { readLogDirs } from './read-log-dirs.js'
 import type { MetadataRead } from './read-metadata.js'
+import { readMetadata } from './read-metadata.js'
+import { NOBODYS_TOPIC } from './read-permissions.js'
 import type { QuorumRead } from './read-quorum.js'
-import { readRefusals } from './read-refusals.js'
 import { readTopicConfigs } from './read-topic-configs.js'
+import { readElr } from './read-topic-partitions.js'
 import { keepSame } from './same-reads.js'
 import type { ClusterSession } from './session.js'
+import type { UnservedPartition } from './snapshot.js'
 import {
   type Broker,
   type ClusterSnapshot,
@@ -251,4 +255,111 @@ async function stillThere(link: BrokerLink, broker: Broker, failure: TransportEr
   } catch (error) {
     return unreachableBy(broker, error)
   }
+}
+
+/** Brokers list it among their directories, and never show it in the metadata. */
+const NEVER_SHOWN = '__cluster_metadata'
+const NAMED_AT_MOST = 5
+
+/** What the log directories of the brokers reported of topics. */
+export interface TopicsOnDisk {
+  readonly names: ReadonlySet<string>
+  /** Every broker reported its own. */
+  readonly complete: boolean
+}
+
+/**
+ * Metadata leaves out, without a word, topics that the user may not describe (measured on 4.4.0): their partitions would pass for
+ * healthy. But log directories list every topic (that needs DESCRIBE on the cluster alone), and a hidden one that is asked for by
+ * name is refused with 29, where one that is just being deleted is unknown. Where a broker is down or its directories were not reported, a name that
+ * no one has shows whether there may be more.
+ */
+async function hiddenTopicsProblem(
+  link: BrokerLink,
+  { topics }: Pick<MetadataRead, 'topics'>,
+  { names, complete }: TopicsOnDisk,
+  timeoutMs: number,
+): Promise<ReadProblem | null> {
+  const shown = new Set(topics.map(({ name }) => name))
+  const asked = [...names].filter((name) => !shown.has(name) && name !== NEVER_SHOWN)
+  if (!complete) asked.push(NOBODYS_TOPIC)
+  if (asked.length === 0) return null
+  const refused = new Set(await refusedTopics(link, asked, timeoutMs))
+  if (refused.size === 0) return null
+  const mayBe = refused.delete(NOBODYS_TOPIC)
+  const hidden = [...refused].sort()
+  const listed = `${hidden.slice(0, NAMED_AT_MOST).join(', ')}${hidden.length > NAMED_AT_MOST ? ', ...' : ''}`
+  const known = hidden.length === 1 ? `1 topic is hidden: ${listed}` : `${hidden.length} topics are hidden: ${listed}`
+  const what = hidden.length === 0 ? 'topics may be hidden' : mayBe ? `at least ${known}` : known
+  return {
+    code: 'hiddenTopics',
+    broker: null,
+    text: `${what}; how they are is not known (needs Describe on the topics)`,
+  }
+}
+
+async function refusedTopics(link: BrokerLink, names: readonly string[], timeoutMs: number): Promise<string[]> {
+  try {
+    const { topics } = await readMetadata(link, names, timeoutMs)
+    return topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED).map(({ name }) => name)
+  } catch (error) {
+    if (error instanceof TransportError) return []
+    throw error
+  }
+}
+
+/** Partitions that each leader is asked for. Storage fails by the directory, so a sample finds it, at a fixed cost. */
+const SAMPLE = 256
+/** The sample is of runs of neighbours: Kafka fills directories in turn, and a fixed stride could meet only one. */
+const RUN = 16
+/** A leader answers from memory. One that takes longer must not hold up the snapshot. ms */
+const ANSWER_MS = 3_000
+/** A healthy broker gives these for a moment, while a partition is created, moved or deleted. */
+const IN_TRANSIT: ReadonlySet<number> = new Set([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+])
+
+/**
+ * The partitions whose leaders answer with an error, which the metadata does not show. Only brokers that have reported
+ * their directories are asked: first for a sample, then for all that they lead if any of it is refused.
+ */
+async function readRefusals(
+  session: ClusterSession,
+  partitions: readonly PartitionState[],
+  logDirs: readonly LogDir[],
+  problems: ReadProblem[],
+): Promise<UnservedPartition[]> {
+  const led = new Map<number, PartitionState[]>()
+  for (const state of partitions) if (typeof state.leader === 'number') addTo(led, state.leader, state)
+  const found = [...led].map(async ([leader, all]) => {
+    const link = session.connections.link(leader)
+    const dirs = logDirs.filter(({ broker }) => broker === leader)
+    if (link === null || dirs.length === 0) return []
+    const refusedOf = async (asked: readonly PartitionState[]): Promise<UnservedPartition[]> => {
+      const refused: UnservedPartition[] = []
+      const timeoutMs = (): number => Math.min(ANSWER_MS, session.requestTimeoutMs)
+      await listOffsets(link, asked, EARLIEST_TIMESTAMP, timeoutMs, ({ partition, errorCode }) => {
+        if (errorCode === 0 || IN_TRANSIT.has(errorCode) || isNotAllowed(errorCode)) return
+        refused.push({ ...partition, leader, reason: errorName(errorCode) })
+      })
+      return refused
+    }
+    try {
+      const sample = dirs.every(({ state }) => state === 'online') ? sampleOf(all) : all
+      const refused = await refusedOf(sample)
+      return refused.length > 0 && sample.length < all.length ? await refusedOf(all) : refused
+    } catch (error) {
+      if (!(error instanceof TransportError)) throw error
+      const text = `whether broker ${leader} serves the partitions that it leads is unknown: ${error.message}`
+      problems.push({ code: 'unreadable', broker: null, text })
+      return []
+    }
+  })
+  return (await Promise.all(found)).flat()
+}
+
+function sampleOf<T>(all: readonly T[]): readonly T[] {
+  const stride = Math.ceil(all.length / SAMPLE) * RUN
+  return all.filter((_, index) => index % stride < RUN)
 }

@@ -8,12 +8,11 @@ import { ClientProperties } from './client-properties.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { isProviderSetting, type ProviderEnvironment, resolvePlaceholders } from './config-providers.js'
 import type { Endpoint } from './endpoint.js'
-import { isJaasFile, jaasFileWarning } from './jaas-file.js'
+import type { PropertyEntry } from './java-properties.js'
 import { type JavaProperties, readJavaProperties } from './java-properties.js'
-import { type LibrdkafkaName, librdkafkaName } from './librdkafka-names.js'
+import { isJaasFile, jaasFileWarning } from './login-module.js'
 import { printable } from './printable.js'
 import { readSaslSettings, type SaslSettings } from './sasl-settings.js'
-import { templateText } from './template-text.js'
 import { readTlsSettings, type TlsSettings } from './tls-settings.js'
 
 /** How the connections are protected, and how we log in. */
@@ -239,4 +238,89 @@ function warnWithoutEffect(properties: ClientProperties, protocol: string, names
     'security.protocol',
     `is ${protocol}${origin}: ${without.join(', ')} ${without.length === 1 ? 'has' : 'have'} no effect`,
   )
+}
+
+/** A setting as librdkafka spells it, and where its meaning belongs in the Java properties that are read here. */
+export interface LibrdkafkaName {
+  /** Java settings that carry the meaning; where the file sets one of them, the other name has no effect. */
+  readonly java: readonly string[]
+  /** What to write instead. */
+  readonly instead: string
+}
+
+const LOGIN: LibrdkafkaName = {
+  java: ['sasl.jaas.config'],
+  instead: 'Java clients use sasl.jaas.config (options username and password)',
+}
+const KEY_AND_CHAIN: LibrdkafkaName = {
+  java: ['ssl.keystore.location'],
+  instead:
+    'Java clients use ssl.keystore.location, with ssl.keystore.type=PEM and both key and certificates in that file',
+}
+
+const renamed = (java: string, hint = ''): LibrdkafkaName => ({
+  java: [java],
+  instead: `Java clients use ${java}${hint}`,
+})
+
+/**
+ * Settings of librdkafka (CONFIGURATION.md of 2.6) that say where to connect, who to trust or who we are, and that Java clients do not know. To Kafka's own tools
+ * such a line means nothing, so a file with it would connect otherwise than its author meant.
+ */
+const NAMES: Readonly<Record<string, LibrdkafkaName>> = {
+  'metadata.broker.list': renamed('bootstrap.servers'),
+  'sasl.mechanisms': renamed('sasl.mechanism'),
+  'sasl.username': LOGIN,
+  'sasl.password': LOGIN,
+  'sasl.kerberos.keytab': LOGIN,
+  'sasl.kerberos.principal': LOGIN,
+  'sasl.oauthbearer.client.id': renamed('sasl.oauthbearer.client.credentials.client.id'),
+  'sasl.oauthbearer.client.secret': renamed('sasl.oauthbearer.client.credentials.client.secret'),
+  'sasl.oauthbearer.config': LOGIN,
+  'sasl.oauthbearer.extensions': {
+    java: ['sasl.jaas.config'],
+    instead: 'Java clients use sasl.jaas.config (options extension_NAME)',
+  },
+  'ssl.ca.location': renamed('ssl.truststore.location', ', with ssl.truststore.type=PEM'),
+  'ssl.ca.pem': renamed('ssl.truststore.certificates', ', with ssl.truststore.type=PEM'),
+  'ssl.certificate.location': KEY_AND_CHAIN,
+  'ssl.key.location': KEY_AND_CHAIN,
+  'ssl.certificate.pem': renamed('ssl.keystore.certificate.chain', ', with ssl.keystore.type=PEM'),
+  'ssl.key.pem': renamed('ssl.keystore.key', ', with ssl.keystore.type=PEM'),
+  'enable.ssl.certificate.verification': {
+    java: [],
+    instead: 'Java clients always verify: put the certificate authority into ssl.truststore.location',
+  },
+}
+
+/** Null: not a name that librdkafka alone uses. */
+function librdkafkaName(key: string): LibrdkafkaName | null {
+  return Object.hasOwn(NAMES, key) ? (NAMES[key] ?? null) : null
+}
+
+/** A variable of a shell, of a template or of CI: `${NAME}`, `${{ secrets.NAME }}`. With a colon inside it is for config providers. */
+const VARIABLE = /\$\{(?:([A-Za-z_][\w.-]*)|\{\s*([A-Za-z_][\w.-]*)\s*\})\}/g
+/** `<enter bootstrap server>` */
+const BRACKETED = /<[A-Za-z][^<>]*>/g
+/** In a secret: a whole option value in brackets; within a password they are characters as any others. */
+const BRACKETED_OPTION = /([A-Za-z]\w*)\s*=\s*(["'])<[A-Za-z][^<>"']*>\2/g
+
+/**
+ * What a template left in the value of a setting that counts here, for a message: variables by their name, texts in angle brackets
+ * as they stand. Kafka would send them as they are. Nothing of a secret is repeated but the name of a variable or of an option. In a JAAS value an octal escape
+ * (`\\044{`, `\\074`) keeps such a text as it is.
+ *
+ * @returns null: nothing, or the setting has no meaning here
+ */
+function templateText({ key, value }: PropertyEntry): string | null {
+  const config = clientConfig(key)
+  if (config === null || config.use.kind === 'ignored') return null
+  const found = [...value.matchAll(VARIABLE)].map(([, plain, inner]) => `\${${plain ?? inner}}`)
+  if (config.type !== 'password') found.push(...[...value.matchAll(BRACKETED)].map(([text]) => text))
+  else if (/^\s*<[A-Za-z][^<>]*>\s*$/.test(value)) found.push('a text in angle brackets')
+  else
+    found.push(
+      ...[...value.matchAll(BRACKETED_OPTION)].map(([, option]) => `option ${option} (a text in angle brackets)`),
+    )
+  return found.length === 0 ? null : [...new Set(found)].join(', ')
 }

@@ -1,5 +1,4 @@
-import { parseBootstrapServers, protocolWarning } from './bootstrap-servers.js'
-import { parseBrokerEndpoints } from './broker-endpoint.js'
+import { parseBootstrapServers, parseBrokerEndpoints, protocolWarning } from './bootstrap-servers.js'
 import { ConfigError } from './config-error.js'
 import type { ProviderEnvironment } from './config-providers.js'
 import { type CommandConfig, type ConnectionSettings, readCommandConfig } from './connection-settings.js'

@@ -7,7 +7,7 @@ import {
   sameRemembered,
   withReplacedDisks,
 } from '../../incident/detectors/remembered.js'
-import type { ShownEmpty } from '../../incident/detectors/sightings.js'
+import type { ShownEmpty } from '../../incident/detectors/seen-empty-now.js'
 import { acknowledgeWiped, keepFacts } from '../../incident/incident-stores.js'
 import { updateFacts } from '../../incident/update.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'

@@ -1,5 +1,4 @@
-import { type ConsumerImpact, consumerImpact } from '../../assessment/consumers/impact.js'
-import { earliestKnownOffsets } from '../../assessment/consumers/share-group-impact.js'
+import { type ConsumerImpact, consumerImpact, earliestKnownOffsets } from '../../assessment/consumers/impact.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'

@@ -1,17 +1,20 @@
 import { type ElectedPartition, type ElectionReport, isResultKnown } from '../../election/files/report-file.js'
 import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { ReplicaLoss } from '../../kafka/replication/loss.js'
+import type { Loss, ReplicaLoss } from '../../kafka/replication/loss.js'
 import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { errorText } from '../../lib/text/error-text.js'
+import type { SalvagedFile, SalvageManifest } from '../manifest.js'
+import { readManifest } from '../manifest-file.js'
+import { damageOf, savedPartitions } from '../reading/saved-partition.js'
+import type { Gap, LogAnswer, LogRequest } from '../take/log-source.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
-import { AlreadySaved } from './already-saved.js'
 import type { Warn } from './checkpoints.js'
-import { diskCluster } from './disk-cluster.js'
 import { errorCode } from './disk-file.js'
 import { copiesOf, type LogCopy } from './log-copies.js'
 import { type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
@@ -154,4 +157,114 @@ function lossOfDisks(elected: ElectedPartition, logs: readonly StoredLog[]): Par
     evidence: { state, replicas: logs.map(({ log }) => log), readAt: new Date(0) },
     unknownEnds: logs.flatMap(({ log, doubt }) => (doubt === null ? [] : { broker: log.broker, reason: doubt })),
   }
+}
+
+/** Lets a take read mounted logs as it reads brokers. @param logs by partitionName */
+function diskCluster(
+  clusterId: string,
+  partitions: readonly PartitionLoss[],
+  logs: ReadonlyMap<string, readonly StoredLog[]>,
+): ClusterToSave {
+  return {
+    readPartitions: async () => ({
+      found: partitions.map(({ evidence }) => evidence.state),
+      missing: [],
+      brokersUp: new Set(),
+      clusterId,
+    }),
+    directories: async () => ({ kind: 'read', logDirs: [], topics: new Set() }),
+    // A take needs configs and log bounds only to explain gaps, and a disk explains each gap in its answer.
+    topicConfigs: async () => new Map(),
+    readReplicaLogs: async () => [],
+    records: {
+      // One log after the other: a disk reads best sequentially.
+      async fetch(broker, [request], { maxBytes }) {
+        if (request === undefined) return []
+        const copies = (logs.get(partitionName(request)) ?? []).filter(({ log }) => log.broker === broker)
+        return [await answerFrom(copies, request, maxBytes)]
+      },
+    },
+  }
+}
+
+/** Batches from the first copy that has the offset, or else the gap up to where any copy may have one. */
+async function answerFrom(copies: readonly StoredLog[], request: LogRequest, maxBytes: number): Promise<LogAnswer> {
+  const { topic, partition, offset, range } = request
+  const causes: Gap['damage'][] = []
+  let end = range.to + 1
+  for (const copy of copies) {
+    const { epochs, logStartOffset, logEndOffset } = copy.log
+    const index = epochs.findIndex(({ epoch }) => epoch === range.epoch)
+    const epochStart = range.epoch === null ? logStartOffset : epochs[index]?.startOffset
+    const epochEnd = epochs[index + 1]?.startOffset ?? logEndOffset
+    if (epochStart === undefined || epochEnd <= offset) continue
+    end = Math.min(end, epochStart > offset ? epochStart : epochEnd)
+    if (epochStart > offset) continue
+    for (const found of await copy.find(offset)) {
+      const read = found.kind === 'gap' ? found.damage : await found.segment.read(found.run, offset, range.to, maxBytes)
+      if (Buffer.isBuffer(read) && read.length > 0) return { topic, partition, kind: 'records', bytes: read }
+      causes.push(typeof read === 'string' ? read : null)
+      end = Math.min(end, found.kind === 'gap' ? found.end : found.run.to + 1)
+    }
+  }
+  const damage = causes.includes(null) ? null : (causes[0] ?? 'no log directory holds them')
+  return { topic, partition, kind: 'gap', end, damage }
+}
+
+/**
+ * The files of these partitions that can still be produced. All are read: a record that is left out because of them may have no other copy once the
+ * disk's broker starts. Never rejects.
+ * @returns with one line for the folder, or for each partition, that cannot be used
+ */
+export async function intactFiles(
+  folder: string,
+  clusterId: string,
+  partitions: readonly TopicPartition[],
+): Promise<{ readonly files: readonly SalvagedFile[]; readonly problems: readonly string[] }> {
+  const manifest = await readManifest(folder).catch(errorText)
+  if (typeof manifest === 'string') return { files: [], problems: [manifest] }
+  if (manifest.clusterId !== clusterId)
+    return { files: [], problems: [`${folder}: holds a salvage of another cluster`] }
+  const names = new Set(partitions.map(partitionName))
+  const files: SalvagedFile[] = []
+  const problems: string[] = []
+  for (const saved of savedPartitions(manifest, {})) {
+    if (!names.has(partitionName(saved))) continue
+    const damage = await damageOf(folder, saved)
+    if (damage === null) files.push(...saved.files)
+    else problems.push(damage)
+  }
+  return { files, problems }
+}
+
+/** What the salvage of an election has already: replicas mostly hold the same, so a disk need not supply it again. */
+export class AlreadySaved {
+  private readonly ranges = new Map<string, LostRange[]>()
+
+  constructor(files: SalvageManifest['files']) {
+    for (const file of files) {
+      // What it lacks is not known in offsets.
+      if (!file.complete) continue
+      const key = keyOf(file)
+      // Records without epochs do not compare.
+      const ranges = file.ranges.filter(({ epoch }) => epoch !== null)
+      this.ranges.set(key, [...(this.ranges.get(key) ?? []), ...ranges])
+    }
+  }
+
+  /** The loss without it. */
+  withoutSaved(partition: TopicPartition & { readonly topicId: string | null }, loss: Loss): Loss {
+    const saved = this.ranges.get(keyOf(partition)) ?? []
+    if (saved.length === 0) return loss
+    const perReplica = loss.perReplica.map((replica) => {
+      const ranges = withoutRanges(replica.ranges, saved)
+      return { ...replica, ranges, offsets: replica.offsets === null ? null : distinctOffsets(ranges) }
+    })
+    const atLeast = distinctOffsets(perReplica.flatMap(({ ranges }) => ranges))
+    return { known: loss.known === null ? null : atLeast, atLeast, perReplica }
+  }
+}
+
+function keyOf(partition: TopicPartition & { readonly topicId: string | null }): string {
+  return `${partition.topicId ?? ''} ${partitionName(partition)}`
 }

@@ -1,8 +1,9 @@
 import { crc32 } from 'node:zlib'
 import type { KafkaRecord } from '../../kafka/records/batch.js'
 import { addTo } from '../../lib/groups.js'
-import { byPlace, type Place, placeOf, type Span, toSpans } from '../reading/places.js'
+import { byPlace, countBefore, type Place, placeOf, type Span, toPlaces, toSpans } from '../reading/places.js'
 import { surveyPartition } from '../reading/saved-partition.js'
+import type { Copies } from './copies.js'
 import { firstOffsetOf } from './copies.js'
 import type { Format1Batch } from './journal-format-1.js'
 import { decodable, holdersOf, type SavedSource, savedHistory } from './saved-history.js'
@@ -101,4 +102,37 @@ async function contentsIn(target: Target, sent: readonly Format1Batch[]): Promis
 function digestOf({ key, value, headers }: KafkaRecord): number {
   const parts = [key, value, ...headers.flatMap((header) => [header.key, header.value])]
   return parts.reduce((sum: number, part) => crc32(part?.length ? part : '-', crc32(`${part?.length}:`, sum)), 0) || 1
+}
+
+/** A batch of copies that a later election cut and saved. */
+interface SavedCopy {
+  readonly place: Place
+  readonly sent: SentBatch
+}
+
+/**
+ * A run that did not know the first folder has journalled saved copies as originals.
+ * @returns a function that traces the origins of a batch back to the real originals
+ */
+export async function originResolver(
+  sources: readonly SavedSource[],
+  copies: Copies,
+): Promise<(batch: SentBatch) => SentBatch> {
+  const saved: SavedCopy[] = []
+  const resolve = (batch: SentBatch): SentBatch => {
+    if (saved.length === 0) return batch
+    const expanded = new Map<SavedCopy, Place[]>()
+    const origins = toPlaces(batch.origins).map((origin) => {
+      const copy = saved[countBefore(saved, ({ place }) => byPlace(place, origin) <= 0) - 1]
+      if (copy?.place.epoch !== origin.epoch) return origin
+      if (!expanded.has(copy)) expanded.set(copy, toPlaces(copy.sent.origins))
+      return expanded.get(copy)?.[origin.offset - copy.place.offset] ?? origin
+    })
+    return { ...batch, origins: toSpans(origins) }
+  }
+  for await (const { batch } of copies.batches.length === 0 ? [] : savedHistory(sources)) {
+    const sent = copies.find(batch)
+    if (sent !== undefined) saved.push({ place: placeOf(batch), sent: resolve(sent) })
+  }
+  return resolve
 }

@@ -1,15 +1,18 @@
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Compression, KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
-import { byPlace, type Place, PlaceSet } from '../reading/places.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
+import { withoutRanges } from '../../kafka/replication/ranges.js'
+import type { EpochHistory } from '../../kafka/replication/truncation.js'
+import { byPlace, type Place, PlaceSet, type Span } from '../reading/places.js'
 import type { TransactionOutcome } from '../reading/transactions.js'
-import { type Finding, type FindingCode, finding } from './findings.js'
+import { type Finding, type FindingCode, finding, type LeftOut, nothingLeftOut } from './findings.js'
 import { KeyWrites, keyName } from './key-writes.js'
-import { type LeftOut, nothingLeftOut } from './left-out.js'
-import { holds, writtenSince } from './log-places.js'
+import { holds, spansFrom, writtenSince } from './log-places.js'
 import type { PartitionHistory, TargetState } from './read-target.js'
 import type { Attempts } from './retries.js'
+import type { SavedSource } from './saved-history.js'
 import { decodable, type HistoryBatch, type Holder, holdersOf } from './saved-history.js'
 import { isExpired } from './topic-checks.js'
-import { unsavedOffsets } from './unsaved-offsets.js'
 
 /** A record to produce. */
 export interface ChosenRecord {
@@ -180,4 +183,33 @@ export class RecordChoice {
 
 function isNamed({ source }: Holder): boolean {
   return source?.isNamed === true
+}
+
+/**
+ * The offsets that neither the leader nor a folder holds: those that a take reported as missing, and those that lead
+ * up to saved records. The latter were usually left to a folder that has since been moved or deleted.
+ * @param restored the originals of the copies in the topic
+ */
+function unsavedOffsets(
+  sources: readonly SavedSource[],
+  log: EpochHistory,
+  restored: readonly Span[],
+): readonly Span[] {
+  const savedIn = (some: readonly SavedSource[]): Span[] =>
+    withEpochs(some.flatMap(({ saved }) => saved.files.flatMap(({ ranges }) => ranges)))
+  const named = sources.filter(({ isNamed }) => isNamed)
+  const known = new PlaceSet([...spansFrom(log, log.logStartOffset), ...savedIn(sources), ...restored]).spans
+  const gaps = new PlaceSet(savedIn(named)).spans.flatMap(({ epoch, from }) => {
+    const before = known.filter((span) => span.epoch <= epoch && span.from < from)
+    const end = before.reduce((highest, { to }) => Math.max(highest, to + 1), log.logStartOffset)
+    return end < from ? { epoch, from: end, to: from - 1 } : []
+  })
+  const reported = named.flatMap(({ salvage, saved }) =>
+    salvage.manifest.missing.flatMap((hole) => (partitionName(hole) === partitionName(saved) ? hole.ranges : [])),
+  )
+  return new PlaceSet([...gaps, ...withEpochs(withoutRanges(reported, known))]).spans
+}
+
+function withEpochs(ranges: readonly LostRange[]): Span[] {
+  return ranges.flatMap(({ epoch, from, to }) => (epoch === null ? [] : { epoch, from, to }))
 }

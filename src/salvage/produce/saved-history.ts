@@ -5,8 +5,8 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { SalvagedFile } from '../manifest.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
 import { byPlace, placeOf, spanOf } from '../reading/places.js'
-import { savedBatches } from '../reading/saved-batches.js'
 import type { SavedPartition } from '../reading/saved-partition.js'
+import { savedBatches } from '../reading/saved-partition.js'
 
 /** What one folder holds of a partition. */
 export interface SavedSource {

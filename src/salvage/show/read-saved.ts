@@ -1,7 +1,7 @@
 import type { SalvagedFile } from '../manifest.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
-import { savedBatches } from '../reading/saved-batches.js'
 import type { SavedPartition } from '../reading/saved-partition.js'
+import { savedBatches } from '../reading/saved-partition.js'
 import type { Transactions } from '../reading/transactions.js'
 import { type OffsetRange, type ShownEntry, shownIn } from './shown-record.js'
 

@@ -1,7 +1,8 @@
+import { offsetsOnlyOnDisks, servedLosses } from '../../assessment/plan/loss-summary.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import { offsetsOnlyOnDisks, servedLosses } from '../../assessment/plan/served-loss.js'
+import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
-import { estimatedBytes } from './estimated-bytes.js'
+import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { PartitionSalvage } from './partition-salvage.js'
 import { wantedLogs } from './wanted-logs.js'
 
@@ -72,4 +73,17 @@ function notSavedOf(salvages: readonly PartitionSalvage[], dangers: ReadingDange
   if (offsets === 0) return null
   const brokers = [...holders].sort((a, b) => a - b)
   return { offsets, brokers, reasons: brokers.flatMap((broker) => dangers.get(broker) ?? []) }
+}
+
+/** About how much is to be read, by each log's size and the share of its offsets that is wanted; null: some size is unknown. */
+export function estimatedBytes(partitions: readonly Pick<PartitionSalvage, 'planned' | 'wanted'>[]): number | null {
+  let bytes = 0
+  for (const { planned, wanted } of partitions) {
+    for (const { broker, ranges } of wanted) {
+      const log = reportedLog(planned.evidence.replicas.find((replica) => replica.broker === broker))
+      if (log === undefined || log.sizeBytes === null) return null
+      bytes += (log.sizeBytes * offsetsIn(ranges)) / Math.max(1, log.logEndOffset - log.logStartOffset)
+    }
+  }
+  return Math.ceil(bytes)
 }

@@ -1,6 +1,5 @@
-import { allMark } from '../../assessment/plan/loss-summary.js'
+import { allMark, onlyOnDisks, servedLosses } from '../../assessment/plan/loss-summary.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import { onlyOnDisks, servedLosses } from '../../assessment/plan/served-loss.js'
 import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
 import type { ReplicaLoss } from '../../kafka/replication/loss.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'

@@ -1,5 +1,5 @@
+import { offsetsOnlyOnDisks, onlyOnDisks } from '../../assessment/plan/loss-summary.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import { offsetsOnlyOnDisks, onlyOnDisks } from '../../assessment/plan/served-loss.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { brokerList, capitalized, count, offsetsText } from '../../lib/text/wording.js'
 import { cutsRecords, type ExpectedSalvage } from './expected-salvage.js'

@@ -3,20 +3,21 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName, sameTopic, type TopicConfig } from '../../kafka/cluster/snapshot.js'
+import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
+import { groupBy } from '../../lib/groups.js'
 import type { RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { SalvageEvent, SalvageReport } from '../events.js'
 import { SalvageFolderError } from '../folder/folder-error.js'
 import type { SalvageFolder } from '../folder/salvage-folder.js'
 import type { MissingRecords, SalvagedFile } from '../manifest.js'
-import { estimatedBytes } from './estimated-bytes.js'
+import { estimatedBytes } from './expected-salvage.js'
 import { LogSaver } from './log-saver.js'
 import type { LogSource } from './log-source.js'
 import { type PartitionLoss, PartitionSalvage } from './partition-salvage.js'
 import { BrokerReader } from './read-broker.js'
 import { type LogBounds, ReadingLog } from './reading-log.js'
-import { notInFiles, notRetaken } from './still-missing.js'
 
 /** What saving asks of a cluster. Nothing of it writes. */
 export type ClusterToSave = Pick<Cluster, 'directories' | 'readPartitions' | 'readReplicaLogs' | 'topicConfigs'> & {
@@ -250,4 +251,41 @@ export class Take {
       [...notInFiles(this.others.missing, files), ...this.partitions.flatMap(({ missing }) => missing)],
     ]
   }
+}
+
+/**
+ * What earlier takes into a folder were missing, without what this take accounts for.
+ * @param replacesLogs this take covers all that its replicas lose. A disk may hold only a shorter copy of a log.
+ */
+function notRetaken(
+  earlier: readonly MissingRecords[],
+  partitions: readonly PartitionLoss[],
+  replacesLogs: boolean,
+): MissingRecords[] {
+  const losses = new Map(partitions.map((planned) => [partitionName(planned), planned.loss.perReplica]))
+  return earlier.flatMap((missing) => {
+    const loss = losses.get(partitionName(missing))?.find(({ broker }) => broker === missing.broker)
+    if (loss === undefined) return missing
+    // The epoch of unreadable offsets may have been a guess, so only the offsets are compared.
+    const ranges = missing.ranges.flatMap((range) =>
+      withoutRanges(
+        [range],
+        loss.ranges.map((retaken) => ({ ...retaken, epoch: range.epoch })),
+      ),
+    )
+    return replacesLogs || ranges.length === 0 ? [] : { ...missing, ranges }
+  })
+}
+
+/** Leaves out the offsets that another replica has supplied. */
+function notInFiles(earlier: readonly MissingRecords[], files: readonly SalvagedFile[]): MissingRecords[] {
+  const byPartition = groupBy(files, partitionName)
+  return earlier.flatMap((missing) => {
+    const saved = (byPartition.get(partitionName(missing)) ?? []).flatMap(({ ranges }) => ranges)
+    const ranges = withoutRanges(
+      missing.ranges,
+      saved.filter(({ epoch }) => epoch !== null),
+    )
+    return ranges.length === 0 && missing.ranges.length > 0 ? [] : { ...missing, ranges }
+  })
 }

@@ -8,9 +8,9 @@ import {
   type SkippedPartition,
   type WarningCode,
 } from '../../assessment/plan/plan.js'
+import { equalLogsText } from '../../assessment/plan/rank-reason.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { unknownLossText } from '../../kafka/replication/loss.js'
-import { equalLogsText } from '../../kafka/replication/rank-reason.js'
 import { countUp } from '../../lib/groups.js'
 import { columns } from './columns.js'
 import {

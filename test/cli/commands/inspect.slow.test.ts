@@ -21,8 +21,12 @@ import { joinInspection, parseInspection } from '../../../src/recovery/drive/joi
 import { inspect } from '../../../src/recovery/drive/perform-inspect.js'
 import type { LocalPerformer } from '../../../src/recovery/drive/performing.js'
 import { guideOf } from '../../../src/recovery/guide/read-guide.js'
-import { type InspectedLog, type Inspection, logsOf } from '../../../src/salvage/inspection/inspection.js'
-import { inspectionDocument } from '../../../src/salvage/inspection/inspection-file.js'
+import {
+  type InspectedLog,
+  type Inspection,
+  inspectionDocument,
+  logsOf,
+} from '../../../src/salvage/inspection/inspection.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { bin } from '../harness.js'
 import { contextOf, runInProcess } from '../in-process.js'

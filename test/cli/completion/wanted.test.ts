@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { partitionNames } from '../../../src/cli/completion/cluster-names.js'
-import { typedWords, wantedAt } from '../../../src/cli/completion/wanted.js'
-import { wordsOf } from '../../../src/cli/completion/words.js'
+import { typedWords, wantedAt, wordsOf } from '../../../src/cli/completion/wanted.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
 import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
 import { kafkaUncleanRecovery } from '../../../src/cli/programs/kafka-unclean-recovery.js'

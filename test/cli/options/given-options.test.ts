@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander'
 import { describe, expect, test } from 'vitest'
-import { fullName } from '../../../src/cli/programs/ignored-options.js'
+import { fullName } from '../../../src/cli/programs/given-options.js'
 import { commandsOf, PROGRAMS, parseOnly, requiredWords } from '../in-process.js'
 
 /** Two valid values of an option. */

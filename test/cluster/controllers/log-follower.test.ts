@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { logProblem } from '../../../src/kafka/cluster/controllers/reader/controllers.js'
 import { LogFollower, type LogSource } from '../../../src/kafka/cluster/controllers/reader/log-follower.js'
-import { logProblem } from '../../../src/kafka/cluster/controllers/reader/read-problems.js'
 import {
   encodeMetadataRecord,
   metadataRecord,

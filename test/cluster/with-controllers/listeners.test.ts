@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { RegisteredBroker } from '../../../src/kafka/cluster/controllers/replay/image.js'
-import { addressesOn, chooseListeners } from '../../../src/kafka/cluster/with-controllers/listeners.js'
+import { addressesOn, chooseListeners } from '../../../src/kafka/cluster/with-controllers/sources.js'
 
 const broker = (id: number): RegisteredBroker => ({
   id,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Runs } from '../../../src/console/model/services.js'
 import { createRuns, type RunServices } from '../../../src/console/screens/plan/run/runs.js'
-import { nodeSeenEmptyStorage } from '../../../src/incident/detectors/node-seen-empty-storage.js'
+import { nodeSeenEmptyStorage } from '../../../src/incident/detectors/seen-empty-file.js'
 import { ownFolder } from '../../cli/harness.js'
 import { FakeProcesses, MemoryStorage } from '../../recovery/journal/memory-storage.js'
 import { EMPTY_PLAN } from './empty-plan.js'

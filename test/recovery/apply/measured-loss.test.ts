@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { measuredLoss } from '../../../src/election/apply/measured-loss.js'
+import { measuredLoss } from '../../../src/election/apply/measure.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import { runs } from '../../runs.js'
 import { histories, REPLICAS } from '../histories.js'

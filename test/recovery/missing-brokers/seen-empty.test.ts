@@ -5,13 +5,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import type { Declaration } from '../../../src/incident/detectors/declarations.js'
 import { type LogsOfReading, NO_LOGS } from '../../../src/incident/detectors/held-logs.js'
-import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/incident/detectors/node-seen-empty-storage.js'
 import {
   NOTHING_REMEMBERED,
   type Remembered,
   type SeenEmptyStorage,
 } from '../../../src/incident/detectors/remembered.js'
 import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
+import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/incident/detectors/seen-empty-file.js'
 import { seenEmptyNow } from '../../../src/incident/detectors/seen-empty-now.js'
 import { seenPartition } from '../../../src/incident/detectors/seen-partition.js'
 import type { Sighted } from '../../../src/incident/event.js'

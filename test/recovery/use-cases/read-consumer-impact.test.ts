@@ -1,7 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { consumerImpact } from '../../../src/assessment/consumers/impact.js'
+import { consumerImpact, earliestKnownOffsets } from '../../../src/assessment/consumers/impact.js'
 import { impactLines } from '../../../src/assessment/consumers/impact-lines.js'
-import { earliestKnownOffsets } from '../../../src/assessment/consumers/share-group-impact.js'
 import { withResetCommands } from '../../../src/cli/json/consumers-json.js'
 import type { RecoveryReport } from '../../../src/election/apply/outcome.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'

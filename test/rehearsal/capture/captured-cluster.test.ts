@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
-import { captureCluster } from '../../../src/election/rehearsal/capture/capture-cluster.js'
+import { captureCluster } from '../../../src/election/rehearsal/capture/scenario-of.js'
 import { scenarioText } from '../../../src/election/rehearsal/capture/scenario-text.js'
 import { openCopy } from '../../../src/election/rehearsal/open-copy.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { captureCluster } from '../../../src/election/rehearsal/capture/capture-cluster.js'
+import { captureCluster } from '../../../src/election/rehearsal/capture/scenario-of.js'
 import { openCopy } from '../../../src/election/rehearsal/open-copy.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 

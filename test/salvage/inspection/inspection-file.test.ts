@@ -1,10 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Inspection } from '../../../src/salvage/inspection/inspection.js'
-import {
-  inspectionDocument,
-  looksLikeInspection,
-  parseInspection,
-} from '../../../src/salvage/inspection/inspection-file.js'
+import { inspectionDocument, looksLikeInspection, parseInspection } from '../../../src/salvage/inspection/inspection.js'
 
 const epochs = [{ epoch: 2, startOffset: 5 }]
 const offsets = { logStartOffset: 5, logEndOffset: 90, firstSegmentOffset: 0, highWatermark: 80, epochs }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { AlreadySaved } from '../../../src/salvage/log-dir/already-saved.js'
+import { AlreadySaved } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import type { SalvagedFile } from '../../../src/salvage/manifest.js'
 
 const LOST = { topic: 'orders', partition: 0, topicId: null }

@@ -2,8 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
 import { terminalText } from '../../../src/lib/text/terminal-text.js'
-import { contentText } from '../../../src/salvage/show/content-text.js'
-import { recordCells } from '../../../src/salvage/show/record-cells.js'
+import { contentText, recordCells } from '../../../src/salvage/show/record-cells.js'
 
 it.each([
   [null, '(null)'],

@@ -1,4 +1,4 @@
-import { CUT_SEGMENTS_SHORT } from '../../../incident/detectors/cut-segments.js'
+import { CUT_SEGMENTS_SHORT } from '../../../incident/detectors/alarm-lines.js'
 import { unavailable } from '../../../incident/detectors/led-to-read.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { errorText } from '../../../lib/text/error-text.js'
 import type { SalvagedFile, SalvageManifest } from '../../../salvage/manifest.js'
-import { rememberedSalvages } from '../../../salvage/produce/known-salvages.js'
+import { rememberedSalvages } from '../../../salvage/produce/history-folders.js'
 import { type OpenedSalvage, openSalvage } from '../../../salvage/reading/open-salvage.js'
 import { checkFiles, savedPartitions, surveyPartition } from '../../../salvage/reading/saved-partition.js'
 import type { Transactions } from '../../../salvage/reading/transactions.js'

@@ -143,3 +143,8 @@ async function readReassigning(
   const offline = partitions.filter(({ leader }) => leader === null)
   return offline.length > 0 && reportsReassignments(snapshot, capabilities) ? cluster.reassignments(offline) : new Set()
 }
+
+/** How long to wait for a copy of so many partitions, ms: it works in this process, and a large one answers more slowly. `ms`: for a small one. */
+export function patienceWith(partitions: number, ms: number): number {
+  return Math.round(ms * (1 + partitions / 20_000))
+}

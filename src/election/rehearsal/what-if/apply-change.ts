@@ -1,14 +1,14 @@
 import type { Alarm } from '../../../incident/detectors/alarm.js'
 import type { TopicPartition } from '../../../kafka/cluster/snapshot.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ShownLoss } from '../../../lib/text/wording.js'
 import { type LogsCluster, readAlarms } from '../../../recovery/read-logs.js'
 import type { BrokerState } from '../../../simulator/model/broker.js'
+import { type EpochSpan, epochSpans, type ReplicaLog } from '../../../simulator/model/replica-log.js'
 import type { Scenario } from '../../../simulator/scenario.js'
 import type { RunningSimulator } from '../../../simulator/simulator.js'
-import { patienceWith } from '../capture/patience.js'
+import { patienceWith } from '../capture/read-cluster.js'
 import type { Change } from './change.js'
-import { lostRecords } from './lost-records.js'
-import type { UnreadLogs } from './unread-logs.js'
 
 type Inspected = NonNullable<ReturnType<ReturnType<RunningSimulator['inspect']>['partition']>>
 
@@ -153,4 +153,83 @@ function changeOf(was: Inspected, now: Inspected, unread: ReadonlySet<number>, c
 function holdsOnlyCopy({ logs }: Inspected, unread: ReadonlySet<number>, broker: number): boolean {
   const holders = [...logs].filter(([id, log]) => unread.has(id) || log.logEndOffset > log.logStartOffset)
   return holders.length === 1 && holders[0]?.[0] === broker
+}
+
+/** How many records (distinct epoch and offset) were in some log before and are in none after. */
+function lostRecords(before: Iterable<ReplicaLog>, after: Iterable<ReplicaLog>): number {
+  const kept = [...after].flatMap(epochSpans)
+  // What is lost is kept from then on: the next log that had it does not count it again.
+  let lost = 0
+  for (const span of [...before].flatMap(epochSpans)) {
+    const gone = without(span, kept)
+    for (const { start, end } of gone) lost += end - start
+    kept.push(...gone)
+  }
+  return lost
+}
+
+/** The parts of a span that none of the others covers. */
+function without(span: EpochSpan, others: readonly EpochSpan[]): EpochSpan[] {
+  let parts = [span]
+  for (const { epoch, start, end } of others) {
+    if (epoch !== span.epoch) continue
+    parts = parts.flatMap((part) =>
+      [
+        { epoch, start: part.start, end: Math.min(part.end, start) },
+        { epoch, start: Math.max(part.start, end), end: part.end },
+      ].filter((rest) => rest.end > rest.start),
+    )
+  }
+  return parts
+}
+
+interface Followed extends TopicPartition {
+  readonly leader: number
+  readonly isr: readonly number[]
+}
+
+const NONE: ReadonlySet<number> = new Set()
+
+/** The logs of a copy whose content is an assumption, because the real ones could not be read. A log that is emptied, or copied from a known one, is known from then on. */
+export class UnreadLogs {
+  readonly #brokers: Map<string, ReadonlySet<number>>
+
+  /** As the copy of this scenario begins. */
+  constructor({ topics }: Pick<Scenario, 'topics'>) {
+    this.#brokers = new Map(
+      topics.flatMap(({ name, partitions = [] }) =>
+        partitions.flatMap(({ partition, notRead }) =>
+          notRead === undefined
+            ? []
+            : [[partitionName({ topic: name, partition }), new Set(Object.keys(notRead).map(Number))] as const],
+        ),
+      ),
+    )
+  }
+
+  /** The brokers whose log of it is unknown. */
+  of(partition: TopicPartition): ReadonlySet<number> {
+    return this.#brokers.get(partitionName(partition)) ?? NONE
+  }
+
+  /**
+   * Followers that have joined the ISR, or follow a new leader, hold what the leader holds.
+   * @param emptied the broker whose disks were replaced in between; null: none
+   */
+  follow(was: Followed, now: Followed, emptied: number | null): void {
+    const before = this.of(was)
+    // Only an unread log makes others unknown.
+    if (before.size === 0) return
+    const unread = new Set(before)
+    if (emptied !== null) unread.delete(emptied)
+    if (now.leader >= 0) {
+      const ledByUnread = unread.has(now.leader)
+      const copied = now.isr.filter((id) => was.leader !== now.leader || !was.isr.includes(id))
+      for (const id of copied) {
+        if (ledByUnread) unread.add(id)
+        else unread.delete(id)
+      }
+    }
+    this.#brokers.set(partitionName(now), unread)
+  }
 }

@@ -1,13 +1,14 @@
+import { type BrokerAddress, formatAddress } from '../../protocol/transport/address.js'
+import type { TransportSettings } from '../../protocol/transport/settings.js'
 import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
-import type { MetadataImage } from '../controllers/replay/image.js'
+import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession } from '../session.js'
 import type { Broker } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
-import { addressesOn, chooseListeners, type Listeners, noListenerText } from './listeners.js'
 
 /** One reading makes several calls, and hosts without power would cost each a timeout. ms */
 const ASK_BROKERS_AGAIN_MS = 1_000
@@ -140,4 +141,50 @@ async function askBrokers(
   } catch (error) {
     return { error: onlyIfAllDown(error), at: performance.now(), unfenced }
   }
+}
+
+/** The listeners of the brokers' registrations that this program would connect to. */
+export interface Listeners {
+  /** Their names. Empty: none fits the login. */
+  readonly names: readonly string[]
+  /** False: servers were given and no broker has registered one of them, so they may belong to another cluster. */
+  readonly isTrusted: boolean
+}
+
+/** `known`: the bootstrap servers, and the addresses that brokers behind them have reported. */
+export function chooseListeners(
+  brokers: readonly RegisteredBroker[],
+  known: readonly BrokerAddress[],
+  login: Pick<TransportSettings, 'tls' | 'sasl'>,
+): Listeners {
+  const keyOf = (address: BrokerAddress): string => formatAddress(address).toLowerCase()
+  const addresses = new Set(known.map(keyOf))
+  const endpoints = brokers.flatMap((broker) => broker.listeners)
+  const named = endpoints.filter((endpoint) => addresses.has(keyOf(endpoint)))
+  const protocol = protocolOf(login)
+  const fitting = named.length > 0 ? named : endpoints.filter(({ securityProtocol }) => securityProtocol === protocol)
+  return {
+    names: [...new Set(fitting.map(({ name }) => name))],
+    isTrusted: known.length === 0 || named.length > 0,
+  }
+}
+
+/** The addresses of a broker on these listeners, in their order. */
+export function addressesOn({ names }: Listeners, { listeners }: RegisteredBroker): BrokerAddress[] {
+  return names.flatMap((name) =>
+    listeners.filter((listener) => listener.name === name).map(({ host, port }) => ({ host, port })),
+  )
+}
+
+function noListenerText(brokers: readonly RegisteredBroker[], login: Pick<TransportSettings, 'tls' | 'sasl'>): string {
+  const offered = new Set(
+    brokers.flatMap(({ listeners }) => listeners.map((at) => `${at.name} (${at.securityProtocol ?? 'unknown'})`)),
+  )
+  return offered.size === 0
+    ? 'no broker is registered with the controllers'
+    : `the brokers have no ${protocolOf(login)} listener, only ${[...offered].join(', ')}: give their login as --command-config`
+}
+
+function protocolOf({ tls, sasl }: Pick<TransportSettings, 'tls' | 'sasl'>): string {
+  return `${sasl === null ? '' : 'SASL_'}${tls === null ? 'PLAINTEXT' : 'SSL'}`
 }

@@ -1,5 +1,5 @@
 import { codeWords } from '../../../../assessment/plan/code-words.js'
-import { equalLogsText } from '../../../../kafka/replication/rank-reason.js'
+import { equalLogsText } from '../../../../assessment/plan/rank-reason.js'
 import { capitalized } from '../../../../lib/text/wording.js'
 import { type Line, span } from '../../../engine/layout/line.js'
 import { wrapSentence } from '../../../engine/layout/wrap.js'

@@ -33,7 +33,7 @@ export async function openWhatIf(control: Control, services: ConsoleServices): P
   control.update((data) => ({ ...data, whatIf: begun }), 'now')
   const change = changerOf(control, begun)
   try {
-    const { captureCluster } = await import('../../../../election/rehearsal/capture/capture-cluster.js')
+    const { captureCluster } = await import('../../../../election/rehearsal/capture/scenario-of.js')
     const { scenario } = await captureCluster(services.cluster, {
       durationMs: services.recoveryDurationMs,
       onProgress: (reading) => change({ reading }, 'soon'),

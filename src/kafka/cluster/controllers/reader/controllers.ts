@@ -1,22 +1,27 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { answeredWithin } from '../../../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../../../lib/slices.js'
 import { errorText } from '../../../../lib/text/error-text.js'
-import { ErrorCode, isRetriable } from '../../../protocol/error-codes.js'
+import { ErrorCode, errorName, isNotAllowed, isRetriable } from '../../../protocol/error-codes.js'
 import { UnknownRecordError } from '../../../protocol/metadata-log/record-frame.js'
+import { BROKER_RESOURCE, DescribeConfigs } from '../../../protocol/rpc/describe-configs.js'
 import { IncrementalAlterConfigs } from '../../../protocol/rpc/incremental-alter-configs.js'
+import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
 import { TransportError } from '../../../protocol/transport/transport-error.js'
+import { MalformedBatchError } from '../../../records/malformed-batch-error.js'
 import { type OverrideRead, RequestFailedError, type TopicAnswer } from '../../cluster.js'
+import { OffsetTooLargeError } from '../../offset.js'
 import { overridesAnswers, overridesRequest, readOverrides, UNCLEAN_SETTING } from '../../override-requests.js'
+import { booleanSetting } from '../../read-topic-configs.js'
 import type { Quorum, ReadProblem } from '../../snapshot.js'
 import { requestFailure } from '../../write.js'
 import type { ControllerFacts } from '../facts.js'
 import type { MetadataImage } from '../replay/image.js'
 import type { MetadataReplay } from '../replay/replay.js'
+import type { ControllerLink } from './controller-links.js'
 import { ControllerLinks, type ControllerSettings, type Probe } from './controller-links.js'
 import { LogFollower } from './log-follower.js'
 import { LogRefusedError } from './log-requests.js'
-import { readOwnUnclean } from './own-unclean.js'
-import { logProblem, notAllowed, probeProblems, problem } from './read-problems.js'
 
 /** A read that a failover interrupts is tried this often, with this pause in ms. */
 const ATTEMPTS = 3
@@ -192,4 +197,104 @@ function isOtherCluster({ clusterId }: Probe, expected: string | null): boolean 
 function isPassing(error: unknown): boolean {
   if (error instanceof TransportError) return error.failure === 'connection'
   return error instanceof LogRefusedError && (isRetriable(error.code) || error.code === ErrorCode.SNAPSHOT_NOT_FOUND)
+}
+
+/** A standby controller that is silent must not hold up every read. ms */
+const ANSWER_WITHIN_MS = 1_000
+
+export interface OwnUncleanRead {
+  /** By controller id; one that did not report it is missing. */
+  readonly values: ReadonlyMap<number, boolean>
+  readonly isRefused: boolean
+}
+
+/**
+ * Each controller's unclean.leader.election.enable, from its file or set dynamically. A controller answers for its own
+ * id alone, which also shows who is at an address. Never fails.
+ */
+async function readOwnUnclean(
+  controllers: readonly ControllerLink[],
+  ids: readonly number[],
+  timeoutMs: number,
+): Promise<OwnUncleanRead> {
+  const values = new Map<number, boolean>()
+  const startedAt = performance.now()
+  const waitMs = Math.min(timeoutMs, ANSWER_WITHIN_MS)
+  let isRefused = false
+  let allReported = (): void => undefined
+  const complete = new Promise<void>((resolve) => {
+    allReported = resolve
+  })
+  const ask = async (controller: ControllerLink): Promise<void> => {
+    const resources = ids
+      .filter((id) => controller.id === null || controller.id === id)
+      .map((id) => ({ resourceType: BROKER_RESOURCE, resourceName: String(id), configurationKeys: [UNCLEAN_SETTING] }))
+    if (resources.length === 0) return
+    controller.isSilent = true
+    const { body } = await controller.link
+      .request(DescribeConfigs, { resources }, { timeoutMs })
+      .catch((error: unknown) => {
+        controller.isSilent = performance.now() - startedAt >= waitMs
+        throw error
+      })
+    controller.isSilent = false
+    for (const { errorCode, resourceName, configs } of body.results) {
+      isRefused ||= isNotAllowed(errorCode)
+      const value = booleanSetting(configs.find(({ name }) => name === UNCLEAN_SETTING)?.value)
+      if (errorCode !== 0 || value === null) continue
+      controller.id = Number(resourceName)
+      values.set(controller.id, value)
+    }
+    if (ids.every((id) => values.has(id))) allReported()
+  }
+  // One that was silent is asked too, and waited for only once it has answered again.
+  const [silent, others] = [
+    controllers.filter(({ isSilent }) => isSilent),
+    controllers.filter(({ isSilent }) => !isSilent),
+  ]
+  void Promise.allSettled(silent.map(ask))
+  await answeredWithin(waitMs, Promise.race([complete, Promise.allSettled(others.map(ask))]))
+  return { values: new Map(values), isRefused }
+}
+
+export function problem(code: ReadProblem['code'], text: string): ReadProblem {
+  return { code, broker: null, text }
+}
+
+/** @param operation as kafka-acls.sh spells it */
+function notAllowed(what: string, operation: string): ReadProblem {
+  return problem('permission', `not allowed to read ${what}: the controller login needs ${operation} on the cluster`)
+}
+
+/** One line for each part that a probe could not read. */
+function probeProblems({ isActive, clusterError, quorum }: Probe): ReadProblem[] {
+  const problems: ReadProblem[] = []
+  // A controller demands Alter for DescribeCluster, where a broker demands nothing (KIP-919).
+  if (clusterError === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+    problems.push(notAllowed("the cluster id and the controllers' addresses", 'Alter'))
+  } else if (clusterError !== 0) {
+    problems.push(problem('unreadable', `the controller answered DescribeCluster with ${errorName(clusterError)}`))
+  }
+  if (quorum === 'notAllowed') problems.push(notAllowed('the controller quorum', 'Describe'))
+  if (isActive) return problems
+  if (clusterError === 0) {
+    problems.push(problem('noQuorum', 'no active controller answers: the quorum has no leader, or it is unreachable'))
+  } else if (quorum !== 'notAllowed') {
+    problems.push(problem('noQuorum', 'none of the named controllers is active: name all of them'))
+  }
+  return problems
+}
+
+/** Why the metadata log gave no image. @throws the error itself if it is a defect of this program */
+export function logProblem(error: unknown): ReadProblem {
+  if (error instanceof UnknownRecordError) {
+    const text = `the metadata log has ${error.message}, which this version cannot read: upgrade kafka-recovery`
+    return problem('unsupported', text)
+  }
+  if (error instanceof LogRefusedError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+    return notAllowed('the metadata log', 'ClusterAction')
+  }
+  const expected = [LogRefusedError, TransportError, MalformedMessageError, MalformedBatchError, OffsetTooLargeError]
+  if (!(error instanceof Error) || !expected.some((kind) => error instanceof kind)) throw error
+  return problem('unreadable', `the metadata log could not be read: ${error.message}`)
 }

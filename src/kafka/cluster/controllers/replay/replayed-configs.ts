@@ -1,6 +1,7 @@
 import type { RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../../protocol/rpc/describe-configs.js'
-import { booleanSetting, UNCLEAN_SETTING } from '../../override-requests.js'
+import { UNCLEAN_SETTING } from '../../override-requests.js'
+import { booleanSetting } from '../../read-topic-configs.js'
 import type { TopicConfig } from '../../snapshot.js'
 
 /** Only these settings are kept. The log has the others in clear text, passwords among them. */

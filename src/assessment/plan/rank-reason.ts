@@ -1,10 +1,10 @@
-import type { EqualLogs, PlannedPartition } from '../../assessment/plan/plan.js'
-import { rankedLogs } from '../../assessment/plan/plan.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import type { Strategy } from '../../kafka/replication/planning-context.js'
+import { decisiveCriterion, isEmptyLog } from '../../kafka/replication/rank.js'
 import { brokerList } from '../../lib/text/wording.js'
-import type { ReplicaLog } from '../cluster/replica-log.js'
-import type { PartitionState } from '../cluster/snapshot.js'
-import type { Strategy } from './planning-context.js'
-import { decisiveCriterion, isEmptyLog } from './rank.js'
+import type { EqualLogs, PlannedPartition } from './plan.js'
+import { rankedLogs } from './plan.js'
 
 /**
  * Why the first by rank comes before the second, one sentence from the criterion that decided. Null: there is no second. The epoch goes
