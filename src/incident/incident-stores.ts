@@ -7,6 +7,7 @@ import type { WipedPartition } from './detectors/seen-partition.js'
 import { withNewer } from './detectors/unread-disks.js'
 import type { FactEvent, IncidentEvent } from './event.js'
 import type { Incident, Progress } from './record.js'
+import type { RunRecords } from './repair-runs.js'
 import { NOTHING_SEEN, type SeenCluster } from './seen-placements.js'
 import { update, updateFacts } from './update.js'
 
@@ -16,6 +17,8 @@ export interface IncidentStores {
   readonly progress: ClusterStore<Progress>
   /** Absent: log directories are not recorded. */
   readonly directories?: ClusterStore<SeenCluster>
+  /** Absent: the commands of repairs are not recorded. */
+  readonly runs?: RunRecords
 }
 
 /** The part that `loadIncident` leaves out. Rejects with one line if it is damaged. */

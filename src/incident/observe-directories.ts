@@ -113,8 +113,20 @@ function roomOf({ totalBytes, usableBytes }: LogDir): { readonly room?: Room } {
   return totalBytes === null || usableBytes === null ? {} : { room: { totalBytes, usableBytes } }
 }
 
-/** A replica that is this much smaller than it was, and not in sync, was made again: retention alone makes no follower fall behind. */
+/** Retention alone shrinks a replica too, but makes no follower fall behind. */
 const SHRUNK_TO = 0.5
+
+/** Whether a recorded replica, which now has this size on the broker, was created again. */
+export function isRebuilt(
+  earlier: SeenReplica,
+  broker: number,
+  size: number | undefined,
+  state: PartitionState | undefined,
+): boolean {
+  if (state === undefined || size === undefined || !sameTopic(earlier, state.topicId)) return false
+  const isBehind = state.leader === null || !state.isr.includes(broker)
+  return size === 0 || (isBehind && size <= (earlier.sizeBytes ?? 0) * SHRUNK_TO)
+}
 
 /** No one looked while the directory was replaced: its replicas are there again, but far smaller, and behind or without a leader. */
 function emptiedMeanwhile(
@@ -127,13 +139,8 @@ function emptiedMeanwhile(
   if (before.length === 0) return null
   const now = new Map((dir.replicas ?? []).map((one) => [partitionName(one), one.sizeBytes]))
   const replicas = before.filter((earlier) => {
-    if (earlier.sizeBytes === null || earlier.sizeBytes === 0) return false
     const name = partitionName(earlier)
-    const state = states.get(name)
-    const size = now.get(name)
-    if (state === undefined || size === undefined) return false
-    const shrunk = size <= earlier.sizeBytes * SHRUNK_TO && sameTopic(earlier, state.topicId)
-    return shrunk && (state.leader === null || !state.isr.includes(dir.broker) || size === 0)
+    return (earlier.sizeBytes ?? 0) > 0 && isRebuilt(earlier, dir.broker, now.get(name), states.get(name))
   })
   return replicas.length === 0 ? null : { since: readAt, exact: true, replicas: replicas.map(withoutEnd) }
 }

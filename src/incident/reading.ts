@@ -4,6 +4,7 @@ import type { ClusterSnapshot, TopicPartition } from '../kafka/cluster/snapshot.
 import type { PlanningContext } from '../kafka/replication/planning-context.js'
 import type { Alarm } from './detectors/alarm.js'
 import type { UnsureLeaders } from './detectors/led-by-emptied.js'
+import type { DirectoryReading } from './directories.js'
 
 /** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
 export interface Reading {
@@ -18,6 +19,8 @@ export interface Reading {
   readonly planning: PlanningContext
   /** Absent: no partition is offline or can be moved, or the brokers did not report them. */
   readonly capabilities?: Capabilities
+  /** Absent: the contents of log directories were not asked for. */
+  readonly directories?: DirectoryReading
   /** The targets of pending reassignments, by partitionName. */
   readonly moveTargets: ReadonlyMap<string, readonly number[]>
   /** Partitions that an interrupted election left reordered. */

@@ -4,7 +4,6 @@ import {
   partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
-import type { ClusterStore } from '../lib/files/cluster-store.js'
 import { unionBy } from '../lib/groups.js'
 
 /**
@@ -57,9 +56,6 @@ export interface LostReplicas {
   readonly exact: boolean
   readonly replicas: readonly SeenReplica[]
 }
-
-/** Keeps it between runs, for each cluster. A port. */
-export type SeenPlacementsStorage = ClusterStore<SeenCluster>
 
 export const NOTHING_SEEN: SeenCluster = { brokers: [], directories: [] }
 

@@ -1,13 +1,16 @@
 import { describe, expect, test } from 'vitest'
-import { diagnoseDirectories, standingText } from '../../src/assessment/repair/diagnosis.js'
-import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
+import { describeDirectories } from '../../src/incident/directories.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
+import { standingText } from '../../src/views/repair-lines.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
 
 const good = logDir({ path: '/data/a', holds: [[9, 10]] })
-const standings = (...given: Parameters<typeof diagnoseDirectories>) =>
-  diagnoseDirectories(...given).map(({ broker, path, standing }) => [broker, path, standing.kind])
+const standings = (...given: Parameters<typeof describeDirectories>) =>
+  describeDirectories(...given).map(({ broker, path, standing }) => [broker, path, standing.kind])
+
+const heldInB = (...given: Parameters<typeof describeDirectories>) =>
+  describeDirectories(...given).find(({ broker, path }) => broker === 1 && path === '/data/b')!.held
 
 describe('cases that look alike are told apart', () => {
   test('failed, cordoned, answering another error', () => {
@@ -20,7 +23,7 @@ describe('cases that look alike are told apart', () => {
         logDir({ path: '/data/d', state: 'unknown', error: 'UNKNOWN_SERVER_ERROR' }),
       ],
     })
-    const found = diagnoseDirectories(snapshot, NOTHING_SEEN)
+    const found = describeDirectories(snapshot, NOTHING_SEEN)
     expect(found.map(({ standing }) => standing)).toEqual([
       { kind: 'online', cordoned: false },
       { kind: 'failed' },
@@ -70,21 +73,21 @@ describe('cases that look alike are told apart', () => {
     const before = snapshotOf({ partitions: [lost], logDirs: [good, logDir({ holds: [[0, 100]] })] })
     const seen = observeDirectories(NOTHING_SEEN, before)
     const now = snapshotOf({ partitions: [lost], logDirs: [logDir({ path: '/data/a', holds: [[0, 0]] })], at: 5 })
-    const found = diagnoseDirectories(now, seen).filter(({ broker }) => broker === 1)
+    const found = describeDirectories(now, seen).filter(({ broker }) => broker === 1)
     expect(found.map(({ path, standing }) => [path, standing.kind])).toEqual([
       ['/data/a', 'online'],
       ['/data/b', 'missing'],
     ])
     expect(found[0]!.madeAnew).toEqual([{ topic: 'orders', partition: 0, from: '/data/b' }])
-    expect(heldPartitions(1, '/data/b', now, seen)).toMatchObject({ source: 'noted', partitions: [lost] })
+    expect(heldInB(now, seen)).toMatchObject({ source: 'noted', partitions: [lost] })
   })
 
   test('a leader still on failed storage although the metadata shows no error: it is on no good directory', () => {
     const led = partition({ leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] })
     const snapshot = snapshotOf({ partitions: [led, partition({ partition: 9 })], logDirs: [good, failed()] })
-    const [, dir] = diagnoseDirectories(snapshot, NOTHING_SEEN)
+    const [, dir] = describeDirectories(snapshot, NOTHING_SEEN)
     expect(dir!.ledFromFailed).toEqual([{ topic: 'orders', partition: 0 }])
-    expect(heldPartitions(1, '/data/b', snapshot, NOTHING_SEEN)).toMatchObject({ source: 'derived', partitions: [led] })
+    expect(heldInB(snapshot, NOTHING_SEEN)).toMatchObject({ source: 'derived', partitions: [led] })
   })
 
   test('a follower that lags is not one that was made anew; one on a replaced disk is', () => {
@@ -95,8 +98,8 @@ describe('cases that look alike are told apart', () => {
     )
     const at = (bytes: number) =>
       snapshotOf({ partitions: [behind], logDirs: [logDir({ holds: [[0, bytes]] })], at: 1 })
-    expect(diagnoseDirectories(at(90), seen)[0]!.madeAnew).toEqual([])
-    expect(diagnoseDirectories(at(3), seen)[0]!.madeAnew).toEqual([{ topic: 'orders', partition: 0, from: '/data/b' }])
+    expect(describeDirectories(at(90), seen)[0]!.madeAnew).toEqual([])
+    expect(describeDirectories(at(3), seen)[0]!.madeAnew).toEqual([{ topic: 'orders', partition: 0, from: '/data/b' }])
   })
 
   test('several failed directories: what was seen before divides them, the rest may be in either', () => {
@@ -107,7 +110,7 @@ describe('cases that look alike are told apart', () => {
     })
     const seen = observeDirectories(NOTHING_SEEN, before)
     const both = snapshotOf({ partitions: states, logDirs: [failed('/data/a'), failed()] })
-    const held = heldPartitions(1, '/data/b', both, seen)
+    const held = heldInB(both, seen)
     expect(held.partitions.map((state) => state.partition)).toEqual([1, 2])
     expect(held.exact).toBe(false)
   })

@@ -12,17 +12,16 @@ import { journalsIn, seenEmptyIn } from '../../src/cli/tasks/journals.js'
 import type { ConsoleControl } from '../../src/console/app/screen.js'
 import type { ConsoleData, RepairState } from '../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../src/console/model/services.js'
-import { planForGate } from '../../src/console/screens/repair/repair-elect.js'
+import { planForGate } from '../../src/console/screens/repair/repair-actions.js'
 import { createRepairKeeper } from '../../src/console/screens/repair/repair-keeper.js'
 import { repairKey } from '../../src/console/screens/repair/repair-state.js'
 import { confirmAndRun } from '../../src/console/screens/repair/run-step.js'
-import { nodeDirectoriesStore } from '../../src/incident/seen-placements-file.js'
+import { nodeRunRecords } from '../../src/incident/repair-runs.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import type { RepairCommands } from '../../src/kafka/config/profile-schema.js'
 import { Profiles } from '../../src/kafka/config/profiles.js'
 import { stateFolders } from '../../src/kafka/config/state-folder.js'
 import { nodeGuidePorts } from '../../src/recovery/guide/node-ports.js'
-import { nodeRunRecords } from '../../src/recovery/repair/run-records.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
 import { dataOf } from '../console/screens/shown-scenario.js'
@@ -123,8 +122,6 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
   })
   const keeper = createRepairKeeper({
     cluster,
-    placements: nodeDirectoriesStore(join(folder, 'seen')),
-    records,
     ports: guidePorts,
     requestTimeoutMs: 5_000,
     refreshMs: 60_000,

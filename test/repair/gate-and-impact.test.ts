@@ -1,33 +1,54 @@
 import { describe, expect, test } from 'vitest'
-import { affectedPartitions } from '../../src/assessment/repair/affected-partitions.js'
-import { costText } from '../../src/assessment/repair/common-steps.js'
-import { gateOf } from '../../src/assessment/repair/gate.js'
-import { type HeldPartitions, heldPartitions } from '../../src/assessment/repair/held-partitions.js'
-import { restartImpact } from '../../src/assessment/repair/impact.js'
-import { impactLines } from '../../src/assessment/repair/impact-lines.js'
-import { adviseMethod } from '../../src/assessment/repair/method.js'
-import { returnProgress, shareCaughtUp, writtenOffIn } from '../../src/assessment/repair/progress.js'
+import { assess } from '../../src/assessment/assessment.js'
+import { affectedPartitions, maybeWiped, onlyCopies } from '../../src/assessment/repair/affected-partitions.js'
+import { toElect } from '../../src/assessment/repair/gate.js'
+import { takeMethod } from '../../src/assessment/repair/method.js'
+import { shareCaughtUp, writtenOffIn } from '../../src/assessment/repair/progress.js'
+import { type Repair, repairOf } from '../../src/assessment/repair/reading.js'
 import { fillCommand } from '../../src/assessment/repair/repair-commands.js'
-import { nothingText, returnedText } from '../../src/assessment/repair/repair-lines.js'
-import { onlyCopies, type StepId, type StepsInput, toElect } from '../../src/assessment/repair/repair-step.js'
-import { nextStep, repairSteps } from '../../src/assessment/repair/steps.js'
-import { maybeWiped } from '../../src/assessment/repair/wiped.js'
+import {
+  costText,
+  nextStep,
+  type RepairChoices,
+  repairSteps,
+  type StepId,
+  type StepsInput,
+} from '../../src/assessment/repair/repair-step.js'
+import { nothingText, returnedText } from '../../src/assessment/repair/run-refusal.js'
 import { progressToJson } from '../../src/cli/json/repair-json.js'
+import type { Remembered } from '../../src/incident/detectors/remembered.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import { type DirectoryReading, describeDirectories } from '../../src/incident/directories.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
+import type { SeenCluster } from '../../src/incident/seen-placements.js'
 import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
+import { update } from '../../src/incident/update.js'
+import { reportedLog } from '../../src/kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../src/kafka/cluster/snapshot.js'
+import { impactLines } from '../../src/views/repair-lines.js'
 import { progressText } from '../../src/views/text/repair-text.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
 import { guideOfNight } from './night-guide.js'
 
-const ALL_KNOWN: Pick<HeldPartitions, 'source' | 'at' | 'exact' | 'before' | 'gone'> = {
-  source: 'noted',
-  at: new Date(0),
-  exact: true,
-  before: new Map(),
-  gone: [],
-}
+const CHOICES: RepairChoices = { broker: 1, path: '/data/b', method: null, writtenOff: new Set() }
+
+/** The record after /data/b has failed with these partitions. */
+const lostWith = (partitions: readonly PartitionState[]): SeenCluster =>
+  observeDirectories(
+    NOTHING_SEEN,
+    snapshotOf({ partitions: partitions.map((one) => ({ ...one, offlineReplicas: [1] })), logDirs: [failed()] }),
+  )
+
+const brokerConfig = (metadataLogDir = '/meta', logDirs: readonly string[] = ['/data/a', '/data/b']) => ({
+  broker: 1,
+  seenAt: new Date(0),
+  logDirs,
+  metadataLogDir,
+  processRoles: ['broker'],
+})
+
+const impactIn = (snapshot: ClusterSnapshot, read: Parameters<typeof guideOfNight>[3]) =>
+  repairOf(guideOfNight(snapshot, [], NOTHING_REMEMBERED, read), CHOICES).impact
 
 const config = (minInsyncReplicas: number): TopicConfig => ({
   minInsyncReplicas,
@@ -60,21 +81,9 @@ function impactOf(
     }),
     ...part,
   }
-  const held = heldPartitions(1, '/data/b', snapshot, NOTHING_SEEN)
-  const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-  return restartImpact({
-    broker: 1,
-    path: '/data/b',
-    snapshot,
-    affected: affectedPartitions(1, held, [], brokers),
+  return impactIn(snapshot, {
     topicConfigs: min === null ? new Map() : new Map([['orders', { ...config(min), uncleanLeaderElection: unclean }]]),
-    config: {
-      broker: 1,
-      seenAt: new Date(0),
-      logDirs: ['/data/a', '/data/b'],
-      metadataLogDir: '/data/a',
-      processRoles: ['broker'],
-    },
+    config: brokerConfig(),
   })
 }
 
@@ -112,7 +121,6 @@ describe('the impact of a restart', () => {
     const inB = logDir({ path: '/data/b', holds: partitions.map((one) => [one.partition, 1]) })
     const inA = logDir({ path: '/data/a', holds: partitions.map((one) => [one.partition, 1]) })
     for (const logDirs of [[inB], [inA]]) {
-      const held = { ...ALL_KNOWN, partitions }
       const snapshot = snapshotOf({
         partitions,
         brokers: [
@@ -122,15 +130,7 @@ describe('the impact of a restart', () => {
         ],
         logDirs,
       })
-      const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-      const impact = restartImpact({
-        broker: 1,
-        path: '/data/b',
-        snapshot,
-        affected: affectedPartitions(1, held, [], brokers),
-        topicConfigs: new Map([['orders', config(2)]]),
-        config: null,
-      })
+      const impact = impactIn(snapshot, { seen: lostWith(partitions), topicConfigs: new Map([['orders', config(2)]]) })
       expect(at(impact.goesOffline)).toEqual([0])
       expect(at(impact.changesLeader)).toEqual([1, 2])
       expect(at(impact.underMinIsr)).toEqual([2])
@@ -193,69 +193,30 @@ describe('the impact of a restart', () => {
     })
     const holds = impactOf([], { quorum: quorum(voter(1, true), voter(2, true), voter(3, true)) })
     expect(holds).toMatchObject({ quorum: { falls: false }, noGoAhead: null })
-    const metadata = restartImpact({
-      broker: 1,
-      path: '/data/a',
-      snapshot: snapshotOf({}),
-      affected: [],
-      topicConfigs: new Map(),
-      config: { broker: 1, seenAt: new Date(0), logDirs: [], metadataLogDir: '/data/a', processRoles: ['broker'] },
-    })
+    const metadata = impactIn(snapshotOf({ logDirs: [failed()] }), { config: brokerConfig('/data/b') })
     expect(metadata).toMatchObject({ metadataLog: true, noGoAhead: expect.stringMatching(/metadata log/) })
   })
 })
 
 describe('the steps', () => {
-  function stepsFor(
-    partitions: readonly PartitionState[],
-    ends: Record<number, number | null>,
-    part: Partial<StepsInput> = {},
-  ) {
-    const down = part.phase === 'away'
+  type Part = Partial<StepsInput> & StepsInput['choices'] & Pick<Partial<DirectoryReading>, 'mode' | 'config'>
+
+  /** The repair of /data/b, which failed with these partitions. `part` replaces what follows from that. */
+  function stepsFor(partitions: readonly PartitionState[], ends: Record<number, number | null>, part: Part = {}) {
+    const { phase = 'failed', mode = 'kraft', config = brokerConfig(), unreadDisks = [], ...rest } = part
     const snapshot = snapshotOf({
       partitions,
-      logDirs: [failed()],
+      logDirs: phase === 'away' ? [] : [phase === 'failed' ? failed() : logDir()],
       brokers: [
-        [1, down ? 'down' : 'up'],
+        [1, phase === 'away' ? 'down' : 'up'],
         [2, 'up'],
       ],
     })
-    const held = down ? { ...ALL_KNOWN, partitions } : heldPartitions(1, '/data/b', snapshot, NOTHING_SEEN)
-    const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-    const affected = affectedPartitions(
-      1,
-      held,
-      partitions.map((state) => evidenceOf(state, ends)),
-      brokers,
-    )
-    const guide = guideOfNight(
-      snapshot,
-      partitions.map((state) => evidenceOf(state, ends)),
-      { ...NOTHING_REMEMBERED, unreadDisks: part.unreadDisks ?? [] },
-    )
-    const gateWith = (disks: 'intact' | 'emptied') =>
-      gateOf({ guide, broker: 1, writtenOff: new Set(), noGoAhead: null }, [{ path: '/data/b', held, disks }])
-    const gate = gateWith('emptied')
-    const input: StepsInput = {
-      broker: 1,
-      path: '/data/b',
-      method: 'replace',
-      phase: 'failed',
-      brokerState: down ? 'down' : 'up',
-      directoryOnline: false,
-      seenEmptiedAt: null,
-      held,
-      affected,
-      impact: restartImpact({ broker: 1, path: '/data/b', snapshot, affected, topicConfigs: new Map(), config: null }),
-      gate,
-      starts: { intact: gateWith('intact'), emptied: gate },
-      progress: returnProgress(1, '/data/b', snapshot, held, [], null, new Set()),
-      clusterId: 'id',
-      mode: 'kraft',
-      logDirs: ['/data/a', '/data/b'],
-      ...part,
-    }
-    return { steps: repairSteps(input), affected, gate, input }
+    const logs = partitions.map((state) => evidenceOf(state, ends))
+    const read = { seen: lostWith(partitions), mode, config }
+    const repair = repairOf(guideOfNight(snapshot, logs, { ...NOTHING_REMEMBERED, unreadDisks }, read), CHOICES)
+    const input: StepsInput = { ...repair, method: 'replace', isStarted: false, phase, choices: part, ...rest }
+    return { ...input, steps: repairSteps(input), input }
   }
   const offline = partition({ offlineReplicas: [1] })
   const statuses = (steps: ReturnType<typeof repairSteps>) =>
@@ -267,12 +228,26 @@ describe('the steps', () => {
   ] as const)(
     '%s: what only the old disk holds is saved from that one, in the step that takes it away',
     (method, id) => {
-      const other = partition({ topic: 'on-a-healthy-disk' })
-      const unreadDisks = [{ broker: 1, report: '/r', partitions: [offline, other] }]
-      const { steps } = stepsFor([offline], { 2: 90 }, { method, unreadDisks })
+      const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [], leaderEpoch: 6 })
+      const other = { ...elected, topic: 'other' }
+      const unreadDisks = [{ broker: 1, report: '/r', partitions: [offline, { ...offline, topic: 'other' }] }]
+      const snapshot = snapshotOf({
+        partitions: [elected, other],
+        brokers: [
+          [1, 'down'],
+          [2, 'up'],
+        ],
+      })
+      const assessment = guideOfNight(
+        snapshot,
+        [],
+        { ...NOTHING_REMEMBERED, unreadDisks },
+        { seen: lostWith([elected]) },
+      )
+      const { steps } = repairOf(assessment, { ...CHOICES, method })
       const text = (of: string) => JSON.stringify(steps.find((step) => step.id === of)?.how)
       expect(text(id)).toMatch(/Only the old disk may hold records of 1 partition.*"salvage","take"/)
-      expect(text(id)).not.toContain(other.topic)
+      expect(text(id)).not.toContain('other-0')
     },
   )
 
@@ -333,7 +308,7 @@ describe('the steps', () => {
   describe('a fenced broker', () => {
     const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
     const fenced = (method: StepsInput['method'], started: boolean, partitions = [elected]) =>
-      stepsFor(partitions, { 2: 90 }, { phase: 'away', brokerState: 'fenced', method, started }).steps
+      stepsFor(partitions, { 2: 90 }, { phase: 'away', brokerState: 'fenced', method, isStarted: started }).steps
 
     test.each(['keep', 'replace', 'remove'] as const)(
       'that was started registers: the next step is to watch (%s)',
@@ -387,15 +362,13 @@ describe('the steps', () => {
   test('where no other broker has a copy the old directory stays: that method is advised, and the other has nothing to elect', () => {
     const alone = stepsFor([partition({ replicas: [1], offlineReplicas: [1] })], {}, { phase: 'away' })
     expect(onlyCopies(alone.affected)).toHaveLength(1)
-    expect(adviseMethod({ ...alone.input, gone: false, roomSeen: null })).toEqual({
+    expect(takeMethod(null, null, alone.input)).toMatchObject({
       method: 'keep',
       reason: 'onlyCopies',
     })
     expect(statuses(alone.steps)).toMatchObject({ elect: 'done', gate: 'now', swapDisk: 'blocked', start: 'blocked' })
     // Known to be emptied already: there is no old directory to keep, and no start without the gate.
-    expect(adviseMethod({ ...alone.input, seenEmptiedAt: new Date(0), gone: false, roomSeen: null }).method).toBe(
-      'replace',
-    )
+    expect(takeMethod(null, null, { ...alone.input, seenEmptiedAt: new Date(0) }).method).toBe('replace')
     const kept = stepsFor([offline], { 2: 90 }, { phase: 'away', method: 'keep', seenEmptiedAt: new Date(0) })
     expect(statuses(kept.steps).start).toBe('blocked')
   })
@@ -403,13 +376,13 @@ describe('the steps', () => {
   test('taking a directory out names the others; the only one cannot be taken out', () => {
     const { steps } = stepsFor([], {}, { phase: 'away', method: 'remove' })
     expect(steps.find(({ id }) => id === 'editConfig')!.how).toEqual([{ kind: 'config', line: 'log.dirs=/data/a' }])
-    const only = stepsFor([], {}, { phase: 'away', method: 'remove', logDirs: ['/data/b'] })
+    const only = stepsFor([], {}, { phase: 'away', method: 'remove', config: brokerConfig('/meta', ['/data/b']) })
     expect(statuses(only.steps).editConfig).toBe('blocked')
   })
 
   test('ZooKeeper mode formats by itself; an emptied broker that is back is stopped first, and its disk not replaced again', () => {
     expect(statuses(stepsFor([], {}, { phase: 'away', mode: 'zookeeper' }).steps).format).toBeUndefined()
-    const back = stepsFor([partition()], { 1: 0, 2: 90 }, { phase: 'emptyBack', directoryOnline: true })
+    const back = stepsFor([partition()], { 1: 0, 2: 90 }, { phase: 'emptyBack' })
     expect(statuses(back.steps)).toMatchObject({ stop: 'now', elect: 'blocked', start: 'blocked' })
     expect(back.steps.find(({ id }) => id === 'swapDisk')).toMatchObject({
       status: 'already',
@@ -423,11 +396,7 @@ describe('the steps', () => {
     for (const method of ['keep', 'replace', 'remove'] as const) {
       for (const phase of ['failed', 'away', 'emptyBack', 'catchingUp'] as const) {
         for (const seenEmptiedAt of [null, new Date(5)]) {
-          const { steps } = stepsFor(
-            [behind],
-            { 2: 90 },
-            { method, phase, seenEmptiedAt, directoryOnline: phase === 'catchingUp' },
-          )
+          const { steps } = stepsFor([behind], { 2: 90 }, { method, phase, seenEmptiedAt })
           for (const step of steps) {
             if (['readLog', 'checkDisk', 'swapDisk', 'format', 'editConfig'].includes(step.id)) {
               expect(step.status, `${method} ${phase} ${step.id}`).not.toBe('done')
@@ -438,18 +407,18 @@ describe('the steps', () => {
         }
       }
     }
-    const back = stepsFor([behind], { 2: 90 }, { phase: 'catchingUp', directoryOnline: true })
+    const back = stepsFor([behind], { 2: 90 }, { phase: 'catchingUp' })
     expect(statuses(back.steps)).toMatchObject({ swapDisk: 'unseen', format: 'unseen', start: 'done' })
     const emptied = stepsFor([behind], { 2: 90 }, { phase: 'away', seenEmptiedAt: new Date(5) })
     expect(emptied.steps.find(({ id }) => id === 'swapDisk')).toMatchObject({ status: 'already', seenAt: new Date(5) })
     // Healthy: nothing was done, as far as anybody saw.
-    expect(stepsFor([behind], { 2: 90 }, { phase: 'nothing', directoryOnline: true }).steps).toEqual([])
+    expect(stepsFor([behind], { 2: 90 }, { phase: 'nothing' }).steps).toEqual([])
   })
 
   test('to keep what was seen emptied is refused until the operator says that the old disk is back, and then it goes through the gate', () => {
     const kept = { phase: 'away', method: 'keep', seenEmptiedAt: new Date(5) } as const
     const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    const start = (states: readonly PartitionState[], part: Partial<StepsInput>) =>
+    const start = (states: readonly PartitionState[], part: Part) =>
       stepsFor(states, { 2: 90 }, { ...kept, ...part }).steps.find(({ id }) => id === 'start')!
     expect(start([elected], {})).toMatchObject({
       status: 'blocked',
@@ -463,48 +432,71 @@ describe('the steps', () => {
 describe('the way back', () => {
   test('rate, remaining time and share; done when all are in sync', () => {
     const behind = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    const held = { ...ALL_KNOWN, partitions: [behind] }
-    const read = (end: number, ms: number, previous: ReturnType<typeof returnProgress> | null) =>
-      returnProgress(
-        1,
-        '/data/b',
-        snapshotOf({ partitions: [behind], logDirs: [logDir()], at: ms }),
-        held,
-        [evidenceOf(behind, { 1: end, 2: 1000 })],
-        previous,
-        new Set(),
-      )
+    const read = (end: number, ms: number, previous: Repair | null, state = behind) => {
+      const snapshot = snapshotOf({ partitions: [state], logDirs: [logDir()], at: ms })
+      const logs = [evidenceOf(state, { 1: end, 2: 1000 })]
+      return repairOf(guideOfNight(snapshot, logs, NOTHING_REMEMBERED, { seen: lostWith([state]) }), CHOICES, previous)
+    }
     const first = read(100, 0, null)
-    expect(first.replicas[0]).toMatchObject({ state: 'catchingUp', offsetsPerSecond: null, remainingMs: null })
+    expect(first.progress.replicas).toMatchObject([{ state: 'catchingUp', offsetsPerSecond: null, remainingMs: null }])
     const second = read(400, 2000, first)
-    expect(second.replicas[0]).toMatchObject({ offsetsPerSecond: 150, remainingMs: 4000 })
-    expect(shareCaughtUp(second.replicas[0]!)).toBeCloseTo(0.4)
-    expect(second.done).toBe(false)
+    expect(second.progress.replicas).toMatchObject([{ offsetsPerSecond: 150, remainingMs: 4000 }])
+    expect(shareCaughtUp(second.progress.replicas[0]!)).toBeCloseTo(0.4)
+    expect(second.progress.done).toBe(false)
     // Cut in the meantime: no rate is made up.
-    expect(read(50, 4000, second).replicas[0]).toMatchObject({ offsetsPerSecond: null, remainingMs: null })
-    const inSync = partition({ leader: 2, isr: [2, 1], elr: [], lastKnownElr: [] })
-    const last = returnProgress(
-      1,
-      '/data/b',
-      snapshotOf({ partitions: [inSync], logDirs: [logDir()] }),
-      { ...held, partitions: [inSync] },
-      [],
-      second,
-      new Set(),
-    )
-    expect(last).toMatchObject({ done: true, inSync: 1 })
+    expect(read(50, 4000, second).progress.replicas).toMatchObject([{ offsetsPerSecond: null, remainingMs: null }])
+    expect(read(1000, 6000, second, { ...behind, isr: [2, 1] }).progress).toMatchObject({ done: true, inSync: 1 })
+  })
+})
+
+describe('another replica that is down', () => {
+  const state = partition({ offlineReplicas: [1, 2] })
+  const repairWith = (remembered: Remembered) => {
+    const snapshot = snapshotOf({
+      partitions: [state],
+      logDirs: [failed()],
+      brokers: [
+        [1, 'up'],
+        [2, 'down'],
+      ],
+    })
+    return repairOf(guideOfNight(snapshot, [evidenceOf(state, {})], remembered), CHOICES)
+  }
+
+  test('may have a copy, until its disks are declared gone', () => {
+    const undeclared = repairWith(NOTHING_REMEMBERED)
+    expect(undeclared).toMatchObject({ reason: 'ledLast', affected: [{ otherCopies: 'unknown', unread: [2] }] })
+    const gone = { broker: 2, disks: 'gone', logDir: null, mounts: [], at: new Date(0), by: 'operator' } as const
+    const declared = repairWith({ ...NOTHING_REMEMBERED, declarations: [{ ...gone, phase: 'down', lastLed: null }] })
+    expect(declared).toMatchObject({ reason: 'onlyCopies', affected: [{ otherCopies: 'no', unread: [] }] })
+    expect(declared.gate.blockers).toContainEqual(expect.objectContaining({ code: 'onlyCopy' }))
+    expect(toElect(declared.gate)).toEqual([])
+  })
+
+  test('has a copy once its disk was read', () => {
+    const { view, incident } = repairWith(NOTHING_REMEMBERED).assessment
+    const log = reportedLog(evidenceOf(state, { 2: 90 }).replicas[1])!
+    const logs = [{ state, log, matters: true }]
+    const read = update(incident, { type: 'diskRead', broker: 2, mounts: ['/mnt'], logs, at: new Date(0) })
+    expect(repairOf(assess(view, read), CHOICES).affected).toMatchObject([
+      { otherCopies: 'yes', bestOther: { broker: 2, logEndOffset: 90 }, unread: [] },
+    ])
   })
 })
 
 describe('maybe wiped', () => {
   const wiped = (state: PartitionState, end: number, seen: { end: number | null; bytes: number | null }) => {
     const replica = { topic: 'orders', topicId: 'id', partition: 0, sizeBytes: seen.bytes, logEndOffset: seen.end }
-    const held = { ...ALL_KNOWN, partitions: [state], before: new Map([['orders-0', replica]]) }
-    const brokers = new Map([
-      [1, 'up' as const],
-      [2, 'down' as const],
-    ])
-    return maybeWiped(affectedPartitions(1, held, [evidenceOf(state, { 1: end })], brokers), brokers)
+    const held = { partitions: [state], before: new Map([['orders-0', replica]]) }
+    const snapshot = snapshotOf({
+      partitions: [state],
+      brokers: [
+        [1, 'up'],
+        [2, 'down'],
+      ],
+    })
+    const assessment = guideOfNight(snapshot, [evidenceOf(state, { 1: end })])
+    return maybeWiped(assessment, affectedPartitions(assessment, 1, held))
   }
   const leads = partition({ leader: 1, isr: [1], elr: [], lastKnownElr: [] })
 
@@ -553,44 +545,31 @@ test('what a failed directory held is known from the metadata alone where placem
     partitions: [state],
     logDirs: [failed(), { ...logDir({ path: '/data/a' }), replicas: null }],
   })
-  expect(heldPartitions(1, '/data/b', snapshot, observeDirectories(NOTHING_SEEN, snapshot)).partitions).toEqual([state])
+  expect(describeDirectories(snapshot, observeDirectories(NOTHING_SEEN, snapshot))[1]!.held.partitions).toEqual([state])
 })
 
 describe('a return with partitions that were written off', () => {
   const back = partition({ partition: 1, leader: 2, isr: [2, 1], elr: [], lastKnownElr: [] })
   const lonely = partition({ partition: 7, replicas: [1] })
-  const progressOf = (writtenOff: ReadonlySet<string>, partitions = [back, lonely]) =>
-    returnProgress(
-      1,
-      '/data/b',
-      snapshotOf({ partitions, logDirs: [logDir()] }),
-      { ...ALL_KNOWN, partitions },
-      [],
-      null,
-      writtenOff,
-    )
-  const directory = {
-    broker: 1,
-    path: '/data/b',
-    standing: { kind: 'online', cordoned: false },
-    dir: null,
-    seenGoodAt: null,
-    ledFromFailed: [],
-    madeAnew: [],
-  } as const
-  const texts = (progress: ReturnType<typeof progressOf>) => [
-    returnedText(progress),
-    nothingText({ broker: 1, path: '/data/b', directory, held: { ...ALL_KNOWN, partitions: [] }, progress }),
-    progressText(progress, { all: false }).join('\n'),
+  const repairWith = (writtenOff: ReadonlySet<string>, partitions = [back, lonely]) => {
+    const snapshot = snapshotOf({ partitions, logDirs: [logDir()] })
+    const assessment = guideOfNight(snapshot, [], NOTHING_REMEMBERED, { seen: lostWith(partitions) })
+    return repairOf(assessment, { ...CHOICES, writtenOff })
+  }
+  const texts = (repair: Repair) => [
+    returnedText(repair.progress),
+    nothingText(repair),
+    progressText(repair.progress, { all: false }).join('\n'),
   ]
 
   test('is waited for until it is written off, and then named as still without a leader, nowhere as done or in sync', () => {
-    expect(progressOf(new Set()).done).toBe(false)
-    const progress = progressOf(new Set(['orders-7']))
+    expect(repairWith(new Set()).progress.done).toBe(false)
+    const repair = repairWith(new Set(['orders-7']))
+    const { progress } = repair
     expect(progress.done).toBe(true)
     expect(writtenOffIn(progress)).toMatchObject([{ partition: 7, leader: null }])
     expect(progressToJson(progress)).toMatchObject({ inSync: 1, of: 2, writtenOff: 1 })
-    for (const text of texts(progress)) {
+    for (const text of texts(repair)) {
       expect(text).toContain('orders-7')
       expect(text).not.toMatch(/\bdone\b|[Aa]ll that was in it/)
     }
@@ -600,7 +579,7 @@ describe('a return with partitions that were written off', () => {
   })
 
   test('is done where nothing was', () => {
-    for (const text of texts(progressOf(new Set(), [back])))
+    for (const text of texts(repairWith(new Set(), [back])))
       expect(text).toMatch(/: done$|[Aa]ll that was in it is in sync/)
   })
 })

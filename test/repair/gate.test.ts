@@ -1,8 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type GateDirectory, type GateInput, gateOf } from '../../src/assessment/repair/gate.js'
+import type { Assessment } from '../../src/assessment/assessment.js'
+import { type GateInput, gatesOf } from '../../src/assessment/repair/gate.js'
 import { checkStart } from '../../src/assessment/steps/advise.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import type { HeldPartitions } from '../../src/incident/directories.js'
 import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
 import type { BrokerState } from '../../src/kafka/cluster/snapshot.js'
 import { effectOfReturn, isHarmful } from '../../src/kafka/replication/return-effect.js'
@@ -16,22 +18,19 @@ const BROKERS: [number, BrokerState][] = [
   [2, 'up'],
 ]
 
-function directory(logs: readonly PartitionEvidence[], disks: GateDirectory['disks'] = 'emptied'): GateDirectory {
-  const partitions = logs.map(({ state }) => state)
-  return {
-    path: '/data/b',
-    disks,
-    held: { source: 'noted', at: null, exact: true, partitions, before: new Map(), gone: [] },
-  }
+function assessed(logs: readonly PartitionEvidence[], remembered = NOTHING_REMEMBERED): Assessment {
+  return guideOfNight(snapshotOf({ partitions: logs.map(({ state }) => state), brokers: BROKERS }), logs, remembered)
 }
 
-function inputOf(logs: readonly PartitionEvidence[], remembered = NOTHING_REMEMBERED): GateInput {
-  const snapshot = snapshotOf({ partitions: logs.map(({ state }) => state), brokers: BROKERS })
-  return { guide: guideOfNight(snapshot, logs, remembered), broker: 1, writtenOff: new Set(), noGoAhead: null }
+/** For /data/b, which held all partitions of the assessment. */
+function gatesIn(assessment: Assessment, part: Partial<GateInput> = {}, source: HeldPartitions['source'] = 'noted') {
+  const partitions = source === 'unknown' ? [] : assessment.view.snapshot.partitions
+  const held = { source, at: null, exact: true, partitions, before: new Map(), gone: [] }
+  const input = { broker: 1, writtenOff: new Set<string>(), noGoAhead: null, ...part }
+  return gatesOf(assessment, input, { path: '/data/b', held, isEmptied: false }, [])
 }
 
-const gateFor = (log: PartitionEvidence, part: Partial<GateInput> = {}) =>
-  gateOf({ ...inputOf([log]), ...part }, [directory([log])])
+const gateFor = (log: PartitionEvidence, part: Partial<GateInput> = {}) => gatesIn(assessed([log]), part).gate
 const copied = evidenceOf(partition(), { 2: 90 })
 const led = evidenceOf(partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] }), { 2: 90 })
 
@@ -47,24 +46,18 @@ test('through an open gate, an emptied broker leads no partition over replicas w
         ...snapshotOf({ partitions: [state], brokers: [...away.brokers] }),
         topicConfigs: away.topicConfigs,
       }
-      const input = {
-        guide: guideOfNight(snapshot, [evidence]),
-        broker,
-        writtenOff: new Set<string>(),
-        noGoAhead: null,
-      }
       const wipes = (['clean', 'unclean'] as const).some((stop) => {
         const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, away)
         return effect.kind === 'leads' && effect.broker === broker && isHarmful(effect, evidence)
       })
-      if (wipes) expect(gateOf(input, [directory([evidence])]).open).toBe(false)
+      if (wipes) expect(gatesIn(guideOfNight(snapshot, [evidence]), { broker }).gate.open).toBe(false)
     }),
     { seed: 22, numRuns: 500 },
   )
 })
 
 test('the blockers are those of checkStart; another leader or a write-off opens the gate', () => {
-  const { view, incident } = inputOf([copied]).guide
+  const { view, incident } = assessed([copied])
   const shut = gateFor(copied)
   expect(shut.blockers).toEqual(checkStart(view, incident, 1, [{ path: '/data/b', disks: 'emptied' }]))
   expect(shut.holds).toMatchObject([{ reason: 'named', namedIn: ['ELR', 'last known ELR'], otherCopies: 'yes' }])
@@ -92,17 +85,15 @@ test.each([
 
 test('where the contents were not noted, every offline partition of the broker counts', () => {
   const elsewhere = evidenceOf(partition({ partition: 7, replicas: [2], elr: [2], lastKnownElr: [2] }), { 2: 5 })
-  const unknown = directory([])
-  const gate = gateOf(inputOf([copied, elsewhere]), [{ ...unknown, held: { ...unknown.held, source: 'unknown' } }])
+  const { gate } = gatesIn(assessed([copied, elsewhere]), {}, 'unknown')
   expect(gate).toMatchObject({ open: false, heldUnknown: true, holds: [{ partition: 0 }] })
 })
 
 test('keeping one directory does not overrule that all disks were declared emptied', () => {
   const all = { broker: 1, disks: 'emptied', logDir: null, mounts: [], at: new Date(0), by: 'operator' } as const
   const declarations = [{ ...all, phase: 'down', lastLed: null } as const]
-  const kept = [directory([copied], 'intact')]
-  expect(gateOf(inputOf([copied]), kept).open).toBe(true)
-  expect(gateOf(inputOf([copied], { ...NOTHING_REMEMBERED, declarations }), kept).blockers).toMatchObject([
+  expect(gatesIn(assessed([copied])).starts.intact.open).toBe(true)
+  expect(gatesIn(assessed([copied], { ...NOTHING_REMEMBERED, declarations })).starts.intact.blockers).toMatchObject([
     { code: 'wipes' },
   ])
 })

@@ -1,6 +1,10 @@
+import { type Repair, type RepairTarget, repairOf } from '../../src/assessment/repair/reading.js'
+import type { RepairChoices } from '../../src/assessment/repair/repair-step.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
-import type { GuidePorts } from '../../src/recovery/guide/read-guide.js'
+import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
+import type { Cluster } from '../../src/kafka/cluster/cluster.js'
+import { type GuidePorts, readAssessment } from '../../src/recovery/guide/read-guide.js'
 import { memoryStore } from '../memory-store.js'
 
 /** An incident record in memory, on a machine without journals. */
@@ -8,9 +12,20 @@ export function memoryPorts(memory: GuidePorts['memory'] = memoryStore(NOTHING_R
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),
+    directories: memoryStore(NOTHING_SEEN),
     servers: [],
     holdMs: 0,
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => true,
   }
+}
+
+/** What `repair` reads. */
+export async function readRepair(
+  cluster: Cluster,
+  chosen: RepairTarget & Partial<RepairChoices>,
+  ports: GuidePorts = memoryPorts(),
+): Promise<Repair> {
+  const choices = { method: null, writtenOff: new Set<string>(), ...chosen }
+  return repairOf(await readAssessment(cluster, ports, { durationMs: 10_000, directories: choices }), choices)
 }

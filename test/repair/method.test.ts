@@ -1,17 +1,21 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { affectedPartitions } from '../../src/assessment/repair/affected-partitions.js'
-import { type MethodFacts, methodReasonText, type TakenMethod, takeMethod } from '../../src/assessment/repair/method.js'
+import { type MethodFacts, type TakenMethod, takeMethod } from '../../src/assessment/repair/method.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
+import type { Room } from '../../src/incident/seen-placements.js'
 import { findSeen, NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import type { PartitionState } from '../../src/kafka/cluster/snapshot.js'
+import { methodReasonText } from '../../src/views/repair-lines.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
+import { guideOfNight } from './night-guide.js'
 
 // Proves that the method of a repair stays what it is unless the operator, or a fact that is named, changes it; and that what it depends on most, that the
 // directory was seen emptied, is not forgotten by the repair's own election.
 
 const lonely = partition({ replicas: [1] })
+const DIRECTORY = guideOfNight(snapshotOf({ logDirs: [failed()] }), []).view.directories!.all[0]!
 const facts = fc.record({
   phase: fc.constantFrom<MethodFacts['phase']>(
     'nothing',
@@ -26,21 +30,33 @@ const facts = fc.record({
   gone: fc.boolean(),
   source: fc.constantFrom<MethodFacts['held']['source']>('told', 'derived', 'noted', 'seen', 'unknown'),
   alone: fc.boolean(),
-  roomSeen: fc.constantFrom<MethodFacts['roomSeen']>(
+  roomSeen: fc.constantFrom<Room | null>(
     null,
     { totalBytes: 1000, usableBytes: 5 },
     { totalBytes: 1000, usableBytes: 500 },
   ),
 })
-const factsOf = ({ source, alone, ...rest }: Parameters<Parameters<typeof facts.map>[0]>[0]): MethodFacts => ({
+const factsOf = ({
+  source,
+  alone,
+  gone,
+  roomSeen,
+  ...rest
+}: Parameters<Parameters<typeof facts.map>[0]>[0]): MethodFacts => ({
   ...rest,
+  unreadOnDisk: [],
+  directory: {
+    ...DIRECTORY,
+    standing: { kind: gone ? 'missing' : 'failed' },
+    recorded: { broker: 1, path: '/data/b', seenAt: new Date(0), replicas: [], lost: null, room: roomSeen },
+  },
   held: { source, at: null, exact: true, partitions: [], before: new Map(), gone: [] },
   affected: alone
     ? [
         {
           state: lonely,
           kind: 'leaderless',
-          leader: null,
+          otherLogs: [],
           namedIn: [],
           otherCopies: 'no',
           bestOther: null,
@@ -118,18 +134,14 @@ describe('the method of a repair', () => {
 describe('a directory that failed', () => {
   const affected = (...states: readonly PartitionState[]) =>
     affectedPartitions(
+      guideOfNight(
+        snapshotOf({ partitions: states.toSorted((a, b) => a.partition - b.partition) }),
+        states.map((state) => evidenceOf(state, { 2: 90 })),
+      ),
       1,
-      {
-        partitions: states,
-        before: new Map(),
-      },
-      states.map((state) => evidenceOf(state, { 2: 90 })),
-      new Map([
-        [1, 'up'],
-        [2, 'up'],
-      ]),
+      { partitions: states, before: new Map() },
     )
-  const methodsOf = (states: readonly PartitionState[], roomSeen: MethodFacts['roomSeen'] = null) =>
+  const methodsOf = (states: readonly PartitionState[], roomSeen: Room | null = null) =>
     (['failed', 'away'] as const).map((phase) =>
       takeMethod(null, null, {
         ...factsOf({ phase, seenEmptiedAt: null, gone: false, source: 'derived', alone: false, roomSeen }),
@@ -177,12 +189,19 @@ describe('a directory that failed', () => {
       alone: false,
       roomSeen: { totalBytes: 1_000_000, usableBytes: 0 },
     })
-    const facts = { ...before, held: { ...before.held, partitions: [served] }, affected: affected(served), unreadDisks }
+    const facts = {
+      ...before,
+      held: { ...before.held, partitions: [served] },
+      affected: affected(served),
+      unreadOnDisk: unreadDisks,
+    }
     const taken = takeMethod(null, null, facts)
     expect(taken).toEqual({ method: 'replace', reason: 'unread', changedFrom: null })
-    expect(methodReasonText(taken, null)).not.toContain('is not known to hold the only copy')
+    expect(methodReasonText({ ...taken, seenEmptiedAt: null }, String)).not.toContain(
+      'is not known to hold the only copy',
+    )
     // Whatever was advised before that election.
-    const kept = takeMethod(null, null, { ...facts, unreadDisks: [] })
+    const kept = takeMethod(null, null, { ...facts, unreadOnDisk: [] })
     expect(takeMethod(null, kept, facts)).toEqual({ method: 'replace', reason: 'unread', changedFrom: 'keep' })
   })
 

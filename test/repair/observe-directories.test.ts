@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
+import { describeDirectories } from '../../src/incident/directories.js'
 import { observeDirectories, REPLICAS_KEPT } from '../../src/incident/observe-directories.js'
 import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import { nodeDirectoriesStore, seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
@@ -26,13 +26,16 @@ const stopped = snapshotOf({
 const noted = (...looks: readonly ClusterSnapshot[]) =>
   looks.reduce((seen, snapshot) => observeDirectories(seen, snapshot), NOTHING_SEEN)
 
+const heldIn = (path: string, ...given: Parameters<typeof describeDirectories>) =>
+  describeDirectories(...given).find((dir) => dir.broker === 1 && (dir.path ?? path) === path)!.held
+
 describe('what a directory held', () => {
   test('is known after its broker was stopped, if anybody looked while it was up', () => {
     for (const looks of [[good], [broken], [good, broken]]) {
       const seen = noted(...looks)
-      expect(heldPartitions(1, '/data/b', stopped, observeDirectories(seen, stopped)).partitions).toEqual([lost])
+      expect(heldIn('/data/b', stopped, observeDirectories(seen, stopped)).partitions).toEqual([lost])
     }
-    expect(heldPartitions(1, '/data/b', stopped, NOTHING_SEEN).source).toBe('unknown')
+    expect(heldIn('/data/b', stopped, NOTHING_SEEN).source).toBe('unknown')
   })
 
   test('stays noted until all of it is in sync again', () => {
@@ -66,7 +69,7 @@ describe('what a directory held', () => {
   test('of a topic that was deleted and created again nothing is taken over', () => {
     const seen = observeDirectories(NOTHING_SEEN, broken)
     const anew = snapshotOf({ partitions: [partition({ topicId: 'another' })], brokers: [[1, 'down']] })
-    expect(heldPartitions(1, '/data/b', anew, seen)).toMatchObject({ partitions: [], gone: [{ partition: 0 }] })
+    expect(heldIn('/data/b', anew, seen)).toMatchObject({ partitions: [], gone: [{ partition: 0 }] })
   })
 
   test('is kept in bounds: what failed directories held first', () => {
@@ -116,7 +119,7 @@ describe('what several failed directories of a broker held', () => {
           const snapshot = reading(where, { ...one, made: most })
           seen = observeDirectories(seen, snapshot)
           for (const path of one.failedPaths) {
-            const held = heldPartitions(1, path, snapshot, seen)
+            const held = heldIn(path, snapshot, seen)
             const names = held.partitions.map((state) => state.partition)
             const truth = snapshot.partitions.flatMap((state, index) =>
               where[index] === path ? [state.partition] : [],

@@ -5,14 +5,12 @@ import { runCondition } from '../../src/assessment/repair/run-refusal.js'
 
 const repair = (method: 'keep' | 'replace' | 'remove') => ({
   method,
-  reading: {
-    path: '/data/b',
-    seenEmptiedAt: null,
-    otherFailed: [
-      { path: '/data/c', affected: 1, holds: 2 },
-      { path: '/data/d', affected: 1, holds: 0 },
-    ] as never,
-  },
+  path: '/data/b',
+  seenEmptiedAt: null,
+  otherFailed: [
+    { path: '/data/c', affected: 1, holds: 2 },
+    { path: '/data/d', affected: 1, holds: 0 },
+  ] as never,
 })
 
 describe('the condition of a start', () => {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
-import { heldPartitions } from '../../src/assessment/repair/held-partitions.js'
-import { showsEmptied } from '../../src/assessment/repair/phase.js'
-import { seenEmptyUnplaced, withSeenEmpty } from '../../src/assessment/repair/seen-empty-held.js'
+import { contentsOf } from '../../src/assessment/repair/contents.js'
+import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import type { SeenEmpty } from '../../src/incident/detectors/seen-empty.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import { logDir, partition, snapshotOf } from './night.js'
+import { guideOfNight } from './night-guide.js'
 
 // Proves which directory of a broker that is away is taken for the one that was seen emptied: where its placements are known that one alone; else whatever
 // may be it, so that no start is let through which has its empty log lead.
@@ -39,13 +39,14 @@ const halfNoted: SeenCluster = {
 }
 
 function emptied(seen: SeenEmpty[], placements: SeenCluster, broker = 1): string[] {
-  const helds = new Map(PATHS.map((path) => [path, heldPartitions(broker, path, away, placements)]))
-  const unplaced = seenEmptyUnplaced(broker, seen, [...helds.values()])
-  const names = new Set(unplaced.map((one) => `orders-${one.partition}`))
+  const assessment = guideOfNight(away, [], { ...NOTHING_REMEMBERED, seenEmpty: seen }, { seen: placements })
+  const { partitions: empty = [], elected = [] } = seen[0] ?? {}
   return PATHS.filter((path) => {
-    const held = withSeenEmpty(helds.get(path)!, unplaced, away)
-    expect(held.partitions.map((one) => one.partition)).toEqual([...held.before.values()].map((one) => one.partition))
-    return showsEmptied(broker, held, [], seen, names)
+    const { isEmptied, all } = contentsOf(assessment, broker, path).find((dir) => dir.path === path)!
+    if (isEmptied && all.source !== 'unknown') {
+      expect(all.partitions.map((one) => one.partition)).toContain([...empty, ...elected][0]!.partition)
+    }
+    return isEmptied
   })
 }
 

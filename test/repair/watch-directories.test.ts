@@ -5,6 +5,7 @@ import type { ClusterSnapshot, LogDir } from '../../src/kafka/cluster/snapshot.j
 import type { WatchedCluster } from '../../src/kafka/cluster/watcher.js'
 import { noteDirectories } from '../../src/recovery/repair/note-directories.js'
 import { memoryStore } from '../memory-store.js'
+import { memoryPorts } from './memory-ports.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
 
 // Proves that a console notes what lies in which directory in time, and that it asks a cluster for that no more than it must.
@@ -65,7 +66,7 @@ function night(first: ClusterSnapshot, tell: (broker: number) => readonly LogDir
         return () => listeners.delete(listener)
       },
     },
-    storage,
+    { ...memoryPorts(), directories: storage },
     { now: () => now, after: () => () => {} },
   )
   const settled = async () => {
@@ -208,7 +209,7 @@ describe('what lies in which directory', () => {
         brokerConfig: async () => ({ kind: 'notRead', text: '' }) as never,
       },
       { current: () => watched, subscribe: () => () => {} },
-      storage,
+      { ...memoryPorts(), directories: storage },
       { now: () => 0, after: () => () => {} },
     )
     await notes.settled

@@ -1,101 +1,123 @@
+import type { HeldPartitions } from '../../incident/directories.js'
 import type { SeenReplica } from '../../incident/seen-placements.js'
-import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
-import {
-  type BrokerState,
-  type PartitionLeader,
-  type PartitionState,
-  partitionName,
-} from '../../kafka/cluster/snapshot.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import type { HeldPartitions } from './held-partitions.js'
+import type { Assessment } from '../assessment.js'
+import type { Replica } from '../steps/world.js'
 
-/** Whether anyone else has records of a partition. unknown: those that may have were not read. no: every other replica is empty. */
-type OtherCopies = 'yes' | 'no' | 'unknown'
+export type Role = 'ISR' | 'ELR' | 'last known ELR'
 
-/** One partition that has, or had, its replica of this broker in the directory. */
+/** A partition of the assessment, seen from the broker whose directory holds or held a replica of it. */
 export interface AffectedPartition {
   readonly state: PartitionState
-  /**
-   * leaderless: no one serves it. servedElsewhere: `leader` took over. ledHere: this broker leads it: from a failed directory although the
-   * metadata shows no error, or again, after it came back.
-   */
   readonly kind: 'leaderless' | 'servedElsewhere' | 'ledHere'
-  readonly leader: PartitionLeader
-  /** In which of the lists that decide who leads it this broker stands. */
   readonly namedIn: readonly Role[]
-  readonly otherCopies: OtherCopies
-  /** The other replica with the furthest log end that was read; null: none was. */
-  readonly bestOther: { readonly broker: number; readonly logEndOffset: number } | null
-  /** Brokers whose replicas were not read: whether they have a copy is unknown. */
+  /** Whether another replica has records. unknown: none that was read has, and some were not read. */
+  readonly otherCopies: 'yes' | 'no' | 'unknown'
+  /** The known logs of the other replicas. */
+  readonly otherLogs: readonly ReplicaLog[]
+  /** Of those, the furthest. */
+  readonly bestOther: Pick<ReplicaLog, 'broker' | 'logEndOffset'> | null
+  /** The other replicas that may hold records and were not read. */
   readonly unread: readonly number[]
   readonly before: SeenReplica | null
   /** Null: its logs were not read. */
   readonly evidence: PartitionEvidence | null
 }
 
-export type Role = 'ISR' | 'ELR' | 'last known ELR'
-
-/** In which lists the partition still names this broker. A list that was not reported may name it: said as such by `rolesUnknown`. */
-function rolesOf(state: PartitionState, broker: number): Role[] {
-  const { isr, elr, lastKnownElr } = state
-  return [
-    ...(isr.includes(broker) ? (['ISR'] as const) : []),
-    ...(elr?.includes(broker) ? (['ELR'] as const) : []),
-    ...(lastKnownElr?.includes(broker) ? (['last known ELR'] as const) : []),
-  ]
-}
-
-/** The ISR is empty, which means that ELR is kept, and it was not reported to us. */
-export function rolesUnknown({ isr, elr, lastKnownElr }: PartitionState): boolean {
-  return isr.length === 0 && (elr === null || lastKnownElr === null)
-}
-
-/** All that were in the directory, by topic and partition. Pure. */
 export function affectedPartitions(
+  { view, verdicts }: Assessment,
   broker: number,
   held: Pick<HeldPartitions, 'partitions' | 'before'>,
-  evidences: readonly PartitionEvidence[],
-  brokers: ReadonlyMap<number, BrokerState>,
 ): AffectedPartition[] {
-  const read = new Map(evidences.map((evidence) => [partitionName(evidence.state), evidence]))
   return held.partitions.map((state) => {
     const name = partitionName(state)
-    const evidence = read.get(name) ?? null
-    const before = held.before.get(name) ?? null
-    const { leader } = state
+    const { leader, isr, elr, lastKnownElr } = state
+    const evidence = (leader === null ? view.logs.get(name) : view.directories?.ledLogs.get(state)) ?? null
+    const assessed = leader === null ? verdicts.of(state)?.replicas : undefined
+    const others = (
+      assessed?.filter(({ fate }) => fate !== 'lost').map((one) => ({ id: one.broker, log: recordsOf(one) })) ??
+      state.replicas.map((id) => ({ id, log: logOn(evidence, id) }))
+    ).filter(({ id }) => id !== broker)
+    const otherLogs = others.flatMap(({ log }) => log ?? [])
+    const unread = others.flatMap(({ id, log }) => (log === null ? id : []))
+    const [best] = otherLogs.toSorted((a, b) => b.logEndOffset - a.logEndOffset)
+    const roles = [
+      ['ISR', isr],
+      ['ELR', elr],
+      ['last known ELR', lastKnownElr],
+    ] as const
     return {
       state,
       kind: leader === null ? 'leaderless' : leader === broker ? 'ledHere' : 'servedElsewhere',
-      leader,
-      namedIn: rolesOf(state, broker),
-      ...copiesElsewhere(broker, state, evidence, brokers),
-      before,
+      namedIn: roles.flatMap(([role, brokers]) => (brokers?.includes(broker) ? role : [])),
+      otherCopies: !otherLogs.every(isEmptyLog) ? 'yes' : unread.length > 0 ? 'unknown' : 'no',
+      otherLogs,
+      bestOther: best === undefined ? null : { broker: best.broker, logEndOffset: best.logEndOffset },
+      unread,
+      before: held.before.get(name) ?? null,
       evidence,
     }
   })
 }
 
-function copiesElsewhere(
-  broker: number,
-  { replicas }: PartitionState,
-  evidence: PartitionEvidence | null,
-  brokers: ReadonlyMap<number, BrokerState>,
-): Pick<AffectedPartition, 'otherCopies' | 'bestOther' | 'unread'> {
-  let bestOther: AffectedPartition['bestOther'] = null
-  let records = false
-  const unread: number[] = []
-  for (const id of replicas) {
-    if (id === broker) continue
-    const log = reportedLog(evidence?.replicas.find((one) => one.broker === id))
-    if (log === undefined || (brokers.get(id) ?? 'down') === 'down') {
-      unread.push(id)
-      continue
+/** Null: unknown. */
+function recordsOf({ fate, log, held, isExact }: Replica): ReplicaLog | null {
+  return fate === 'kept' ? log : isExact ? held : null
+}
+
+/** The log that a broker reported. */
+export function logOn(evidence: PartitionEvidence | null, broker: number): ReplicaLog | null {
+  return reportedLog(evidence?.replicas.find((one) => one.broker === broker)) ?? null
+}
+
+/** Whether the broker has a role in an offline partition, or may: an empty ISR means that an ELR is kept. */
+export function mayHaveRole({ namedIn, state }: AffectedPartition): boolean {
+  const isUnreported = state.isr.length === 0 && (state.elr === null || state.lastKnownElr === null)
+  return state.leader === null && (namedIn.length > 0 || isUnreported)
+}
+
+/** The offline partitions of which no other replica has a record. */
+export function onlyCopies(affected: readonly AffectedPartition[]): PartitionState[] {
+  return affected.flatMap(({ state, otherCopies }) => (state.leader === null && otherCopies === 'no' ? state : []))
+}
+
+/** A partition that looks healthy, although an emptied replica may have led it and truncated the others. */
+export interface MaybeWiped extends TopicPartition {
+  /** empty: the leader's log is 0..0 at a leader epoch above 0. shorter: it ends before the recorded end. */
+  readonly kind: 'empty' | 'shorter'
+  readonly leader: number
+  readonly leaderEpoch: number
+  readonly logEndOffset: number
+  /** The furthest recorded end. Null: there is none, so it may never have had a record. */
+  readonly seenEndOffset: number | null
+  readonly hadRecords: boolean
+  /** Unavailable replicas: the last copies, as long as their brokers are not started. */
+  readonly copiesAway: readonly number[]
+}
+
+export function maybeWiped({ view }: Assessment, affected: readonly AffectedPartition[]): MaybeWiped[] {
+  return affected.flatMap(({ state, evidence, before }): MaybeWiped | [] => {
+    const { topic, partition, leader, leaderEpoch } = state
+    const log = evidence?.replicas.find(({ broker }) => broker === leader)
+    if (log?.kind !== 'read' || leaderEpoch <= 0) return []
+    const { logStartOffset, logEndOffset } = log
+    const seenEndOffset = before?.logEndOffset ?? null
+    const isEmpty = logStartOffset === 0 && logEndOffset === 0
+    const wasEmpty = (seenEndOffset ?? before?.sizeBytes) === 0
+    const isShorter = seenEndOffset !== null && logEndOffset < seenEndOffset
+    if (!isShorter && (!isEmpty || wasEmpty)) return []
+    return {
+      topic,
+      partition,
+      kind: isEmpty ? 'empty' : 'shorter',
+      leader: log.broker,
+      leaderEpoch,
+      logEndOffset,
+      seenEndOffset,
+      hadRecords: isShorter || (before?.sizeBytes ?? 0) > 0,
+      copiesAway: state.replicas.filter((id) => id !== leader && view.planning.brokers.get(id) !== 'up'),
     }
-    if (!isEmptyLog(log)) records = true
-    if (bestOther === null || log.logEndOffset > bestOther.logEndOffset) {
-      bestOther = { broker: id, logEndOffset: log.logEndOffset }
-    }
-  }
-  const otherCopies = records ? 'yes' : unread.length > 0 ? 'unknown' : 'no'
-  return { otherCopies, bestOther, unread }
+  })
 }

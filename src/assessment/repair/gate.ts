@@ -3,22 +3,20 @@ import type { Incident } from '../../incident/record.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
 import { checkStart } from '../steps/advise.js'
-import type { Blocker } from '../steps/check-start.js'
+import type { ChangedDisk } from '../steps/step.js'
 import { blockersText, partitionsText } from '../steps/text.js'
-import { type AffectedPartition, affectedPartitions, type Role, rolesUnknown } from './affected-partitions.js'
-import type { HeldPartitions } from './held-partitions.js'
+import { type AffectedPartition, affectedPartitions, mayHaveRole } from './affected-partitions.js'
+import { type Contents, hasFailed } from './contents.js'
 
 /** An offline partition of an emptied directory. named: the broker is in ISR or ELR, or led it last. */
-export interface GateHold extends TopicPartition {
+export interface GateHold extends TopicPartition, Pick<AffectedPartition, 'namedIn' | 'otherCopies'> {
   readonly reason: 'named' | 'rolesUnknown'
-  readonly namedIn: readonly Role[]
-  readonly otherCopies: AffectedPartition['otherCopies']
 }
 
 /** The answer of `checkStart` for one state of the broker's directories, without what was written off. */
 export interface Gate {
   readonly open: boolean
-  readonly blockers: readonly Blocker[]
+  readonly blockers: ReturnType<typeof checkStart>
   /** What an election or a write-off takes off the gate; by topic, then partition. */
   readonly holds: readonly GateHold[]
   /** Would keep it shut, and were written off by name. */
@@ -29,39 +27,87 @@ export interface Gate {
   readonly noGoAhead: string | null
 }
 
-/** A directory as the broker would start with it. */
-export interface GateDirectory {
-  readonly path: string
-  readonly held: HeldPartitions
-  /** seenEmpty: the broker has run with it emptied, which the incident record knows log by log. */
-  readonly disks: 'intact' | 'emptied' | 'seenEmpty'
+export interface Gates {
+  /** For a start with this directory emptied, without the partitions of the other failed ones. */
+  readonly gate: Gate
+  /** For a start with all failed directories intact, and with those emptied that are not declared intact. */
+  readonly starts: Readonly<Record<'intact' | 'emptied', Gate>>
+  /** The other directories that failed or were seen emptied. `holds`: the size of their own gates. */
+  readonly otherFailed: readonly { readonly path: string; readonly holds: number; readonly emptied?: true }[]
 }
 
 export interface GateInput {
-  /** Its record `withContents` of the broker's directories. */
-  readonly guide: Pick<Assessment, 'view' | 'incident'>
   readonly broker: number
-  /** partitionName of those that the operator gives up. */
+  /** partitionName of the partitions that the operator gives up. */
   readonly writtenOff: ReadonlySet<string>
   readonly noGoAhead: string | null
 }
 
-export function gateOf({ guide, broker, writtenOff, noGoAhead }: GateInput, dirs: readonly GateDirectory[]): Gate {
-  const { view, incident } = guide
-  const changed = hasLostAllDisks(incident, broker)
-    ? []
-    : dirs.flatMap(({ path, disks }) => (disks === 'seenEmpty' ? [] : [{ path, disks }]))
-  const found = checkStart(view, incident, broker, changed)
-  const blocked = new Set(found.flatMap(({ partition }) => (partition === null ? [] : [partitionName(partition)])))
-  const all = emptiedWithRole(guide, broker, dirs).filter((hold) => blocked.has(partitionName(hold)))
+type GateDirectory = Pick<Contents, 'path' | 'held' | 'isEmptied'> & { readonly isKept?: boolean }
+
+/** One start brings all directories back, so a method counts for the other failed ones too, unless they are declared. */
+export function gatesOf(
+  assessment: Assessment,
+  input: GateInput,
+  own: GateDirectory,
+  all: readonly GateDirectory[],
+): Gates {
+  const others = all.filter(({ path, held, isEmptied }) => path !== own.path && (isEmptied || hasFailed(held)))
+  const incident = withContents(assessment.incident, input.broker, [own, ...others])
+  const gateOf = (dirs: readonly GateDirectory[], more: readonly string[] = []): Gate =>
+    checkGate({ ...assessment, incident }, { ...input, writtenOff: new Set([...input.writtenOff, ...more]) }, dirs)
+  const { pending } = disksIn(incident)(input.broker)
+  const othersAs = (disks: 'intact' | 'emptied'): GateDirectory[] =>
+    others.map((dir) => {
+      const declared = pending.find(({ logDir }) => logDir === dir.path)?.disks ?? disks
+      return { ...dir, isKept: declared === 'intact' && !dir.isEmptied }
+    })
+  const namesIn = ({ held }: GateDirectory): string[] => held.partitions.map(partitionName)
+  const ownNames = new Set(namesIn(own))
+  const elsewhere = own.held.source === 'unknown' ? [] : others.flatMap(namesIn).filter((name) => !ownNames.has(name))
+  const gate = gateOf([own], elsewhere)
+  return {
+    gate,
+    starts: {
+      intact: gateOf([{ ...own, isKept: true }, ...othersAs('intact')]),
+      emptied: others.length === 0 ? gate : gateOf([own, ...othersAs('emptied')]),
+    },
+    otherFailed: others.map((dir) => ({
+      path: dir.path,
+      holds: gateOf([dir]).holds.length,
+      ...(dir.isEmptied ? { emptied: true } : {}),
+    })),
+  }
+}
+
+function checkGate(assessment: Assessment, input: GateInput, dirs: readonly GateDirectory[]): Gate {
+  const { view, incident, verdicts } = assessment
+  const { broker, writtenOff, noGoAhead } = input
+  // The record knows log by log what is empty in a directory with which the broker has run.
+  const changed = dirs
+    .filter(({ held, isEmptied, isKept }) => isKept === true || !isEmptied || hasFailed(held))
+    .map(({ path, isKept }): ChangedDisk => ({ path, disks: isKept === true ? 'intact' : 'emptied' }))
+  const found = checkStart(view, incident, broker, hasLostAllDisks(incident, broker) ? [] : changed)
+  const blocked = new Set(found.flatMap(({ partition }) => (partition === null ? [] : partitionName(partition))))
+  const emptied = dirs.flatMap(({ held, isKept }) => (isKept === true ? [] : held))
+  const names = new Set(emptied.flatMap(({ partitions }) => partitions.map(partitionName)))
+  const isAny = emptied.some(({ source }) => source === 'unknown')
+  const partitions = verdicts.all
+    .map(({ state }) => state)
+    .filter((state) => blocked.has(partitionName(state)) && (isAny || names.has(partitionName(state))))
+  const holds = affectedPartitions(assessment, broker, { partitions, before: new Map() })
+    .filter((one) => one.state.replicas.includes(broker) && mayHaveRole(one))
+    .map(({ state: { topic, partition }, namedIn, otherCopies }): GateHold => {
+      return { topic, partition, reason: namedIn.length > 0 ? 'named' : 'rolesUnknown', namedIn, otherCopies }
+    })
   const counts = (partition: TopicPartition | null): boolean =>
     partition === null || !writtenOff.has(partitionName(partition))
   const blockers = found.filter(({ partition }) => counts(partition))
   return {
     open: blockers.length === 0 && noGoAhead === null,
     blockers,
-    holds: all.filter(counts),
-    writtenOff: all.filter((hold) => !counts(hold)),
+    holds: holds.filter(counts),
+    writtenOff: holds.filter((hold) => !counts(hold)),
     heldUnknown: dirs.some(({ held }) => held.source === 'unknown'),
     noGoAhead,
   }
@@ -73,7 +119,7 @@ export function hasLostAllDisks(incident: Incident, broker: number): boolean {
 }
 
 /** The record with what was noted of the directories' contents, which tells several failed ones apart. */
-export function withContents(incident: Incident, broker: number, dirs: readonly GateDirectory[]): Incident {
+function withContents(incident: Incident, broker: number, dirs: readonly GateDirectory[]): Incident {
   const noted = dirs
     .filter(({ held }) => held.source !== 'unknown')
     .map(({ path, held }) => ({ broker, path, partitions: held.partitions.map(partitionName) }))
@@ -83,18 +129,9 @@ export function withContents(incident: Incident, broker: number, dirs: readonly 
   return { ...incident, progress: { ...incident.progress, failedDirs: [...others, ...noted] } }
 }
 
-function emptiedWithRole({ view }: GateInput['guide'], broker: number, dirs: readonly GateDirectory[]): GateHold[] {
-  const emptied = dirs.filter(({ disks }) => disks !== 'intact').map(({ held }) => held)
-  const names = new Set(emptied.flatMap(({ partitions }) => partitions.map(partitionName)))
-  const isAny = emptied.some(({ source }) => source === 'unknown')
-  const partitions = view.snapshot.partitions.filter(
-    (state) => state.leader === null && state.replicas.includes(broker) && (isAny || names.has(partitionName(state))),
-  )
-  return affectedPartitions(broker, { partitions, before: new Map() }, [...view.logs.values()], view.planning.brokers)
-    .filter(({ namedIn, state }) => namedIn.length > 0 || rolesUnknown(state))
-    .map(({ state: { topic, partition }, namedIn, otherCopies }) => {
-      return { topic, partition, reason: namedIn.length > 0 ? 'named' : 'rolesUnknown', namedIn, otherCopies }
-    })
+/** The partitions that block the start and may have another copy: they are elected while the broker is down. */
+export function toElect({ holds }: Gate): TopicPartition[] {
+  return holds.flatMap(({ topic, partition, otherCopies }) => (otherCopies === 'no' ? [] : { topic, partition }))
 }
 
 /** The gate in words, one clause each. */

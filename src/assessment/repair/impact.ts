@@ -1,24 +1,24 @@
-import { outcomeOfStart, type StartOutcome } from '../../incident/detectors/if-started.js'
 import { maybeElectedUncleanly, topicsOf, uncleanTopicsLines } from '../../incident/detectors/unclean-elections.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
-import type { Voter } from '../../incident/record.js'
 import type { SeenBroker } from '../../incident/seen-placements.js'
 import {
   type BrokerState,
-  type ClusterSnapshot,
   hasRole,
   type PartitionState,
-  partitionName,
   type TopicConfig,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
+import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
-import { effectOfReturn, isHarmful } from '../../kafka/replication/return-effect.js'
+import { effectOfReturn, emptyLog, isHarmful } from '../../kafka/replication/return-effect.js'
+import { addTo } from '../../lib/groups.js'
 import { counted } from '../../lib/text/wording.js'
+import type { Assessment } from '../assessment.js'
 import { countVoters, endsQuorum, votersOf } from '../steps/quorum-rules.js'
 import { CONTROLLER_ONLY } from '../steps/text.js'
-import type { AffectedPartition } from './affected-partitions.js'
+import { type AffectedPartition, logOn } from './affected-partitions.js'
+import type { Contents } from './contents.js'
 
 /** What stopping a broker, and starting it with the directory emptied, does. By topic, then partition. */
 export interface RestartImpact {
@@ -43,9 +43,16 @@ export interface RestartImpact {
   /** Whether the failed directory holds the metadata log. Null: not known. */
   readonly metadataLog: boolean | null
   /** What becomes of partitions whose emptied replica Kafka would make leader when it starts again. */
-  readonly emptiedLeads: readonly (TopicPartition & { readonly outcome: StartOutcome })[]
+  readonly emptiedLeads: readonly EmptiedLead[]
   /** Null: go ahead, in the order of the steps. Else one line: why not. */
   readonly noGoAhead: string | null
+}
+
+interface EmptiedLead extends TopicPartition {
+  /** The running replicas that would be truncated, ascending. */
+  readonly wiped: readonly number[]
+  /** all: every record of the partition. `open`: more than `atLeast` offsets may be lost. */
+  readonly lost: { readonly kind: 'offsets' | 'all'; readonly atLeast: number; readonly open: boolean }
 }
 
 type QuorumImpact =
@@ -61,90 +68,66 @@ type QuorumImpact =
   /** It may be a controller; whether the quorum holds without it is not known. */
   | { readonly kind: 'unknown'; readonly reason: string }
 
-export interface ImpactInput {
-  readonly broker: number
-  readonly path: string
-  readonly snapshot: ClusterSnapshot
-  /** Those whose replica is or was in the directory. Where it has failed, it is lost to them already, and not counted again. */
-  readonly affected: readonly AffectedPartition[]
-  /** Of every topic that the broker is in sync for. */
-  readonly topicConfigs: ReadonlyMap<string, TopicConfig>
-  readonly config: SeenBroker | null
-  /** As the incident record has them. */
-  readonly voters?: readonly Voter[] | undefined
-}
-
-export function restartImpact({
-  broker,
-  path,
-  snapshot,
-  affected,
-  topicConfigs,
-  config,
-  voters,
-}: ImpactInput): RestartImpact {
-  const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-  const lost = lostAlready(broker, path, snapshot, affected)
+export function restartImpact(
+  assessment: Assessment,
+  { path, directory }: Pick<Contents, 'path' | 'directory'>,
+  affected: readonly AffectedPartition[],
+): RestartImpact {
+  const { snapshot, planning, directories } = assessment.view
+  const { broker, standing } = directory
+  const { brokers } = planning
+  const { config = null, topicConfigs = snapshot.topicConfigs } = directories ?? {}
   const away = brokers.get(broker) !== 'up'
-  const impact = {
-    mayBringBack: snapshot.partitions
-      .filter((state) => away && state.leader === null && hasRole(broker, state))
-      .map(({ topic, partition }): TopicPartition => ({ topic, partition })),
-    goesOffline: [] as TopicPartition[],
-    onlyCopy: [] as TopicPartition[],
-    changesLeader: [] as TopicPartition[],
-    underMinIsr: [] as TopicPartition[],
-    minIsrUnknown: [] as TopicPartition[],
-  }
-  if (!away) {
-    for (const state of snapshot.partitions) {
-      if (lost.has(partitionName(state)) || !state.replicas.includes(broker)) continue
-      const { topic, partition } = state
-      for (const effect of withoutBroker(broker, state, brokers, topicConfigs))
-        impact[effect].push({ topic, partition })
-    }
+  // A stop takes nothing from a replica that is offline already.
+  const serves = standing.kind === 'online' || standing.kind === 'missing'
+  const offline = new Set(affected.flatMap(({ state }) => (serves && state.leader !== null ? [] : state)))
+  const effects = new Map<Effect | 'mayBringBack', TopicPartition[]>()
+  for (const state of snapshot.partitions) {
+    if (!state.replicas.includes(broker)) continue
+    const place = { topic: state.topic, partition: state.partition }
+    if (away && state.leader === null && hasRole(broker, state)) addTo(effects, 'mayBringBack', place)
+    if (away || offline.has(state)) continue
+    for (const effect of withoutBroker(broker, state, brokers, topicConfigs)) addTo(effects, effect, place)
   }
   const uncleanly = maybeElectedUncleanly(new Set([broker]), snapshot.partitions, { brokers, topicConfigs })
-  const quorum = quorumImpact(broker, snapshot, config, voters)
+  const quorum = quorumImpact(assessment, broker, config)
   const metadataLog = config === null ? null : config.metadataLogDir === path
-  const context = { brokers: new Map([...brokers, [broker, 'down' as const]]), topicConfigs }
-  const emptiedLeads = affected.flatMap((one) => {
-    const { evidence, state } = one
-    if (evidence === null || state.leader !== null) return []
-    const wipes = (['clean', 'unclean'] as const).some((stop) => {
-      const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, context)
-      return effect.kind === 'leads' && effect.broker === broker && isHarmful(effect, evidence)
-    })
-    const { topic, partition } = state
-    return wipes ? [{ topic, partition, outcome: outcomeOfStart(evidence, broker, 'new', context) }] : []
-  })
+  const stopped = { brokers: new Map([...brokers, [broker, 'down' as const]]), topicConfigs }
   return {
     broker,
     away,
-    ...impact,
+    mayBringBack: effects.get('mayBringBack') ?? [],
+    goesOffline: effects.get('goesOffline') ?? [],
+    onlyCopy: effects.get('onlyCopy') ?? [],
+    changesLeader: effects.get('changesLeader') ?? [],
+    underMinIsr: effects.get('underMinIsr') ?? [],
+    minIsrUnknown: effects.get('minIsrUnknown') ?? [],
     uncleanFirst: uncleanTopicsLines(topicsOf(uncleanly), snapshot.brokers),
     quorum,
     metadataLog,
-    emptiedLeads,
+    emptiedLeads: affected.flatMap((one) => emptiedLead(broker, one, stopped) ?? []),
     noGoAhead: whyNoGoAhead(broker, path, away, hasNoQuorum(snapshot) ? 'lost' : quorum, metadataLog),
   }
 }
 
-/**
- * What a stop takes from no one any more: all of a directory that is not online; of one that is back (an emptied leader), or was taken out of log.dirs,
- * only what has no leader: the broker serves the rest again.
- */
-function lostAlready(
+/** Null: Kafka would not elect the emptied replica over one that may hold records. */
+function emptiedLead(
   broker: number,
-  path: string,
-  { logDirs }: ClusterSnapshot,
-  affected: readonly AffectedPartition[],
-): ReadonlySet<string> {
-  const own = logDirs?.filter((dir) => dir.broker === broker) ?? []
-  const served = own.length > 0 && own.every((dir) => dir.path !== path || dir.state === 'online')
-  return new Set(
-    affected.filter(({ state }) => !served || state.leader === null).map(({ state }) => partitionName(state)),
-  )
+  { state, evidence, otherLogs, unread }: AffectedPartition,
+  context: Parameters<typeof effectOfReturn>[2],
+): EmptiedLead | null {
+  if (evidence === null) return null
+  for (const stop of ['clean', 'unclean'] as const) {
+    const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, context)
+    if (effect.kind !== 'leads' || effect.broker !== broker || !isHarmful(effect, evidence)) continue
+    const wiped = effect.mayLose.toSorted((a, b) => a - b)
+    const atLeast = distinctOffsets(otherLogs.flatMap((log) => lossOf(emptyLog(broker), log).ranges))
+    // If no other log has a record, the replaced disk may hold the only copy.
+    const open = unread.length > 0 || (atLeast === 0 && logOn(evidence, broker)?.logEndOffset !== 0)
+    const kind = atLeast > 0 || open ? 'all' : 'offsets'
+    return { topic: state.topic, partition: state.partition, wiped, lost: { kind, atLeast, open } }
+  }
+  return null
 }
 
 type Effect = 'goesOffline' | 'onlyCopy' | 'changesLeader' | 'underMinIsr' | 'minIsrUnknown'
@@ -180,10 +163,9 @@ function withoutBroker(
 }
 
 function quorumImpact(
+  { view: { snapshot }, incident }: Assessment,
   broker: number,
-  snapshot: ClusterSnapshot,
   config: SeenBroker | null,
-  known: ImpactInput['voters'],
 ): QuorumImpact {
   const { quorum, problems } = snapshot
   const isVoter = quorum?.voters.some(({ id }) => id === broker) ?? null
@@ -198,7 +180,7 @@ function quorumImpact(
   if (quorum.voters.some(({ caughtUp }) => caughtUp === undefined)) {
     return { kind: 'unknown', reason: 'which controllers are alive was not reported' }
   }
-  const voters = votersOf(snapshot, known)
+  const voters = votersOf(snapshot, incident.progress.voters)
   const { running, needed } = countVoters(voters)
   return { kind: 'member', voters: voters.size, caughtUp: running.length, needed, falls: endsQuorum(voters, broker) }
 }

@@ -1,6 +1,7 @@
-import type { Room } from '../../incident/seen-placements.js'
-import { type AffectedPartition, rolesUnknown } from './affected-partitions.js'
-import { onlyCopies, type RepairMethod, type StepsInput, unreadOnOldDisk } from './repair-step.js'
+import { mayHaveRole, onlyCopies } from './affected-partitions.js'
+import { hasFailed } from './contents.js'
+import type { RepairFacts } from './facts.js'
+import type { RepairMethod } from './repair-step.js'
 
 /**
  * Why a way is taken. operator: it was named. gone: the directory is out of log.dirs already. emptied: its log was seen empty, so there is no old
@@ -20,11 +21,6 @@ type MethodReason =
   | 'failed'
   | 'returned'
 
-export interface AdvisedMethod {
-  readonly method: RepairMethod
-  readonly reason: Exclude<MethodReason, 'operator'>
-}
-
 /** The method that a repair uses, why, and what it was before where facts have changed it. */
 export interface TakenMethod {
   readonly method: RepairMethod
@@ -33,12 +29,10 @@ export interface TakenMethod {
   readonly changedFrom: RepairMethod | null
 }
 
-export type MethodFacts = Pick<StepsInput, 'affected' | 'phase' | 'held' | 'seenEmptiedAt' | 'unreadDisks'> & {
-  /** The directory is not among the broker's any more. */
-  readonly gone: boolean
-  /** What room it had when it was last seen as good. Null: not known. */
-  readonly roomSeen: Room | null
-}
+export type MethodFacts = Pick<
+  RepairFacts,
+  'affected' | 'phase' | 'held' | 'seenEmptiedAt' | 'unreadOnDisk' | 'directory'
+>
 
 /** Less than this share left counts as full: it was seen some time before it failed. */
 const FULL = 0.02
@@ -47,25 +41,21 @@ const FULL = 0.02
  * Which method to take: the old directory stays where it may hold what no other replica has, and where it was only full; else a new disk, as it keeps the
  * broker's capacity. After it has happened: the one that was used. Pure.
  */
-export function adviseMethod(facts: MethodFacts): AdvisedMethod {
-  const { affected, phase, held, seenEmptiedAt, gone, roomSeen } = facts
-  if (gone) return { method: 'remove', reason: 'gone' }
+function adviseMethod(facts: MethodFacts): Omit<TakenMethod, 'changedFrom'> {
+  const { affected, phase, held, seenEmptiedAt, unreadOnDisk, directory } = facts
+  const roomSeen = directory.recorded?.room ?? null
+  if (directory.standing.kind === 'missing') return { method: 'remove', reason: 'gone' }
   if (seenEmptiedAt !== null || phase === 'emptyBack') return { method: 'replace', reason: 'emptied' }
   if (phase !== 'failed' && phase !== 'away') return { method: 'replace', reason: 'returned' }
   if (onlyCopies(affected).length > 0) return { method: 'keep', reason: 'onlyCopies' }
   // A broker that is only away has its old disks until someone says otherwise.
-  const failed = held.source === 'noted' || held.source === 'derived'
-  if (!failed) return { method: 'keep', reason: 'notSeenToFail' }
-  if (affected.some(ledLast)) return { method: 'keep', reason: 'ledLast' }
+  if (!hasFailed(held)) return { method: 'keep', reason: 'notSeenToFail' }
+  // What was acknowledged while its broker had a role may be on it alone.
+  if (affected.some(mayHaveRole)) return { method: 'keep', reason: 'ledLast' }
   // A start with the old directory would delete it.
-  if (unreadOnOldDisk(facts).length > 0) return { method: 'replace', reason: 'unread' }
+  if (unreadOnDisk.length > 0) return { method: 'replace', reason: 'unread' }
   if (roomSeen !== null && roomSeen.usableBytes < roomSeen.totalBytes * FULL) return { method: 'keep', reason: 'full' }
   return { method: 'replace', reason: 'failed' }
-}
-
-/** What was acknowledged while its broker led or was in sync may be on it alone. A role that was not reported may be its own. */
-function ledLast({ kind, namedIn, state }: AffectedPartition): boolean {
-  return kind === 'leaderless' && (namedIn.length > 0 || rolesUnknown(state))
 }
 
 /** The facts that may change a way that was taken for the reason named. All others leave it: they come from the repair itself. */
@@ -92,20 +82,4 @@ export function takeMethod(chosen: RepairMethod | null, before: TakenMethod | nu
   if (last === null) return { ...advised, changedFrom: null }
   if (!refused && !CHANGES[last.reason].has(advised.reason)) return last
   return { ...advised, changedFrom: last.method === advised.method ? last.changedFrom : last.method }
-}
-
-/** Why, in words. `at`: when its log was seen empty, in words; null: it was not. */
-export function methodReasonText({ reason }: TakenMethod, at: string | null): string {
-  return {
-    operator: 'your choice',
-    gone: 'the directory is out of log.dirs already',
-    emptied: `its log was seen empty${at === null ? '' : ` at ${at}`}: that is not the old disk`,
-    onlyCopies: 'this disk has the only copy of some partitions',
-    ledLast: 'try to fix this disk before replacing it: it may hold the newest records',
-    unread: 'keep the old disk unchanged: an election left it unread, so it may hold records that no other replica has',
-    full: 'the directory was nearly full when last seen, so the disk may be good',
-    notSeenToFail: 'the directory was not seen to fail; its broker is down',
-    failed: 'the disk failed, and is not known to hold the only copy of anything',
-    returned: 'how the directory came back is unknown',
-  }[reason]
 }

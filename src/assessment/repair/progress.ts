@@ -1,12 +1,8 @@
-import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
-import {
-  type BrokerState,
-  type ClusterSnapshot,
-  type PartitionLeader,
-  partitionName,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
-import type { HeldPartitions } from './held-partitions.js'
+import type { BrokerState, PartitionLeader, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Assessment } from '../assessment.js'
+import { type AffectedPartition, logOn } from './affected-partitions.js'
+import type { Contents } from './contents.js'
 
 /** How far one replica of the directory has come. */
 export interface ReplicaProgress extends TopicPartition {
@@ -39,72 +35,41 @@ export function writtenOffIn({ replicas }: ReturnProgress): readonly ReplicaProg
   return replicas.filter(({ state }) => state === 'givenUp')
 }
 
-/** `evidences`: of the held partitions that are not in sync, at least. `previous`: the reading before this one. Pure. */
+/** `previous`: of the reading before, for rates. */
 export function returnProgress(
-  broker: number,
-  path: string,
-  snapshot: ClusterSnapshot,
-  held: HeldPartitions,
-  evidences: readonly PartitionEvidence[],
+  { view }: Assessment,
+  { directory: { broker, dir, standing }, held }: Pick<Contents, 'directory' | 'held'>,
+  affected: readonly AffectedPartition[],
   previous: ReturnProgress | null,
   writtenOff: ReadonlySet<string>,
 ): ReturnProgress {
-  const brokerState = snapshot.brokers.find(({ id }) => id === broker)?.state ?? 'down'
-  const reported = (snapshot.logDirs ?? []).filter((dir) => dir.broker === broker)
-  const here = reported.find((dir) => dir.path === path)
-  const directory = reported.length === 0 ? null : (here?.state ?? 'missing')
-  const read = new Map(evidences.map((evidence) => [partitionName(evidence.state), evidence]))
-  const before = new Map((previous?.replicas ?? []).map((one) => [partitionName(one), one]))
-  const elapsedMs = previous === null ? 0 : snapshot.readAt.getTime() - previous.at.getTime()
-  const replicas = held.partitions.map((state): ReplicaProgress => {
+  const at = view.snapshot.readAt
+  const brokerState = view.planning.brokers.get(broker) ?? 'down'
+  const directory = dir?.state ?? (standing.kind === 'missing' ? 'missing' : null)
+  const before = new Map(previous?.replicas.map((one) => [partitionName(one), one]))
+  const elapsedMs = at.getTime() - (previous?.at ?? at).getTime()
+  const replicas = affected.map(({ state, evidence }): ReplicaProgress => {
     const { topic, partition, leader } = state
-    const evidence = read.get(partitionName(state)) ?? null
-    const logEndOffset = endOf(evidence, broker)
-    const leaderEndOffset = typeof leader === 'number' ? endOf(evidence, leader) : null
-    const earlier = before.get(partitionName(state)) ?? null
-    const inSync = leader !== null && state.isr.includes(broker) && brokerState === 'up'
-    const stateNow =
-      brokerState !== 'up'
-        ? 'away'
-        : inSync
-          ? leader === broker
-            ? 'leads'
-            : 'inSync'
-          : state.offlineReplicas.includes(broker)
-            ? 'offline'
-            : leader === null
-              ? writtenOff.has(partitionName(state))
-                ? 'givenUp'
-                : 'noLeader'
-              : logEndOffset === null || leaderEndOffset === null
-                ? 'unread'
-                : 'catchingUp'
-    return {
-      topic,
-      partition,
-      state: stateNow,
-      logEndOffset,
-      leader,
-      leaderEndOffset,
-      ...rateOf(earlier, logEndOffset, leaderEndOffset, elapsedMs),
+    const name = partitionName(state)
+    const logEndOffset = logOn(evidence, broker)?.logEndOffset ?? null
+    const leaderEndOffset = typeof leader === 'number' ? (logOn(evidence, leader)?.logEndOffset ?? null) : null
+    const stateOf = (): ReplicaProgress['state'] => {
+      if (brokerState !== 'up') return 'away'
+      if (leader !== null && state.isr.includes(broker)) return leader === broker ? 'leads' : 'inSync'
+      if (state.offlineReplicas.includes(broker)) return 'offline'
+      if (leader === null) return writtenOff.has(name) ? 'givenUp' : 'noLeader'
+      return logEndOffset === null || leaderEndOffset === null ? 'unread' : 'catchingUp'
     }
+    const rate = rateOf(before.get(name) ?? null, logEndOffset, leaderEndOffset, elapsedMs)
+    return { topic, partition, state: stateOf(), logEndOffset, leader, leaderEndOffset, ...rate }
   })
-  const inSync = replicas.filter(({ state }) => state === 'inSync' || state === 'leads').length
-  const back = brokerState === 'up' && (directory === 'online' || directory === 'missing')
-  return {
-    at: snapshot.readAt,
-    broker: brokerState,
-    directory,
-    replicas,
-    inSync,
-    done: back && held.source !== 'unknown' && replicas.every(({ state }) => DONE.has(state)),
-  }
+  const isBack = brokerState === 'up' && (directory === 'online' || directory === 'missing')
+  const done = isBack && held.source !== 'unknown' && replicas.every((one) => isInSync(one) || one.state === 'givenUp')
+  return { at, broker: brokerState, directory, replicas, inSync: replicas.filter(isInSync).length, done }
 }
 
-const DONE: ReadonlySet<ReplicaProgress['state']> = new Set(['inSync', 'leads', 'givenUp'])
-
-function endOf(evidence: PartitionEvidence | null, broker: number): number | null {
-  return reportedLog(evidence?.replicas.find((one) => one.broker === broker))?.logEndOffset ?? null
+export function isInSync({ state }: ReplicaProgress): boolean {
+  return state === 'inSync' || state === 'leads'
 }
 
 function rateOf(

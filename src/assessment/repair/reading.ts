@@ -1,17 +1,8 @@
-import type { Room, SeenBroker } from '../../incident/seen-placements.js'
-import type { BrokerState, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import type { RunRecord } from '../../recovery/repair/run-records.js'
 import type { Assessment } from '../assessment.js'
-import type { AffectedPartition } from './affected-partitions.js'
-import type { DiagnosedDirectory } from './diagnosis.js'
-import type { Gate } from './gate.js'
-import type { HeldPartitions } from './held-partitions.js'
-import type { RestartImpact } from './impact.js'
-import type { TakenMethod } from './method.js'
-import type { RepairPhase } from './phase.js'
-import type { ReturnProgress } from './progress.js'
-import type { OtherFailed, RepairMethod, RepairStep, StartGates } from './repair-step.js'
-import type { MaybeWiped } from './wiped.js'
+import { contentsOf, hasFailed, NoSuchDirectoryError } from './contents.js'
+import { factsOf, type RepairFacts } from './facts.js'
+import { type TakenMethod, takeMethod } from './method.js'
+import { type RepairChoices, type RepairStep, repairSteps } from './repair-step.js'
 
 /** A log directory of a broker. */
 export interface RepairTarget {
@@ -19,47 +10,43 @@ export interface RepairTarget {
   readonly path: string
 }
 
-/** What is known of a failed directory, its broker and the partitions on it, as read now and as seen before. */
-export interface RepairReading {
-  readonly broker: number
-  readonly path: string
-  readonly snapshot: ClusterSnapshot
-  readonly brokerState: BrokerState
-  readonly host: string | null
-  readonly directory: DiagnosedDirectory
-  /** All directories of that broker. */
-  readonly directories: readonly DiagnosedDirectory[]
-  readonly phase: RepairPhase
-  readonly held: HeldPartitions
-  readonly affected: readonly AffectedPartition[]
-  readonly impact: RestartImpact
-  /** What forbids a start with this directory emptied, without the partitions of the other failed ones. */
-  readonly gate: Gate
-  readonly starts: StartGates
-  readonly wiped: readonly MaybeWiped[]
-  readonly progress: ReturnProgress
-  /** The one list of steps, which gives the next action. */
-  readonly guide: Assessment
-  /** The broker's other directories that failed too. */
-  readonly otherFailed: readonly OtherFailed[]
-  /** When it was first seen up with emptied replicas of the directory: its disk is not the old one any more. Null: it was not. */
-  readonly seenEmptiedAt: Date | null
-  /** What room the directory had when it was last seen as good. Null: not known. */
-  readonly roomSeen: Room | null
-  readonly mode: 'kraft' | 'zookeeper' | 'unknown'
-  /** As reported now, or as it was seen before. Null: neither. */
-  readonly config: SeenBroker | null
-  /** What could not be read or kept, one line each. */
-  readonly problems: readonly string[]
+/** With the checklist of one method. */
+export interface Repair extends RepairFacts, TakenMethod {
+  readonly choices: RepairChoices
+  /** The broker was down in an earlier assessment, and has not been up since. */
+  readonly wasDown: boolean
+  readonly steps: readonly RepairStep[]
 }
 
-/** A repair as it stands: what was read, and the steps that follow from it. */
-export interface Repair {
-  readonly reading: RepairReading
-  readonly method: RepairMethod
-  /** The same, with why. */
-  readonly taken: TakenMethod
-  readonly steps: readonly RepairStep[]
-  /** Commands that were run for it, the oldest first. */
-  readonly runs: readonly RunRecord[]
+/**
+ * Pure. The assessment must have been read with the directories of that broker.
+ * `previous`: the repair in the assessment before, which gives rates and keeps the method steady.
+ * @throws NoSuchDirectoryError
+ */
+export function repairOf(assessment: Assessment, choices: RepairChoices, previous: Repair | null = null): Repair {
+  const all = contentsOf(assessment, choices.broker, choices.path)
+  const own = all.find(({ path }) => path === choices.path)
+  if (own === undefined) throw new NoSuchDirectoryError(`${choices.path} was not read`)
+  return withChecklist(factsOf(assessment, own, all, choices.writtenOff, previous?.progress ?? null), choices, previous)
+}
+
+/** The directories of a broker that need a repair, by path. @throws NoSuchDirectoryError */
+export function repairsOf(assessment: Assessment, broker: number, writtenOff: ReadonlySet<string>): RepairFacts[] {
+  const all = contentsOf(assessment, broker, null)
+  return all
+    .map((own) => factsOf(assessment, own, all, writtenOff, null))
+    .filter(({ phase, held, seenEmptiedAt }) =>
+      phase === 'away' ? hasFailed(held) || seenEmptiedAt !== null : phase !== 'nothing',
+    )
+}
+
+/** The same facts with another method, or other steps ticked off. */
+export function withChecklist(facts: RepairFacts, choices: RepairChoices, previous: Repair | null): Repair {
+  const { brokerState, runs } = facts
+  const wasDown = brokerState === 'down' || (previous?.wasDown === true && brokerState !== 'up')
+  const last = runs.findLast(({ step }) => step !== 'checkDisk')
+  const hasRunStart = last !== undefined && last.step !== 'stop' && last.end.kind === 'exited' && last.end.code === 0
+  const { method, reason, changedFrom } = takeMethod(choices.method, previous, facts)
+  const steps = repairSteps({ ...facts, method, choices, isStarted: wasDown || hasRunStart })
+  return { ...facts, method, reason, changedFrom, choices, wasDown, steps }
 }

@@ -1,31 +1,35 @@
+import { someNames } from '../../kafka/cluster/snapshot.js'
+import { capitalized, counted } from '../../lib/text/wording.js'
 import { upRefusal } from '../plan/election-refusal.js'
-import { gateLines } from './gate.js'
-import type { Repair, RepairReading } from './reading.js'
+import type { RepairFacts } from './facts.js'
+import { gateLines, toElect } from './gate.js'
+import { type ReturnProgress, writtenOffIn } from './progress.js'
+import type { Repair } from './reading.js'
 import type { RepairCommandName } from './repair-commands.js'
-import { nothingText } from './repair-lines.js'
-import { gateFor, type RepairMethod, toElect } from './repair-step.js'
+import type { RepairMethod } from './repair-step.js'
+import { gateFor } from './repair-step.js'
 
 export interface RunAsked {
-  readonly reading: RepairReading
   /** The method that the operator has named. Null: none, so the disk may be the old one or a new one. */
   readonly method: RepairMethod | null
   readonly readOnly: boolean
-  /** The operator has typed that the old disk is back in place, after it was seen emptied. Left out: no. */
-  readonly oldDiskBack?: boolean
   /** How the front end names the methods and steps, for advice. */
   readonly words: { readonly step: string; readonly keep: string; readonly replace: string; readonly elect: string }
 }
 
 /** Why one of the profile's commands must not run, one line; null: it may. Asked before and after the confirmation. */
-export function runRefusal(name: RepairCommandName, asked: RunAsked): string | null {
-  const { reading, method, readOnly, oldDiskBack, words } = asked
-  const { broker, impact, brokerState, phase, seenEmptiedAt, starts } = reading
+export function runRefusal(
+  name: RepairCommandName,
+  repair: Repair,
+  { method, readOnly, words }: RunAsked,
+): string | null {
+  const { broker, impact, brokerState, phase, seenEmptiedAt, starts, choices } = repair
   if (name === 'checkDisk') return null
   if (readOnly) return `${words.step}: this is read-only`
-  if (phase === 'nothing') return nothingText(reading).replace(/\.$/, '')
+  if (phase === 'nothing') return nothingText(repair).replace(/\.$/, '')
   if (impact.noGoAhead !== null) return impact.noGoAhead
   if (name === 'stop') return brokerState === 'down' ? `broker ${broker} is down already` : null
-  if (method === 'keep' && seenEmptiedAt !== null && oldDiskBack !== true) {
+  if (method === 'keep' && seenEmptiedAt !== null && choices.oldDiskBack !== true) {
     return `broker ${broker} was up with emptied replicas of this directory before: its disk is not the old one. Take the steps of ${words.replace}, or start it by hand once the old disk is back`
   }
   if (method !== 'keep' || seenEmptiedAt !== null) {
@@ -34,7 +38,7 @@ export function runRefusal(name: RepairCommandName, asked: RunAsked): string | n
     }
     if (brokerState !== 'down') return `broker ${broker} is ${brokerState}: stop it first`
   }
-  const gate = gateFor(reading, method)
+  const gate = gateFor(repair, method)
   if (gate.open) return null
   const ways = [
     toElect(gate).length > 0 ? `First ${words.elect}` : 'The status command shows what comes first',
@@ -45,7 +49,7 @@ export function runRefusal(name: RepairCommandName, asked: RunAsked): string | n
 }
 
 /** Why nothing is elected for the gate now, one line; null: it may be. */
-export function electRefusal({ broker, brokerState, gate }: RepairReading): string | null {
+export function electRefusal({ broker, brokerState, gate }: RepairFacts): string | null {
   if (toElect(gate).length === 0) {
     return gate.holds.length === 0
       ? 'Nothing to elect: no partition waits for it.'
@@ -63,23 +67,42 @@ export function runConfirmation(name: RepairCommandName, broker: number, method:
 /** What must hold on the broker's host before a start, and cannot be seen from here; null: nothing. */
 export function runCondition(
   name: RepairCommandName,
-  {
-    method,
-    reading,
-  }: Pick<Repair, 'method'> & {
-    readonly reading: Pick<RepairReading, 'path' | 'otherFailed' | 'seenEmptiedAt'>
-  },
+  { method, path, otherFailed, seenEmptiedAt }: Pick<Repair, 'method' | 'path' | 'otherFailed' | 'seenEmptiedAt'>,
 ): string | null {
   if (name !== 'start' && name !== 'restart') return null
-  const { path } = reading
   if (method === 'keep') {
-    const shut = reading.otherFailed.flatMap((other) => (other.holds > 0 ? [other.path] : []))
+    const shut = otherFailed.flatMap((other) => (other.holds > 0 ? [other.path] : []))
     return `Only with the OLD contents of ${[path, ...shut].join(' and ')} in place: with an empty directory the others may be wiped.`
   }
-  if (method === 'replace' && reading.seenEmptiedAt !== null) {
+  if (method === 'replace' && seenEmptiedAt !== null) {
     return `${path} was seen with an EMPTY log: it starts with that, as a follower, since the gate is open.`
   }
   return method === 'replace'
     ? `Only once the new disk is at ${path}, and formatted: those steps are done by hand, and are not seen from here.`
     : `Only once ${path} is out of log.dirs: that step is done by hand, and is not seen from here.`
+}
+
+/** Why there is nothing to repair; for the phase `nothing`. */
+export function nothingText({
+  broker,
+  path,
+  directory,
+  held,
+  progress,
+}: Pick<RepairFacts, 'broker' | 'path' | 'directory' | 'held' | 'progress'>): string {
+  const cordoned =
+    directory.standing.kind === 'online' && directory.standing.cordoned ? ' (it is cordoned, which is no failure)' : ''
+  if (directory.standing.kind === 'missing') {
+    return `Nothing to repair: ${path} was taken out of log.dirs of broker ${broker}. ${capitalized(returnedText(progress))}.`
+  }
+  const back = held.source === 'noted' && progress.done ? ` ${capitalized(returnedText(progress))}.` : ''
+  return `Nothing to repair: ${path} of broker ${broker} is online${cordoned}.${back}`
+}
+
+/** How a return ended, in words; for a progress that is done. */
+export function returnedText(progress: ReturnProgress): string {
+  const off = writtenOffIn(progress)
+  if (off.length === 0) return 'all that was in it is in sync again'
+  const still = off.length === 1 ? 'still has no leader' : 'still have no leader'
+  return `${counted(off.length, 'partition')} (${someNames(off)}) ${still} and ${off.length === 1 ? 'was' : 'were'} written off: elect ${off.length === 1 ? 'it' : 'them'} empty (kafka-recovery plan --accept empty), or create the topic again. All others are in sync again`
 }

@@ -1,29 +1,23 @@
-import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
+import type { Directory } from '../../incident/directories.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
-import { type LogDirsReading, readLogDirs } from '../../recovery/repair/read-log-dirs.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { runLines } from '../../views/text/command-line.js'
 import { logDirsText } from '../../views/text/log-dirs-text.js'
-import { noteProblems } from '../../views/text/noted.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/text/steps-text.js'
 import { logDirToJson } from '../json/status-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
-import { guideFor } from '../tasks/guide-session.js'
-import { seenFolder } from '../tasks/journals.js'
+import { assessDirectories } from '../tasks/read-directories.js'
 
 export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption> = (context, options) =>
   withCluster(context, options, async (connected) => {
-    const { cluster, name, readOnly, connection } = connected
+    const { name, readOnly, connection } = connected
     const { output } = context
-    const { snapshot, directories, problems } = await context.interruption.whileReading(
-      readLogDirs(cluster, nodeDirectoriesStore(seenFolder())),
-    )
-    noteProblems(output, snapshot.problems)
-    for (const problem of problems) output.note(`warning: ${problem}`)
-    const guide = await context.interruption.whileReading(guideFor(connected))
+    const guide = await assessDirectories(context, connected, {})
+    const { snapshot } = guide.view
+    const directories = guide.view.directories?.all ?? []
     if (output.json) {
       for (const line of dangerLines(guide, screenWidth(output.columns))) output.note(line)
       output.document({ logDirs: directories.flatMap(directoryToJson), problems: snapshot.problems })
@@ -71,15 +65,11 @@ function directoryToJson({ broker, path, dir, standing, seenGoodAt, madeAnew, le
       ...logDirToJson(dir ?? unreported),
       standing: standing.kind,
       partitions:
-        held === null || held.source === 'unknown'
-          ? null
-          : held.partitions.map(({ topic, partition }) => ({ topic, partition })),
-      partitionsFrom: held?.source ?? 'unknown',
+        held.source === 'unknown' ? null : held.partitions.map(({ topic, partition }) => ({ topic, partition })),
+      partitionsFrom: held.source,
       seenGoodAt: seenGoodAt?.toISOString() ?? null,
       madeAnew,
       ledFromFailed,
     },
   ]
 }
-
-type Directory = LogDirsReading['directories'][number]

@@ -1,50 +1,43 @@
-import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
-import type { Repair, RepairReading } from '../../assessment/repair/reading.js'
-import { nothingText } from '../../assessment/repair/repair-lines.js'
-import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
-import { readRepairSteps } from '../../recovery/repair/read-repair-steps.js'
-import { nodeRunRecords } from '../../recovery/repair/run-records.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import { writtenOffIn } from '../../assessment/repair/progress.js'
+import { type Repair, repairOf, repairsOf } from '../../assessment/repair/reading.js'
+import { type RepairChoices, repairWords } from '../../assessment/repair/repair-step.js'
+import { nothingText } from '../../assessment/repair/run-refusal.js'
+import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
-import { noteProblems } from '../../views/text/noted.js'
-import { diagnosisText, progressText, stepsText } from '../../views/text/repair-text.js'
+import { runLines } from '../../views/text/command-line.js'
+import { diagnosisText, progressText, repairsText, stepsText } from '../../views/text/repair-text.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/text/steps-text.js'
-import { progressToJson, repairToJson } from '../json/repair-json.js'
-import type { RepairCommandOptions, RepairGiven } from '../options/repair.js'
+import { progressToJson, repairInShort, repairToJson } from '../json/repair-json.js'
+import type { RepairGiven } from '../options/repair.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { watch } from '../process/watch.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
-import { guidePortsOf } from '../tasks/guide-session.js'
-import { seenFolder } from '../tasks/journals.js'
-import { listRepairs } from '../tasks/list-repairs.js'
 import { partitionsNamed } from '../tasks/named-partitions.js'
+import { assessDirectories } from '../tasks/read-directories.js'
 import { electForRepair, runForRepair } from '../tasks/run-repair-step.js'
 
-export const repair: CommandHandler<RepairGiven> = (context, { logDir, ...given }) => {
-  if (given.watch === true && given.run !== undefined) {
-    throw new CliError(EXIT.usage, 'give either --watch or --run STEP')
+export const repair: CommandHandler<RepairGiven> = (context, { logDir, ...options }) => {
+  const { broker, method = null, run } = options
+  if (options.watch === true && run !== undefined) throw new CliError(EXIT.usage, 'give either --watch or --run STEP')
+  const needsPath = options.watch === true ? '--watch' : run !== undefined ? '--run' : method && '--method'
+  if (logDir === undefined && needsPath) {
+    throw new CliError(EXIT.usage, `${needsPath} goes with one directory: give --log-dir PATH`)
   }
-  if (logDir === undefined) {
-    const alone = given.watch === true ? '--watch' : given.run !== undefined ? '--run' : given.method && '--method'
-    if (alone) throw new CliError(EXIT.usage, `${alone} goes with one directory: give --log-dir PATH`)
-    return listRepairs(context, given)
-  }
-  const options = { ...given, logDir: asReported(logDir) }
   const writtenOff = new Set(partitionsNamed(options.writeOff ?? [], '--write-off'))
   return withCluster(context, options, async (connected) => {
-    if (options.watch === true) return watchReturn(context, connected, options, writtenOff)
-    const found = await read(context, connected, options, writtenOff, null)
-    const { reading } = found
-    if (options.run === undefined) {
-      show(context, connected, found, options)
-      return reading.impact.noGoAhead !== null && reading.phase !== 'nothing' ? EXIT.failed : EXIT.done
-    }
-    noteBeforeRun(context, reading)
-    return options.run === 'elect'
-      ? electForRepair(context, connected, found, options)
-      : runForRepair(context, connected, found, options.run, options, () =>
-          read(context, connected, options, writtenOff, found.reading.progress),
-        )
+    if (logDir === undefined) return list(context, connected, broker, writtenOff)
+    const choices: RepairChoices = { broker, path: asReported(logDir), method, writtenOff }
+    const read = async (previous: Repair | null): Promise<Repair> =>
+      repairOf(await assessDirectories(context, connected, choices, previous !== null), choices, previous)
+    if (options.watch === true) return watchReturn(context, connected, read, options.all === true)
+    const found = await read(null)
+    if (run === undefined) return show(context, connected, found, options)
+    noteDanger(context, found.assessment)
+    return run === 'elect'
+      ? electForRepair(context, connected, found, { ...options, logDir })
+      : runForRepair(context, connected, found, run, { ...options, logDir }, () => read(found))
   })
 }
 
@@ -53,120 +46,89 @@ function asReported(path: string): string {
   return path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, '')
 }
 
-async function read(
-  { output, interruption }: CommandContext,
-  connected: Connected,
-  options: RepairCommandOptions,
-  writtenOff: ReadonlySet<string>,
-  previous: ReturnProgress | null,
-): Promise<Repair> {
-  const { broker, logDir: path } = options
-  const found = await interruption.whileReading(
-    readRepairSteps(
-      connected.cluster,
-      { broker, path },
-      {
-        durationMs: connected.requestTimeoutMs,
-        writtenOff,
-        placements: nodeDirectoriesStore(seenFolder()),
-        records: nodeRunRecords(seenFolder()),
-        method: options.method ?? null,
-        ports: guidePortsOf(connected),
-        ...(previous === null ? {} : { previous }),
-      },
-    ),
-  )
-  const { reading } = found
-  if (previous === null) {
-    // A broker that is down is part of what is shown.
-    noteProblems(
-      output,
-      reading.snapshot.problems.filter(({ code }) => code !== 'brokerDown'),
-    )
-    for (const problem of reading.problems) output.note(`warning: ${problem}`)
-  }
-  return found
+function noteDanger({ output }: CommandContext, assessment: Assessment): void {
+  for (const line of dangerLines(assessment, screenWidth(output.columns))) output.note(line)
 }
 
-function show(
-  { output }: CommandContext,
-  { name, readOnly, repairCommands, connection }: Connected,
-  found: Repair,
-  options: RepairCommandOptions,
-): void {
-  const { reading, taken, steps, runs } = found
-  const { phase } = reading
-  const nothing = phase === 'nothing' ? nothingText(reading) : null
-  if (output.json) {
-    if (nothing !== null) output.note(nothing)
-    output.document({ repair: repairToJson(reading, taken, steps, runs) })
-    return
-  }
-  const shown = { width: output.columns, all: options.all === true }
-  output.text([
-    clusterHeading(reading.snapshot, name, readOnly),
-    ...diagnosisText(reading, shown),
-    ...(nothing === null ? stepsText(steps, { taken, reading }, runs, options, repairCommands, shown) : [nothing]),
-    ...nextStepLines(reading.guide, connection, output.columns),
-  ])
-}
-
-/** Anyone who runs a step sees the danger first. */
-function noteBeforeRun({ output }: CommandContext, { guide }: RepairReading): void {
-  for (const line of dangerLines(guide, screenWidth(output.columns))) output.note(line)
-}
-
-/** The way back as plain lines, when they say something new; one document a line as JSON. Ends when all is in sync. */
-function watchReturn(
+/** All failed directories of a broker, since one start brings all of them back. */
+async function list(
   context: CommandContext,
   connected: Connected,
-  options: RepairCommandOptions,
+  broker: number,
   writtenOff: ReadonlySet<string>,
 ): Promise<number> {
   const { output } = context
-  let previous: ReturnProgress | null = null
-  let shown = ''
-  return watch(context, async () => {
-    const found = await readAgain(context, connected, options, writtenOff, previous)
-    if (found === null) return null
-    const { reading } = found
-    const ended = reading.phase === 'nothing' || reading.phase === 'wiped'
-    if (output.json) {
-      const { phase, broker, path, wiped } = reading
-      output.document({ broker, logDir: path, phase, progress: progressToJson(reading.progress), wiped })
-    } else {
-      const all = options.all === true
-      const lines = [
-        ...(reading.phase === 'emptyBack' ? nextStepLines(reading.guide, connected.connection, output.columns) : []),
-        ...progressText(reading.progress, { all }),
-      ]
-      const block = JSON.stringify(lines)
-      if (previous === null) output.text([clusterHeading(reading.snapshot, connected.name, connected.readOnly)])
-      if (block !== shown) output.text(lines)
-      shown = block
-      if (reading.phase === 'wiped') output.text(diagnosisText(reading, { width: output.columns, all }))
-      if (reading.phase === 'nothing') output.text([nothingText(reading)])
-    }
-    previous = reading.progress
-    if (!ended && !output.closed) return null
-    const whole = reading.phase !== 'wiped' && writtenOffIn(reading.progress).length === 0
-    return whole ? EXIT.done : EXIT.failed
-  })
+  const { name, readOnly, connection } = connected
+  const assessment = await assessDirectories(context, connected, { broker, writtenOff })
+  const { view, incident } = assessment
+  const repairs = repairsOf(assessment, broker, writtenOff)
+  if (output.json) {
+    noteDanger(context, assessment)
+    const unreadDisks = disksToSave(incident.remembered, view.snapshot).filter((disk) => disk.broker === broker)
+    output.document({ broker, repairs: repairs.map(repairInShort), unreadDisks })
+    return EXIT.done
+  }
+  output.text([
+    clusterHeading(view.snapshot, name, readOnly),
+    ...repairsText(broker, repairs, view.directories?.all.map(({ path }) => path) ?? [], output.columns),
+    ...repairs.flatMap(({ path }) => [
+      `How ${path} is repaired:`,
+      ...runLines(connection, repairWords({ broker, path, writtenOff, method: null }), output.columns),
+    ]),
+    ...nextStepLines(assessment, connection, output.columns),
+  ])
+  return EXIT.done
 }
 
-/** Null: not read this time. A watch outlives a cluster that is away for a while; what was never right ends it. */
-async function readAgain(
-  context: CommandContext,
-  connected: Connected,
-  options: RepairCommandOptions,
-  writtenOff: ReadonlySet<string>,
-  previous: ReturnProgress | null,
-): Promise<Repair | null> {
-  try {
-    return await read(context, connected, options, writtenOff, previous)
-  } catch (error) {
-    if (previous === null || context.interruption.exit !== null) throw error
-    context.output.note(`not read: ${messageOf(error)}`)
-    return null
+function show({ output }: CommandContext, connected: Connected, found: Repair, options: RepairGiven): number {
+  const { assessment, phase, impact } = found
+  const nothing = phase === 'nothing' ? nothingText(found) : null
+  const shown = { width: output.columns, all: options.all === true }
+  if (output.json) {
+    if (nothing !== null) output.note(nothing)
+    output.document({ repair: repairToJson(found) })
+  } else {
+    output.text([
+      clusterHeading(assessment.view.snapshot, connected.name, connected.readOnly),
+      ...diagnosisText(found, shown),
+      ...(nothing === null ? stepsText(found, options, connected.repairCommands, shown) : [nothing]),
+      ...nextStepLines(assessment, connected.connection, output.columns),
+    ])
   }
+  return impact.noGoAhead !== null && nothing === null ? EXIT.failed : EXIT.done
+}
+
+/** Text whenever it says something new, or one JSON document for each reading. Ends when all is in sync. */
+function watchReturn(
+  context: CommandContext,
+  { name, readOnly, connection }: Connected,
+  read: (previous: Repair | null) => Promise<Repair>,
+  all: boolean,
+): Promise<number> {
+  const { output, interruption } = context
+  let previous: Repair | null = null
+  let shown = ''
+  return watch(context, async () => {
+    // A watch outlives a cluster that is unavailable for a while, but not one that never answered.
+    const found = await read(previous).catch((error: unknown) => {
+      if (previous === null || interruption.exit !== null) throw error
+      output.note(`not read: ${messageOf(error)}`)
+      return null
+    })
+    if (found === null) return null
+    const { assessment, phase, broker, path, progress, wiped } = found
+    if (output.json) output.document({ broker, logDir: path, phase, progress: progressToJson(progress), wiped })
+    else {
+      const urgent = phase === 'emptyBack' ? nextStepLines(assessment, connection, output.columns) : []
+      const lines = [...urgent, ...progressText(progress, { all })]
+      if (previous === null) output.text([clusterHeading(assessment.view.snapshot, name, readOnly)])
+      if (JSON.stringify(lines) !== shown) output.text(lines)
+      shown = JSON.stringify(lines)
+      if (phase === 'wiped') output.text(diagnosisText(found, { width: output.columns, all }))
+      if (phase === 'nothing') output.text([nothingText(found)])
+    }
+    previous = found
+    if (phase !== 'nothing' && phase !== 'wiped' && !output.closed) return null
+    return phase !== 'wiped' && writtenOffIn(progress).length === 0 ? EXIT.done : EXIT.failed
+  })
 }

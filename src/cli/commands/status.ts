@@ -1,8 +1,8 @@
+import { type SeenFailure, seenFailures } from '../../incident/directories.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
-import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
-import { noteFailures, type SeenFailure } from '../../recovery/repair/note-failures.js'
+import { withFailedDirectories } from '../../recovery/guide/read-directories.js'
 import { type ClusterStatus, statusOf } from '../../recovery/use-cases/read-status.js'
 import { recentLossLine } from '../../views/account-parts.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
@@ -88,10 +88,10 @@ async function readOnce(context: CommandContext, session: GuideSession, tolerant
   try {
     const reading = await session.read()
     if (reading.connected === null) return { reading, status: null, seen: [] }
-    const { view, incident } = reading.guide
-    const storage = nodeDirectoriesStore(session.folder)
-    const { seen, problem } = await noteFailures(view.snapshot, storage, incident.remembered.seenEmpty)
-    if (problem !== null) context.output.note(`warning: ${problem}`)
+    const { view } = reading.guide
+    const problems: string[] = []
+    const seen = seenFailures(view.snapshot, await withFailedDirectories(reading.guide, session.ports, problems))
+    for (const problem of problems) context.output.note(`warning: ${problem}`)
     return { reading, status: statusOf(view), seen }
   } catch (error) {
     if (!tolerant || context.interruption.exit !== null) throw error

@@ -1,22 +1,17 @@
-import type { Gate, GateHold } from '../../assessment/repair/gate.js'
-import type { TakenMethod } from '../../assessment/repair/method.js'
+import type { RepairFacts } from '../../assessment/repair/facts.js'
+import type { Gate } from '../../assessment/repair/gate.js'
 import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
-import type { RepairReading } from '../../assessment/repair/reading.js'
-import { gateFor, type RepairStep } from '../../assessment/repair/repair-step.js'
+import type { Repair } from '../../assessment/repair/reading.js'
+import { gateFor } from '../../assessment/repair/repair-step.js'
 import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { CommandResult } from '../../recovery/drive/run-command.js'
-import type { RunRecord } from '../../recovery/repair/run-records.js'
 
 /** One directory's repair as a document. Offsets are numbers; what is not known is null with a reason beside it. */
-export function repairToJson(
-  reading: RepairReading,
-  { method, reason }: TakenMethod,
-  steps: readonly RepairStep[],
-  runs: readonly RunRecord[],
-) {
-  const { broker, path, snapshot, brokerState, directory, phase, held, affected, impact, gate, wiped, progress } =
-    reading
-  const start = gateFor(reading, method)
+export function repairToJson(repair: Repair) {
+  const { broker, path, brokerState, directory, phase, held, affected, impact, gate, wiped, progress } = repair
+  const { method, reason, steps, runs } = repair
+  const { view } = repair.assessment
+  const start = gateFor(repair, method)
   return {
     broker,
     logDir: path,
@@ -26,11 +21,11 @@ export function repairToJson(
     error: directory.dir?.error ?? null,
     seenGoodAt: directory.seenGoodAt?.toISOString() ?? null,
     held: { source: held.source, at: held.at?.toISOString() ?? null, exact: held.exact, gone: held.gone },
-    partitions: affected.map(({ state, kind, leader, namedIn, otherCopies, bestOther, unread, before }) => ({
+    partitions: affected.map(({ state, kind, namedIn, otherCopies, bestOther, unread, before }) => ({
       topic: state.topic,
       partition: state.partition,
       kind,
-      leader: knownLeader(leader),
+      leader: knownLeader(state.leader),
       leaderEpoch: state.leaderEpoch,
       isr: state.isr,
       elr: state.elr,
@@ -41,33 +36,20 @@ export function repairToJson(
       unread,
       seenEndOffset: before?.logEndOffset ?? null,
     })),
-    madeAnew: reading.directories.flatMap((dir) => dir.madeAnew.map((one) => ({ ...one, logDir: dir.path }))),
-    ledFromFailed: reading.directories.flatMap(({ ledFromFailed }) => ledFromFailed),
-    impact: {
-      ...impact,
-      emptiedLeads: impact.emptiedLeads.map(({ topic, partition, outcome }) => ({
-        topic,
-        partition,
-        wiped: outcome.wiped,
-        lost: outcome.lost,
-      })),
-    },
+    madeAnew: repair.directories.flatMap((dir) => dir.madeAnew.map((one) => ({ ...one, logDir: dir.path }))),
+    ledFromFailed: repair.directories.flatMap(({ ledFromFailed }) => ledFromFailed),
+    impact,
     gate: {
       open: gate.open,
       heldUnknown: gate.heldUnknown,
-      holds: gate.holds.map(hold),
-      writtenOff: gate.writtenOff.map(hold),
+      holds: gate.holds,
+      writtenOff: gate.writtenOff,
       noGoAhead: gate.noGoAhead,
       blockers: blockersToJson(gate),
     },
     start: { open: start.open, blockers: blockersToJson(start) },
-    alarms: reading.guide.view.alarms.map(({ code, text, broker: about, partitions }) => ({
-      code,
-      text,
-      broker: about,
-      partitions,
-    })),
-    otherFailed: reading.otherFailed,
+    alarms: view.alarms.map(({ code, text, broker: about, partitions }) => ({ code, text, broker: about, partitions })),
+    otherFailed: repair.otherFailed,
     wiped,
     progress: progressToJson(progress),
     method,
@@ -75,7 +57,7 @@ export function repairToJson(
     // The first release's names of the two keys above.
     way: method,
     wayReason: reason,
-    seenEmptiedAt: reading.seenEmptiedAt?.toISOString() ?? null,
+    seenEmptiedAt: repair.seenEmptiedAt?.toISOString() ?? null,
     steps: steps.map(({ id, title, status, why, how, check, seen, seenAt, command, partitions }) => ({
       id,
       title,
@@ -89,17 +71,29 @@ export function repairToJson(
       partitions: partitions.map(place),
     })),
     runs: runs.map((run) => ({ ...run, startedAt: run.startedAt.toISOString() })),
-    problems: reading.problems,
-    readAt: snapshot.readAt.toISOString(),
+    problems: view.directories?.problems ?? [],
+    readAt: view.snapshot.readAt.toISOString(),
+  }
+}
+
+export function repairInShort({ broker, path, phase, directory, brokerState, held, gate }: RepairFacts) {
+  return {
+    broker,
+    logDir: path,
+    brokerState,
+    phase,
+    standing: directory.standing.kind,
+    partitions: held.partitions.length,
+    gate: {
+      open: gate.open,
+      holds: gate.holds.map(({ topic, partition, reason }) => ({ topic, partition, reason })),
+      noGoAhead: gate.noGoAhead,
+    },
   }
 }
 
 function blockersToJson({ blockers }: Gate): object[] {
   return blockers.map(({ code, holder, partition }) => ({ code, holder, partition: partition && place(partition) }))
-}
-
-function hold({ topic, partition, reason, namedIn, otherCopies }: GateHold) {
-  return { topic, partition, reason, namedIn, otherCopies }
 }
 
 function place({ topic, partition }: TopicPartition) {

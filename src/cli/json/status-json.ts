@@ -4,6 +4,7 @@ import { replacedDisks } from '../../incident/detectors/replaced-disks.js'
 import { refillsOnStart, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
 import { uncleanByController, uncleanTopics } from '../../incident/detectors/unclean-elections.js'
 import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import type { SeenFailure } from '../../incident/directories.js'
 import {
   type ClusterSnapshot,
   fromControllersText,
@@ -11,7 +12,6 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
-import type { SeenFailure } from '../../recovery/repair/note-failures.js'
 import { statusOf } from '../../recovery/use-cases/read-status.js'
 import { electableBeforeStarts, startsToJson } from './start-json.js'
 

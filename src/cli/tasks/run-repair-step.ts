@@ -1,7 +1,7 @@
+import { toElect } from '../../assessment/repair/gate.js'
 import type { Repair } from '../../assessment/repair/reading.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
-import { gateText } from '../../assessment/repair/repair-lines.js'
-import { toElect } from '../../assessment/repair/repair-step.js'
+import { repairWords } from '../../assessment/repair/repair-step.js'
 import { electRefusal, runCondition, runConfirmation, runRefusal } from '../../assessment/repair/run-refusal.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -11,14 +11,13 @@ import { errorText } from '../../lib/text/error-text.js'
 import { recordSalvage } from '../../recovery/drive/record-salvage.js'
 import { endText, succeeded } from '../../recovery/drive/run-command.js'
 import { declareMethod } from '../../recovery/repair/note-run.js'
-import { nodeRunRecords } from '../../recovery/repair/run-records.js'
 import { runRepairCommand } from '../../recovery/repair/run-repair-command.js'
+import { gateText } from '../../views/repair-lines.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { nextLines } from '../../views/text/command-line.js'
 import { noteReported } from '../../views/text/noted.js'
 import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
 import { requestsText } from '../../views/text/preview-text.js'
-import { sameRepairWords } from '../../views/text/repair-text.js'
 import { isAcknowledged, termsText } from '../../views/text/terms-text.js'
 import { resultToJson } from '../json/repair-json.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
@@ -31,7 +30,6 @@ import { confirmElection, savingOf, termsOf } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { electAndReport, refuseElection } from './elect.js'
 import { guidePortsOf } from './guide-session.js'
-import { seenFolder } from './journals.js'
 import { exitOfPlan, planFor } from './plan.js'
 import { requestsFor } from './requests.js'
 import { saveBefore } from './save-before.js'
@@ -43,7 +41,7 @@ import { saveBefore } from './save-before.js'
 export async function electForRepair(
   context: CommandContext,
   connected: Connected,
-  { reading }: Repair,
+  reading: Repair,
   options: RepairCommandOptions,
 ): Promise<number> {
   const { output } = context
@@ -97,13 +95,13 @@ export async function electForRepair(
   await declareMethod(reading, options.method ?? null, ports).catch(warn)
   return electAndReport(context, connected, saved.planned, saved.options, {
     all,
-    nextSteps: () => [...saved.lines, ...lookAgain(options, output.columns)],
+    nextSteps: () => [...saved.lines, ...lookAgain(reading, options, output.columns)],
     salvage: saved.report,
   })
 }
 
-function lookAgain(options: RepairCommandOptions, width: number | null): string[] {
-  return nextLines(options, { why: 'check the state of the repair again', words: sameRepairWords(options) }, width)
+function lookAgain({ choices }: Repair, options: RepairCommandOptions, width: number | null): string[] {
+  return nextLines(options, { why: 'check the state of the repair again', words: repairWords(choices) }, width)
 }
 
 type HostCommand = Exclude<(typeof RUNNABLE)[number], 'elect'>
@@ -118,7 +116,7 @@ export async function runForRepair(
   readAgain: () => Promise<Repair>,
 ): Promise<number> {
   const { output, interruption } = context
-  const { broker, path, host } = repair.reading
+  const { broker, path, host } = repair
   const filled = fillCommand(connected.repairCommands, name, { broker, host, logDir: path })
   if (filled.kind === 'none') {
     throw new CliError(
@@ -151,8 +149,8 @@ export async function runForRepair(
   const { result, notRecorded } = await runRepairCommand(
     name,
     filled.argv,
-    { reading: fresh.reading, method: options.method ?? null },
-    { ...guidePortsOf(connected), records: nodeRunRecords(seenFolder()) },
+    { reading: fresh, method: options.method ?? null },
+    guidePortsOf(connected),
     {
       timeLimitMs: options.timeLimitMs,
       signal: interruption.signal,
@@ -166,7 +164,7 @@ export async function runForRepair(
   if (notRecorded !== null) output.note(`warning: this run cannot be recorded: ${notRecorded}`)
   const ok = succeeded(result)
   if (output.json) output.document({ run: { step: name, ...resultToJson(result) } })
-  else output.text([`${name}: ${endText(result)}`, ...lookAgain(options, output.columns)])
+  else output.text([`${name}: ${endText(result)}`, ...lookAgain(repair, options, output.columns)])
   if (!ok) output.note(`${name} did not succeed: ${endText(result)}; the cluster shows whether it had an effect`)
   return ok ? EXIT.done : EXIT.failed
 }
@@ -174,6 +172,6 @@ export async function runForRepair(
 /** What must not be run as things stand. */
 function refuseStep({ readOnly }: Connected, repair: Repair, name: HostCommand, options: RepairCommandOptions): void {
   const words = { step: `--run ${name}`, keep: '--method keep', replace: '--method replace', elect: '--run elect' }
-  const why = runRefusal(name, { reading: repair.reading, method: options.method ?? null, readOnly, words })
+  const why = runRefusal(name, repair, { method: options.method ?? null, readOnly, words })
   if (why !== null) throw new CliError(EXIT.refused, `${why}; nothing was run`)
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../election/journal/found.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { nodeRunRecords } from '../../incident/repair-runs.js'
 import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { identityOf, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
@@ -25,6 +26,7 @@ export function nodeGuidePorts({ folder, memory, journals, servers }: LocalState
     memory,
     progress: nodeProgressStore(folder),
     directories: nodeDirectoriesStore(folder),
+    runs: nodeRunRecords(folder),
     servers,
     async leftByElections(clusterId) {
       // That the journals cannot be read is said when a command starts, and refuses every election.

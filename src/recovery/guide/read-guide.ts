@@ -36,8 +36,9 @@ import {
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type Facts, type LogOptions, type LogsCluster, readLogs } from '../read-logs.js'
+import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 
-export type GuideCluster = LogsCluster & Pick<Cluster, 'capabilities' | 'pendingMoves' | 'brokerConfig'>
+export type GuideCluster = LogsCluster & DirectoryCluster & Pick<Cluster, 'pendingMoves'>
 
 /** What the guide needs of this machine. */
 export interface GuidePorts extends IncidentStores {
@@ -62,6 +63,8 @@ export interface GuideOptions extends LogOptions {
   readonly capabilities?: Capabilities
   /** Reject if the pending reassignments cannot be read. The steps do without them, and a plan for Kafka's tools cannot. */
   readonly needsMoves?: boolean
+  /** Also read and record what these log directories hold. */
+  readonly directories?: DirectoryQuery
 }
 
 /** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
@@ -126,7 +129,9 @@ export async function readAssessment(
     ...voters,
     missingFolders,
   }
-  return guideOf(view, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const assessment = await guideOf(view, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const { directories, durationMs } = options
+  return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()

@@ -1,11 +1,17 @@
-import { observeDirectories, REPLICAS_KEPT } from '../../incident/observe-directories.js'
-import { NOTHING_SEEN, type SeenCluster, type SeenPlacementsStorage } from '../../incident/seen-placements.js'
+import { NOTHING_REMEMBERED } from '../../incident/detectors/remembered.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
+import { REPLICAS_KEPT } from '../../incident/observe-directories.js'
+import { type Incident, NO_PROGRESS } from '../../incident/record.js'
+import type { SeenCluster } from '../../incident/seen-placements.js'
+import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { Timers } from '../../lib/clock.js'
 import { groupBy } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { loadOrNothing } from '../guide/read-directories.js'
 
 /** What is remembered of one directory, in short. */
 export interface NotedDirectory {
@@ -33,9 +39,6 @@ export interface DirectoryNotes {
 /** Which replicas lie where changes slowly: asked again after this. ms */
 const ROUTINE_MS = 300_000
 
-/** Adds one broker's answer to what was seen. */
-type Note = (seen: SeenCluster) => SeenCluster
-
 interface Asked {
   readonly at: number
   /** Its directories and how they stood. */
@@ -51,10 +54,10 @@ interface Asked {
 export function noteDirectories(
   cluster: Pick<Cluster, 'directories' | 'brokerConfig'>,
   watcher: Pick<Watcher, 'current' | 'subscribe'>,
-  storage: SeenPlacementsStorage,
+  stores: IncidentStores,
   clock: Timers,
 ): DirectoryNotes {
-  return new RunningNotes(cluster, watcher, storage, clock)
+  return new RunningNotes(cluster, watcher, stores, clock)
 }
 
 class RunningNotes implements DirectoryNotes {
@@ -71,7 +74,7 @@ class RunningNotes implements DirectoryNotes {
   constructor(
     private readonly cluster: Pick<Cluster, 'directories' | 'brokerConfig'>,
     private readonly watcher: Pick<Watcher, 'current' | 'subscribe'>,
-    private readonly storage: SeenPlacementsStorage,
+    private readonly stores: IncidentStores,
     private readonly clock: Timers,
   ) {
     this.#unsubscribe = watcher.subscribe(() => this.#look())
@@ -139,34 +142,28 @@ class RunningNotes implements DirectoryNotes {
   async #note(): Promise<void> {
     const { snapshot } = this.watcher.current()
     if (snapshot === null) return
-    const { clusterId } = snapshot
-    const before = await this.storage.load(clusterId).catch((error: unknown) => {
-      this.#problem = `what was seen of the log directories before cannot be read: ${errorText(error)}`
-      return NOTHING_SEEN
-    })
-    if (this.#noted === null) this.#publish(before)
-    const notes: Note[] = []
-    let seen = before
-    for (;;) {
-      const [broker] = this.#due()
-      if (broker === undefined || this.#stopped) break
-      const note = await this.#askBroker(broker)
-      notes.push(note)
-      seen = note(seen)
-      // Keys and frames come in between.
-      await new Promise((resolve) => setImmediate(resolve))
+    const problems: string[] = []
+    const directories = await loadOrNothing(this.stores, snapshot, problems)
+    if (this.#noted === null) this.#publish(directories)
+    // These events concern the directories alone.
+    const before: Incident = { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS, directories }
+    const events: IncidentEvent[] = []
+    let after = before
+    for (let [broker] = this.#due(); broker !== undefined && !this.#stopped; [broker] = this.#due()) {
+      const event = await this.#askBroker(broker)
+      if (event === null) continue
+      events.push(event)
+      after = update(after, event)
     }
-    this.#problem = null
-    // Asking takes seconds. If another process wrote meanwhile, the answers are added to what it stored.
-    const change: Note = (kept) => (kept === before ? seen : notes.reduce((sum, note) => note(sum), kept))
-    seen = await this.storage.update(clusterId, change).catch((error: unknown) => {
-      this.#problem = `what was seen of the log directories cannot be kept: ${errorText(error)}`
-      return seen
+    after = await recordApplied(this.stores, snapshot.clusterId, events, { before, after }).catch((error: unknown) => {
+      problems.push(`what was seen of the log directories cannot be kept: ${errorText(error)}`)
+      return after
     })
-    this.#publish(seen)
+    this.#problem = problems[0] ?? null
+    this.#publish(after.directories ?? directories)
   }
 
-  async #askBroker(broker: number): Promise<Note> {
+  async #askBroker(broker: number): Promise<IncidentEvent | null> {
     const before = this.watcher.current()
     const state = before.snapshot === null ? undefined : directoriesOf(before.snapshot).get(broker)?.states
     // Whatever comes of it: not again before something changes, or it is time.
@@ -177,17 +174,11 @@ class RunningNotes implements DirectoryNotes {
     ])
     if (config?.kind === 'read') this.#configured.add(broker)
     const { snapshot } = this.watcher.current()
-    if (snapshot === null || read?.kind !== 'read') return (seen) => seen
-    return (seen) =>
-      observeDirectories(
-        seen,
-        {
-          ...snapshot,
-          logDirs: read.logDirs,
-          partitions: snapshot.partitions.filter(({ replicas }) => replicas.includes(broker)),
-        },
-        config?.kind === 'read' ? { brokers: [{ broker, seenAt: snapshot.readAt, ...config.config }] } : {},
-      )
+    if (snapshot === null || read?.kind !== 'read') return null
+    const at = snapshot.readAt
+    const partitions = snapshot.partitions.filter(({ replicas }) => replicas.includes(broker))
+    const brokers = config?.kind === 'read' ? [{ broker, seenAt: at, ...config.config }] : []
+    return { type: 'directoriesRead', snapshot: { ...snapshot, logDirs: read.logDirs, partitions }, brokers, at }
   }
 
   #publish(seen: SeenCluster): void {

@@ -1,5 +1,5 @@
+import type { RepairFacts } from '../../assessment/repair/facts.js'
 import { hasLostAllDisks } from '../../assessment/repair/gate.js'
-import type { RepairReading } from '../../assessment/repair/reading.js'
 import type { RepairMethod } from '../../assessment/repair/repair-step.js'
 import { disksIn } from '../../incident/disks.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
@@ -8,13 +8,13 @@ import { declare } from '../drive/declare.js'
 
 /** Declares what a stated method says about the directory, unless the record knows better. Rejects with one line. */
 export async function declareMethod(
-  { guide, broker, path, phase, seenEmptiedAt, gate }: RepairReading,
+  { assessment, broker, path, phase, seenEmptiedAt, gate }: RepairFacts,
   method: RepairMethod | null,
   stores: IncidentStores,
 ): Promise<void> {
   if (method === null || (phase !== 'failed' && phase !== 'away')) return
-  if (seenEmptiedAt !== null || hasLostAllDisks(guide.incident, broker)) return
-  const { failedDirs, pending } = disksIn(guide.incident)(broker)
+  if (seenEmptiedAt !== null || hasLostAllDisks(assessment.incident, broker)) return
+  const { failedDirs, pending } = disksIn(assessment.incident)(broker)
   const disks = method === 'keep' ? 'intact' : 'emptied'
   const before = pending.find(({ logDir }) => logDir === path)?.disks
   // An old disk that was declared readable stays so when it is replaced.
@@ -24,18 +24,18 @@ export async function declareMethod(
   if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
   // The path is the broker's own: whatever this machine has there is not its disk.
   const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
-  await declare(guide, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
+  await declare(assessment, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
 }
 
 /** Notes that the broker is about to stop or start for this repair, so that no one is asked what became of it. */
 export async function expectChange(
-  { guide, broker, path, snapshot }: RepairReading,
+  { assessment, broker, path }: RepairFacts,
   kind: 'stop' | 'start',
   stores: IncidentStores,
 ): Promise<void> {
   const at = new Date()
   const title = `${capitalized(kind)} broker ${broker} for the repair of ${path}.`
   const own = { id: `repair-${at.getTime()}`, kind, title, reason: '', broker, partitions: [] }
-  const next = guide.steps.find((step) => step.kind === kind && step.broker === broker) ?? own
-  await record(stores, snapshot.clusterId, { type: 'advised', next, at })
+  const next = assessment.steps.find((step) => step.kind === kind && step.broker === broker) ?? own
+  await record(stores, assessment.view.snapshot.clusterId, { type: 'advised', next, at })
 }

@@ -1,11 +1,9 @@
-import { standingText } from '../../assessment/repair/diagnosis.js'
-import type { LogDirsReading } from '../../recovery/repair/read-log-dirs.js'
+import type { Directory } from '../../incident/directories.js'
+import { rebuiltLines, standingText } from '../repair-lines.js'
 import { columns } from './columns.js'
 import { namesText } from './grouping.js'
 import type { PlanTextOptions } from './plan-text.js'
 import { bytesText, counted, numberText } from './words.js'
-
-type Directory = LogDirsReading['directories'][number]
 
 /** Every log directory, one row each; below, of each that is not as it should be, how it stands and what is offline because of it. */
 export function logDirsText(directories: readonly Directory[], { width, all }: PlanTextOptions): string[] {
@@ -48,48 +46,26 @@ const STATE_WORDS: Readonly<Record<Directory['standing']['kind'], string>> = {
 
 /** Once for each broker where it is about the broker, once for each directory where it is about that. */
 function standingLines(directories: readonly Directory[]): string[] {
-  const lines = directories.flatMap(({ standing, broker, path }) => {
-    switch (standing.kind) {
-      case 'online':
-        return []
-      case 'brokerDown':
-      case 'notAllowed':
-      case 'notTold':
-        return [`${standingText({ broker, path: null, standing })}`]
-      default:
-        return [standingText({ broker, path, standing })]
-    }
+  const lines = directories.flatMap(({ standing, broker, path, dir }) => {
+    const isAboutBroker = dir === null && standing.kind !== 'missing'
+    return standing.kind === 'online' ? [] : standingText({ broker, path: isAboutBroker ? null : path, standing })
   })
   return [...new Set(lines)]
 }
 
-function consequenceLines(
-  { broker, path, standing, held, madeAnew, ledFromFailed }: Directory,
-  all: boolean,
-): string[] {
+function consequenceLines(directory: Directory, all: boolean): string[] {
+  const { broker, path, standing, held } = directory
   const lines: string[] = []
-  const failed = standing.kind === 'failed' || standing.kind === 'answersError'
-  if (failed && held !== null && held.partitions.length > 0) {
+  const replicas = counted(held.partitions.length, 'replica')
+  if (held.partitions.length > 0 && (standing.kind === 'failed' || standing.kind === 'answersError')) {
     const leaderless = held.partitions.filter(({ leader }) => leader === null)
     const inOne = held.exact ? '' : ' (or in another failed directory of it)'
-    lines.push(
-      `broker ${broker}, ${path}: ${counted(held.partitions.length, 'replica')} offline${inOne}: ${namesText(held.partitions, all)}`,
-    )
+    lines.push(`broker ${broker}, ${path}: ${replicas} offline${inOne}: ${namesText(held.partitions, all)}`)
     if (leaderless.length > 0) lines.push(`  of them without a leader: ${namesText(leaderless, all)}`)
   }
-  if (standing.kind === 'brokerDown' && held !== null && held.partitions.length > 0) {
+  if (held.partitions.length > 0 && standing.kind === 'brokerDown') {
     const how = held.source === 'noted' ? 'had failed, and held' : 'held, when it was seen last,'
-    lines.push(`broker ${broker}, ${path}: ${how} ${counted(held.partitions.length, 'replica')}`)
+    lines.push(`broker ${broker}, ${path}: ${how} ${replicas}`)
   }
-  if (ledFromFailed.length > 0) {
-    lines.push(
-      `broker ${broker}: leads ${counted(ledFromFailed.length, 'partition')} from a failed directory, though the metadata shows no error: ${namesText(ledFromFailed, all)}`,
-    )
-  }
-  if (madeAnew.length > 0) {
-    lines.push(
-      `broker ${broker}, ${path}: ${counted(madeAnew.length, 'replica')} rebuilt, near-empty, that ${madeAnew.length === 1 ? 'was' : 'were'} in ${[...new Set(madeAnew.map(({ from }) => from))].join(', ')}: ${namesText(madeAnew, all)}`,
-    )
-  }
-  return lines
+  return [...lines, ...rebuiltLines(directory).map(({ text, partitions }) => `${text}: ${namesText(partitions, all)}`)]
 }

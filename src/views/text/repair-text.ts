@@ -1,33 +1,30 @@
-import { impactLines } from '../../assessment/repair/impact-lines.js'
-import { methodReasonText } from '../../assessment/repair/method.js'
+import type { RepairFacts, RepairPhase } from '../../assessment/repair/facts.js'
+import { type Gate, gateLines } from '../../assessment/repair/gate.js'
 import {
+  isInSync,
   type ReplicaProgress,
   type ReturnProgress,
   shareCaughtUp,
   writtenOffIn,
 } from '../../assessment/repair/progress.js'
-import type { Repair, RepairReading } from '../../assessment/repair/reading.js'
-import type { RepairLine } from '../../assessment/repair/repair-line.js'
-import {
-  diagnosisLines,
-  hasImpact,
-  METHOD_TITLES,
-  REPLICA_WORDS,
-  stepWord,
-} from '../../assessment/repair/repair-lines.js'
-import {
-  type RepairMethod,
-  type RepairStep,
-  repairWords,
-  type StepAction,
-} from '../../assessment/repair/repair-step.js'
-import type { RepairCommandOptions } from '../../cli/options/repair.js'
+import type { Repair } from '../../assessment/repair/reading.js'
+import { REPAIR_METHODS, type RepairStep, repairWords, type StepAction } from '../../assessment/repair/repair-step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { utcText } from '../../lib/text/wording.js'
 import { endText } from '../../recovery/drive/run-command.js'
-import type { RunRecord } from '../../recovery/repair/run-records.js'
+import {
+  diagnosisLines,
+  hasImpact,
+  impactLines,
+  METHOD_TITLES,
+  methodReasonText,
+  REPLICA_WORDS,
+  type RepairLine,
+  stepWord,
+} from '../repair-lines.js'
+import { columns } from './columns.js'
 import { runLines } from './command-line.js'
 import { listsEach, namesText } from './grouping.js'
 import type { TextLine } from './lines.js'
@@ -39,7 +36,7 @@ export interface RepairTextOptions {
 }
 
 /** What is known of the directory, and what its repair would do. */
-export function diagnosisText(reading: RepairReading, { all }: RepairTextOptions): TextLine[] {
+export function diagnosisText(reading: RepairFacts, { all }: RepairTextOptions): TextLine[] {
   const lines = [...diagnosisLines(reading, utcText), ...(hasImpact(reading) ? impactLines(reading.impact) : [])]
   return lines.flatMap((line) => textOf(line, all))
 }
@@ -62,24 +59,24 @@ function textOf({ text, indent, partitions, each }: RepairLine, all: boolean): s
 /** Behind us, each for its own reason. */
 const PASSED: ReadonlySet<RepairStep['status']> = new Set(['done', 'unseen', 'already'])
 
+type Connection = Parameters<typeof runLines>[0]
+
 /** How each step of a method is done. None is marked as the next one: the list of the recovery says that. */
 export function stepsText(
-  steps: readonly RepairStep[],
-  { taken, reading }: Pick<Repair, 'taken' | 'reading'>,
-  runs: readonly RunRecord[],
-  connection: RepairCommandOptions,
+  repair: Repair,
+  connection: Connection,
   commands: RepairCommands | null,
   { width, all }: RepairTextOptions,
 ): string[] {
-  const { method, changedFrom } = taken
-  const why = methodReasonText(taken, reading.seenEmptiedAt === null ? null : utcText(reading.seenEmptiedAt))
-  const others = (Object.keys(METHOD_TITLES) as RepairMethod[]).filter((one) => one !== method)
+  const { method, changedFrom, steps, runs } = repair
+  const others = REPAIR_METHODS.filter((one) => one !== method).map((one) => `--method ${one}: ${METHOD_TITLES[one]}`)
+  const before = changedFrom === null ? '' : ` (before: ${METHOD_TITLES[changedFrom]})`
   return [
-    `STEPS: ${METHOD_TITLES[method]} (other methods: ${others.map((one) => `--method ${one}: ${METHOD_TITLES[one]}`).join('; ')})`,
-    `  method because: ${why}${changedFrom === null ? '' : ` (before: ${METHOD_TITLES[changedFrom]})`}`,
+    `STEPS: ${METHOD_TITLES[method]} (other methods: ${others.join('; ')})`,
+    `  method because: ${methodReasonText(repair, utcText)}${before}`,
     ...steps.flatMap((step, index) => {
       const head = ` ${index + 1}. [${step.status === 'now' ? 'ready' : stepWord(step, steps)}] ${step.title}`
-      const last = runs.filter((run) => run.step === step.id).at(-1)
+      const last = runs.findLast((run) => run.step === step.id)
       const run = last === undefined ? [] : [`     last run here: ${utcText(last.startedAt)}: ${endText(last)}`]
       const seen = step.seenAt === null ? step.seen : `${step.seen ?? 'seen'} at ${utcText(step.seenAt)}`
       if (PASSED.has(step.status) && !all)
@@ -87,9 +84,8 @@ export function stepsText(
       return [
         head,
         `     why:   ${step.why}`,
-        ...step.how.flatMap((action) => actionLines(action, connection, width)),
-        ...profileActions(step, method, commands, connection).flatMap((action) =>
-          actionLines(action, connection, width),
+        ...[...step.how, ...profileActions(step, repair, commands)].flatMap((one) =>
+          actionLines(one, connection, width),
         ),
         `     check: ${step.check}`,
         ...(seen === null ? [] : [`     ${step.seenAt === null ? 'now: ' : 'seen:'}  ${seen}`]),
@@ -99,31 +95,21 @@ export function stepsText(
   ]
 }
 
-/** The step by the profile's command, with all that was said about this repair. */
 function profileActions(
   { id, command, status }: RepairStep,
-  method: RepairMethod,
+  repair: Repair,
   commands: RepairCommands | null,
-  options: RepairCommandOptions,
 ): StepAction[] {
   if (command === null || commands?.[command] === undefined || status === 'blocked') return []
-  // Which disk the broker starts with has to be named: it cannot be seen from here.
-  const words = [...sameRepairWords(id === 'start' ? { ...options, method } : options), '--run', command]
+  // A start has to name its disk, which the cluster does not show.
+  const words = repairWords(id === 'start' ? { ...repair.choices, method: repair.method } : repair.choices)
   return [
     { kind: 'words', text: "or run the profile's command, which is shown and asks first" },
-    { kind: 'program', words },
+    { kind: 'program', words: [...words, '--run', command] },
   ]
 }
 
-/** The same repair again, with all that was said about it. */
-export function sameRepairWords({ broker, logDir, method, writeOff }: RepairCommandOptions): string[] {
-  return repairWords(broker, logDir, {
-    ...(writeOff === undefined ? {} : { writtenOff: writeOff }),
-    ...(method === undefined ? {} : { method }),
-  })
-}
-
-function actionLines(action: StepAction, connection: RepairCommandOptions, width: number | null): string[] {
+function actionLines(action: StepAction, connection: Connection, width: number | null): string[] {
   switch (action.kind) {
     case 'words':
       return [`     do:    ${action.text}`]
@@ -145,7 +131,7 @@ export function progressText(progress: ReturnProgress, { all }: Pick<RepairTextO
       : directory === 'missing'
         ? 'directory not among its directories (any more)'
         : `directory ${directory}`
-  const waiting = replicas.filter(({ state }) => state !== 'inSync' && state !== 'leads')
+  const waiting = replicas.filter((one) => !isInSync(one))
   const shown = listsEach(waiting.length, all) ? waiting : waiting.slice(0, 10)
   return [
     `broker ${broker}, ${where}; ${numberText(inSync)} of ${counted(replicas.length, 'replica')} in sync${done ? (writtenOffIn(progress).length === 0 ? ': done' : '; nothing more to wait for') : ''}`,
@@ -167,4 +153,49 @@ const BAR_WIDTH = 20
 function bar(share: number | null): string {
   const full = Math.round((share ?? 0) * BAR_WIDTH)
   return `[${'#'.repeat(full)}${'-'.repeat(BAR_WIDTH - full)}]`
+}
+
+/** The directories of a broker that need a repair, each with its gate. */
+export function repairsText(
+  broker: number,
+  repairs: readonly RepairFacts[],
+  paths: readonly (string | null)[],
+  width: number | null,
+): TextLine[] {
+  if (repairs.length === 0) {
+    return [`Nothing to repair: no log directory of broker ${broker} is known to have failed (${paths.join(', ')}).`]
+  }
+  const unsafe = (how: string, gate: Gate): string[] =>
+    gate.open ? [] : [`Not safe to start broker ${broker} with ${how}: ${gateLines(gate, broker).join('; ')}.`]
+  return [
+    ...columns(
+      [
+        { title: 'LOG DIRECTORY', mayCut: true },
+        { title: 'STATE' },
+        { title: 'REPLICAS', align: 'right' },
+        { title: 'WITHOUT LEADER', short: 'LEADERLESS', align: 'right' },
+        { title: 'GATE' },
+      ],
+      repairs.map(({ path, phase, held, gate }) => [
+        path,
+        PHASE_WORDS[phase],
+        numberText(held.partitions.length),
+        numberText(held.partitions.filter(({ leader }) => leader === null).length),
+        gate.open ? 'open' : `SHUT${gate.holds.length === 0 ? '' : ` by ${counted(gate.holds.length, 'partition')}`}`,
+      ]),
+      width,
+    ),
+    ...repairs.slice(0, 1).flatMap(({ starts }) => unsafe('its old disks', starts.intact)),
+    ...repairs.flatMap(({ path, gate }) => unsafe(`an empty ${path}`, gate)),
+  ]
+}
+
+const PHASE_WORDS: Readonly<Record<RepairPhase, string>> = {
+  nothing: 'online',
+  failed: 'OFFLINE',
+  away: 'broker down',
+  emptyBack: 'EMPTY, may lead',
+  wiped: 'maybe wiped',
+  catchingUp: 'catching up',
+  unknown: 'unknown',
 }

@@ -1,4 +1,5 @@
 import { replacedDisks, replacedDiskText } from '../../incident/detectors/replaced-disks.js'
+import type { SeenFailure } from '../../incident/directories.js'
 import {
   type ClusterSnapshot,
   controllerRole,
@@ -9,7 +10,6 @@ import {
 import { unservedText } from '../../kafka/replication/reachability.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList, utcText } from '../../lib/text/wording.js'
-import type { SeenFailure } from '../../recovery/repair/note-failures.js'
 import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import { alarmText } from './advice-text.js'
 import { columns } from './columns.js'

@@ -3,13 +3,11 @@ import { runRefusal } from '../../../src/assessment/repair/run-refusal.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import { clockText } from '../../../src/console/engine/layout/amounts.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
-import { chooseNextMethod } from '../../../src/console/screens/repair/choose-method.js'
+import { chooseNextMethod } from '../../../src/console/screens/repair/repair-actions.js'
 import { createRepairKeeper } from '../../../src/console/screens/repair/repair-keeper.js'
 import { REPAIR_SCREEN, repairKey, repairParams } from '../../../src/console/screens/repair/repair-state.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { nodeRunRecords } from '../../../src/recovery/repair/run-records.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
@@ -22,7 +20,6 @@ import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 const target = { broker: 1, path: '/data/a' }
 let simulator: RunningSimulator
 let data: ConsoleData
-const placements = memoryStore(NOTHING_SEEN)
 const memory = memoryStore(NOTHING_REMEMBERED)
 const ports = memoryPorts(memory)
 const notices: string[] = []
@@ -85,9 +82,7 @@ async function look() {
   const cluster = await connect(true)
   const keeper = createRepairKeeper({
     cluster,
-    placements,
     ports,
-    records: nodeRunRecords('/nowhere/at/all'),
     requestTimeoutMs: 2_000,
     refreshMs: 100,
   })
@@ -105,14 +100,13 @@ async function look() {
 it('the method stays, the evidence is named, and the old disk needs its own text and the gate', async () => {
   const words = { step: 'start', keep: 'keep', replace: 'replace', elect: 'elect' }
   const mayStart = () => {
-    const { repair, oldDiskBack } = state()
-    const { reading, method } = repair!
-    return runRefusal('start', { reading, method, readOnly: false, oldDiskBack, words })
+    const repair = state().repair!
+    return runRefusal('start', repair, { method: repair.method, readOnly: false, words })
   }
   const emptied = await look()
-  const at = emptied.reading.seenEmptiedAt
-  expect(emptied.reading.phase).toBe('emptyBack')
-  expect(emptied).toMatchObject({ method: 'replace', taken: { reason: 'emptied', changedFrom: null } })
+  const at = emptied.seenEmptiedAt
+  expect(emptied.phase).toBe('emptyBack')
+  expect(emptied).toMatchObject({ method: 'replace', reason: 'emptied', changedFrom: null })
   expect(emptied.text).toContain(`its log was seen empty at ${clockText(at!)}`)
   expect(emptied.statuses).toMatchObject({ stop: 'now', swapDisk: 'already' })
   // Empty at this moment: "keep" is passed over, and nothing is asked.
@@ -145,7 +139,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   data = { ...data, repairs: new Map([[repairKey(target), { ...state(), method: null }]]) }
 
   const writing = await connect(false)
-  const partitions = state().repair!.reading.gate.holds
+  const partitions = state().repair!.gate.holds
   expect(partitions.length).toBeGreaterThan(0)
   await writing.elect({ kind: 'unclean', partitions }, 2_000)
   await writing.close()
@@ -154,10 +148,11 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   expect(memory.kept.seenEmpty).toMatchObject([{ broker: 1, partitions: [] }])
   expect(elected).toMatchObject({
     method: 'replace',
-    reading: { phase: 'away', seenEmptiedAt: at },
+    phase: 'away',
+    seenEmptiedAt: at,
     statuses: { gate: 'done', swapDisk: 'already', start: 'now' },
   })
-  expect(elected.taken.changedFrom).toBeNull()
+  expect(elected.changedFrom).toBeNull()
   expect(elected.text).not.toMatch(/done +(Replace|Format|Read the log|Check the disk)/)
   expect(mayStart()).toBeNull()
   // No one has typed that the old disk is back.
@@ -170,13 +165,13 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   // Started, and not unfenced yet: there is nothing to stop, and nothing to start again.
   await simulator.apply({ brokerFenced: 1 })
   const registering = await look()
-  expect(registering.reading.brokerState).toBe('fenced')
+  expect(registering.brokerState).toBe('fenced')
   expect(registering.statuses).toMatchObject({ stop: 'done', start: 'done', watch: 'now' })
   expect(registering.text).toContain('broker 1 was started and is still fenced')
   await simulator.apply({ brokerUp: 1 })
   const back = await look()
   expect(back.method).toBe('replace')
-  expect(back.reading.phase).toBe('catchingUp')
+  expect(back.phase).toBe('catchingUp')
   expect(back.text).not.toMatch(/done +(Replace|Format|Read the log|Check the disk)/)
   expect(back.statuses).toMatchObject({ swapDisk: 'already', start: 'done', watch: 'now' })
 }, 60_000)

@@ -13,14 +13,10 @@ import {
   repairKey,
   repairParams,
 } from '../../../src/console/screens/repair/repair-state.js'
-import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { readRepairSteps, stepsOf } from '../../../src/recovery/repair/read-repair-steps.js'
-import { nodeRunRecords } from '../../../src/recovery/repair/run-records.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
-import { memoryStore } from '../../memory-store.js'
-import { memoryPorts } from '../../repair/memory-ports.js'
+import { memoryPorts, readRepair } from '../../repair/memory-ports.js'
 import { emptiedLeaderNight } from '../../terminal/harness/emptied-leader-night.js'
 import { DrawnConsole, dataOf, type Frame } from './shown-scenario.js'
 
@@ -49,7 +45,6 @@ async function readPhases(): Promise<void> {
     const simulator = await startSimulator({ ...scenario, catchUpOffsetsPerSecond: 1_000 })
     let cluster: ConnectedCluster | null = null
     const ports = memoryPorts()
-    const placements = memoryStore(NOTHING_SEEN)
     try {
       for (const [phase, happen] of phases) {
         await happen(simulator)
@@ -62,15 +57,6 @@ async function readPhases(): Promise<void> {
           requestTimeoutMs: 10_000,
           replicaLogInfoApiKey: 93,
         })
-        const repair = await readRepairSteps(cluster, target, {
-          durationMs: 10_000,
-          writtenOff: new Set(),
-          placements,
-          ports,
-          records: nodeRunRecords('/nowhere/at/all'),
-          method,
-          otherBrokers: false,
-        })
         const ticked = new Set(['readLog', 'checkDisk', 'swapDisk', 'format'] as const)
         repairs.set(phase, {
           ...target,
@@ -78,7 +64,7 @@ async function readPhases(): Promise<void> {
           oldDiskBack: false,
           ticked,
           writtenOff: new Set(),
-          repair: { ...repair, ...stepsOf(repair.reading, method, { ticked }) },
+          repair: await readRepair(cluster, { ...target, method, ticked }, ports),
           reading: false,
           failure: null,
         })

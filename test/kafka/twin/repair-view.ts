@@ -1,11 +1,10 @@
 import { basename } from 'node:path'
-import { adviseMethod } from '../../../src/assessment/repair/method.js'
 import type { RepairMethod } from '../../../src/assessment/repair/repair-step.js'
-import { repairSteps } from '../../../src/assessment/repair/steps.js'
-import { NOTHING_SEEN, type SeenCluster, type SeenPlacementsStorage } from '../../../src/incident/seen-placements.js'
+import { repairSteps } from '../../../src/assessment/repair/repair-step.js'
+import { NOTHING_SEEN, type SeenCluster } from '../../../src/incident/seen-placements.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
-import { readRepair } from '../../../src/recovery/repair/read-repair.js'
-import { memoryPorts } from '../../repair/memory-ports.js'
+import type { ClusterStore } from '../../../src/lib/files/cluster-store.js'
+import { memoryPorts, readRepair } from '../../repair/memory-ports.js'
 import { withOurCluster } from './observe.js'
 
 /** What `repair` says of a broker's log directory, and which steps it shows. Paths by their last part; what may differ between two right clusters is left out. */
@@ -13,10 +12,8 @@ export type RepairView = ReturnType<typeof viewOf>
 
 type Repair = Awaited<ReturnType<typeof readRepair>>
 
-const DURATION_MS = 10_000
-
 /** What was seen before, kept as the state folder keeps it: one for each of the two clusters. */
-export class Memory implements SeenPlacementsStorage {
+export class Memory implements ClusterStore<SeenCluster> {
   #seen: SeenCluster = NOTHING_SEEN
   /** What is read meanwhile is forgotten: the same can be read again and again. */
   frozen = false
@@ -50,13 +47,8 @@ export function readView(
     viewOf(
       await readRepair(
         cluster,
-        { broker, path },
-        {
-          durationMs: DURATION_MS,
-          writtenOff: new Set(writtenOff.map(partitionName)),
-          placements,
-          ports: memoryPorts(),
-        },
+        { broker, path, writtenOff: new Set(writtenOff.map(partitionName)) },
+        { ...memoryPorts(), directories: placements },
       ),
       topics,
     ),
@@ -73,15 +65,13 @@ function viewOf(reading: Repair, topics: ReadonlySet<string>) {
   const own = <T extends TopicPartition>(list: readonly T[]) => list.filter(({ topic }) => topics.has(topic))
   const names = (list: readonly TopicPartition[]) => own(list).map(partitionName).sort()
   const { phase, brokerState, held, affected, impact, gate, wiped, progress, directories } = reading
-  const { method } = adviseMethod({ ...reading, gone: reading.directory.standing.kind === 'missing' })
+  const { method } = reading
   const steps = (wanted: RepairMethod) =>
     repairSteps({
       ...reading,
       starts: { intact: withoutUnsaved(reading.starts.intact), emptied: withoutUnsaved(reading.starts.emptied) },
       method: wanted,
-      directoryOnline: reading.directory.standing.kind === 'online',
-      clusterId: 'any',
-      logDirs: reading.config?.logDirs ?? null,
+      isStarted: false,
     }).map(({ id, status }) => `${id}: ${status}`)
   return {
     phase,
@@ -95,9 +85,9 @@ function viewOf(reading: Repair, topics: ReadonlySet<string>) {
     affected: Object.fromEntries(
       affected
         .filter(({ state }) => topics.has(state.topic))
-        .map(({ state, kind, leader, namedIn, otherCopies, bestOther, unread }) => [
+        .map(({ state, kind, namedIn, otherCopies, bestOther, unread }) => [
           partitionName(state),
-          { kind, leader, namedIn, otherCopies, bestOther, unread },
+          { kind, leader: state.leader, namedIn, otherCopies, bestOther, unread },
         ]),
     ),
     impact: {
@@ -109,7 +99,7 @@ function viewOf(reading: Repair, topics: ReadonlySet<string>) {
       minIsrUnknown: names(impact.minIsrUnknown),
       quorum: impact.quorum.kind,
       metadataLog: impact.metadataLog,
-      emptiedLeads: own(impact.emptiedLeads).map((one) => `${partitionName(one)}: ${JSON.stringify(one.outcome.lost)}`),
+      emptiedLeads: own(impact.emptiedLeads).map((one) => `${partitionName(one)}: ${JSON.stringify(one.lost)}`),
       goAhead: impact.noGoAhead === null,
     },
     gate: {

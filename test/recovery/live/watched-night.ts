@@ -161,6 +161,7 @@ export class WatchedNight {
     snapshot: async () => this.snapshot(),
     pendingMoves: async () => new Map(),
     brokerConfig: async () => ({ kind: 'notRead', text: 'the night has no configuration' }) as const,
+    topicConfigs: async () => new Map(),
     readReplicaLogs: async (partitions: readonly PartitionState[], options: ReplicaLogOptions) => {
       // Those of led partitions are few, and go beside the others.
       if (partitions.every(({ leader }) => leader !== null)) {

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest'
-import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { readLogDirs } from '../../../src/recovery/repair/read-log-dirs.js'
+import { readAssessment } from '../../../src/recovery/guide/read-guide.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
-import { memoryStore } from '../../memory-store.js'
+import { memoryPorts } from '../memory-ports.js'
 
 test('what is read for the log directories is enough to see alarms, too: roles, settings, and what lies where', async () => {
   const { events: _, ...scenario } = loadNamedScenario('failed-directory')
@@ -18,8 +17,12 @@ test('what is read for the log directories is enough to see alarms, too: roles, 
     replicaLogInfoApiKey: null,
   })
   try {
-    const storage = memoryStore(NOTHING_SEEN)
-    const { snapshot, directories, problems } = await readLogDirs(cluster, storage)
+    const ports = memoryPorts()
+    const { view, incident } = await readAssessment(cluster, ports, { durationMs: 10_000, directories: {} })
+    const { snapshot } = view
+    const { all: directories, problems } = view.directories!
+    expect(incident.directories?.directories).toHaveLength(directories.length)
+    expect(await ports.directories?.load(snapshot.clusterId)).toBe(incident.directories)
     expect(problems).toEqual([])
     const offline = snapshot.partitions.filter(({ leader }) => leader === null)
     expect(offline.length).toBeGreaterThan(0)

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Remembered } from '../../../src/incident/detectors/remembered.js'
-import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
-import { readRepair } from '../../../src/recovery/repair/read-repair.js'
 import { connectTo, simulators } from '../../cli/harness.js'
 import { memoryStore } from '../../memory-store.js'
-import { memoryPorts } from '../memory-ports.js'
+import { memoryPorts, readRepair } from '../memory-ports.js'
 
 const simulated = simulators()
 const log = { logDir: '/d', logStartOffset: 0, logEndOffset: 5_000, epochs: [[0, 0]] }
@@ -41,22 +39,17 @@ test.each([
   const reading = await readRepair(
     cluster,
     { broker: 1, path: '/d' },
-    {
-      durationMs: 5_000,
-      writtenOff: new Set(),
-      placements: memoryStore(NOTHING_SEEN),
-      ports: memoryPorts(
-        memoryStore<Remembered>(
-          {
-            servers: [],
-            seenEmpty: [{ broker: 1, seenAt: new Date(5), partitions: [seen], elected: [] }],
-            wiped: [],
-            unreadDisks: [],
-          },
-          new Error('ENOSPC'),
-        ),
+    memoryPorts(
+      memoryStore<Remembered>(
+        {
+          servers: [],
+          seenEmpty: [{ broker: 1, seenAt: new Date(5), partitions: [seen], elected: [] }],
+          wiped: [],
+          unreadDisks: [],
+        },
+        new Error('ENOSPC'),
       ),
-    },
+    ),
   )
   expect(reading.seenEmptiedAt).toEqual(seenEmptiedAt)
 })

@@ -2,16 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
+import { nodeRunRecords, type RunRecord } from '../../../src/incident/repair-runs.js'
 import { endText } from '../../../src/recovery/drive/run-command.js'
-import { readRepair } from '../../../src/recovery/repair/read-repair.js'
-import { startedLast } from '../../../src/recovery/repair/read-repair-steps.js'
-import { nodeRunRecords, type RunRecord } from '../../../src/recovery/repair/run-records.js'
 import { runRepairCommand } from '../../../src/recovery/repair/run-repair-command.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { connectTo, simulators } from '../../cli/harness.js'
-import { memoryStore } from '../../memory-store.js'
-import { memoryPorts } from '../memory-ports.js'
+import { memoryPorts, readRepair } from '../memory-ports.js'
 
 // Proves that a command on a host is recorded from its start: this program may be killed while it runs.
 
@@ -23,8 +19,7 @@ test('a command is recorded while it runs, and once when it has ended', async ()
   const records = nodeRunRecords(folder)
   const { simulator } = await simulated(loadNamedScenario('failed-directory'))
   const ports = memoryPorts()
-  const options = { durationMs: 5_000, writtenOff: new Set<string>(), placements: memoryStore(NOTHING_SEEN), ports }
-  const reading = await readRepair(await connectTo([simulator]), { broker: 1, path: '/data/b' }, options)
+  const reading = await readRepair(await connectTo([simulator]), { broker: 1, path: '/data/b' }, ports)
   const load = () => records.load(simulator.clusterId, 1, '/data/b')
   const run = async (script: string) => {
     let meanwhile: Promise<RunRecord[]> | null = null
@@ -32,7 +27,7 @@ test('a command is recorded while it runs, and once when it has ended', async ()
       'start',
       [process.execPath, '-e', script],
       { reading, method: null },
-      { ...ports, records },
+      { ...ports, runs: records },
       {
         timeLimitMs: 60_000,
         signal: new AbortController().signal,
@@ -47,7 +42,6 @@ test('a command is recorded while it runs, and once when it has ended', async ()
   const meanwhile = await run('console.log("begun"); setTimeout(() => {}, 1000)')
   expect(meanwhile).toMatchObject([{ step: 'start', end: { kind: 'notSeen' }, durationMs: null }])
   expect(endText(meanwhile[0]!)).toMatch(/may still be running/)
-  expect(startedLast(meanwhile)).toBe(false)
   expect(await load()).toMatchObject([{ step: 'start', end: { kind: 'exited', code: 0 } }])
   await run('process.exit(3)')
   expect(await load()).toMatchObject([{ end: { code: 0 } }, { end: { code: 3 } }])

@@ -1,15 +1,13 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { electableBeforeStarts } from '../../../src/cli/json/start-json.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { NOTHING_SEEN } from '../../../src/incident/seen-placements.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import { readRepair } from '../../../src/recovery/repair/read-repair.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
 import { readStatus } from '../../read-status.js'
-import { memoryPorts } from '../memory-ports.js'
+import { memoryPorts, readRepair } from '../memory-ports.js'
 
 // Half of the logs of broker 1 are lost, the others are whole, with records that only it has. A repair that has others elected for the whole ones loses these:
 // it wants exactly the elections that status wants. Measured on 4.4.0 as well.
@@ -57,7 +55,6 @@ test.each([
 
   const memory = memoryStore(NOTHING_REMEMBERED)
   const ports = memoryPorts(memory)
-  const placements = memoryStore(NOTHING_SEEN)
   const look = async () => {
     const cluster = await connectCluster({
       bootstrapServers: [...simulator.ports.values()].map((port) => ({ host: '127.0.0.1', port })),
@@ -68,16 +65,7 @@ test.each([
     })
     onTestFinished(() => cluster.close())
     const { guide } = await readStatus(cluster, 5_000, memory)
-    const { affected, seenEmptiedAt, gate } = await readRepair(
-      cluster,
-      { broker: 1, path: whole },
-      {
-        durationMs: 5_000,
-        writtenOff: new Set(),
-        ports,
-        placements,
-      },
-    )
+    const { affected, seenEmptiedAt, gate } = await readRepair(cluster, { broker: 1, path: whole }, ports)
     return { guide, seenEmptiedAt, affected, gate }
   }
   await look()

@@ -1,6 +1,6 @@
 import type { GateHold } from '../../../assessment/repair/gate.js'
-import { gateText } from '../../../assessment/repair/repair-lines.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { gateText } from '../../../views/repair-lines.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { span } from '../../engine/layout/line.js'
@@ -8,9 +8,8 @@ import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
-import { planForGate } from './repair-elect.js'
+import { planForGate, takeBackWriteOffs, writeOff } from './repair-actions.js'
 import { REPAIR_GATE_SCREEN, repairOf } from './repair-state.js'
-import { takeBackWriteOffs, writeOff } from './write-off.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -22,7 +21,7 @@ interface HoldRow {
 /** What keeps the gate of a repair shut, partition by partition; what no one else has can be written off by name. */
 export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
   const rows = lastOf<HoldRow>()
-  const gateOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.reading.gate
+  const gateOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.gate
   return listScreen<ConsoleData, HoldRow>({
     id: REPAIR_GATE_SCREEN,
     title: 'What blocks the start',
@@ -51,9 +50,9 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
       },
     ],
     head({ data, view, body }) {
-      const reading = repairOf(data, view)?.repair?.reading
-      if (reading === undefined) return []
-      return gateText(reading).flatMap((text) => sentenceLines(text, body.columns, reading.gate.open ? 'ok' : 'danger'))
+      const repair = repairOf(data, view)?.repair
+      if (repair == null) return []
+      return gateText(repair).flatMap((text) => sentenceLines(text, body.columns, repair.gate.open ? 'ok' : 'danger'))
     },
     empty: (view) => (gateOf(view) === undefined ? 'not read yet' : 'No partition blocks the start.'),
     actions: (rowsOf) => [

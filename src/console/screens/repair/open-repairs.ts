@@ -1,10 +1,9 @@
-import { nodeDirectoriesStore } from '../../../incident/seen-placements-file.js'
+import { nodeRunRecords, type RunRecords } from '../../../incident/repair-runs.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import type { Watcher } from '../../../kafka/cluster/watcher.js'
 import { monotonicTimers } from '../../../lib/clock.js'
 import type { GuidePorts } from '../../../recovery/guide/read-guide.js'
 import { type DirectoryNotes, noteDirectories } from '../../../recovery/repair/note-directories.js'
-import { nodeRunRecords, type RunRecords } from '../../../recovery/repair/run-records.js'
 import type { RepairKeeper } from '../../model/services.js'
 import { createRepairKeeper } from './repair-keeper.js'
 
@@ -27,9 +26,8 @@ export function openRepairs(
     readonly refreshMs: number
   },
 ): OpenedRepairs {
-  const placements = nodeDirectoriesStore(options.seenFolder)
   const records = nodeRunRecords(options.seenFolder)
   const { guidePorts: ports, requestTimeoutMs, refreshMs } = options
-  const keeper = createRepairKeeper({ cluster, placements, records, ports, requestTimeoutMs, refreshMs })
-  return { keeper, records, notes: noteDirectories(cluster, watcher, placements, monotonicTimers) }
+  const keeper = createRepairKeeper({ cluster, ports, requestTimeoutMs, refreshMs })
+  return { keeper, records, notes: noteDirectories(cluster, watcher, ports, monotonicTimers) }
 }

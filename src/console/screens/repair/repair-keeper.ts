@@ -1,23 +1,17 @@
 import type { Repair, RepairTarget } from '../../../assessment/repair/reading.js'
-import type { StepId } from '../../../assessment/repair/repair-step.js'
-import type { SeenPlacementsStorage } from '../../../incident/seen-placements.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import { errorText } from '../../../lib/text/error-text.js'
-import type { GuidePorts } from '../../../recovery/guide/read-guide.js'
-import { readRepairSteps, stepsOf } from '../../../recovery/repair/read-repair-steps.js'
-import type { RunRecords } from '../../../recovery/repair/run-records.js'
+import { type GuidePorts, readAssessment } from '../../../recovery/guide/read-guide.js'
 import type { ConsoleControl } from '../../app/screen.js'
-import type { ConsoleData, RepairState } from '../../model/console-data.js'
+import type { ConsoleData } from '../../model/console-data.js'
 import type { RepairKeeper } from '../../model/services.js'
 import { topView } from '../../state/ui-state.js'
-import { changeRepair, repairKey, repairTarget, wasStarted } from './repair-state.js'
+import { changeRepair, repairKey, repairTarget, withAssessment } from './repair-state.js'
 
 type Control = ConsoleControl<ConsoleData>
 
 export interface RepairKeeperServices {
   readonly cluster: Cluster
-  readonly placements: SeenPlacementsStorage
-  readonly records: RunRecords
   readonly ports: GuidePorts
   readonly requestTimeoutMs: number
   /** Time between readings at least. ms */
@@ -26,31 +20,6 @@ export interface RepairKeeperServices {
 
 /** A reading may take this share of the time at most: a sick cluster is not to be loaded. */
 const READING_SHARE = 0.2
-
-/** By the method that is taken: it may have been changed meanwhile, and stays as it was unless facts change it. */
-function takenOn(state: RepairState, repair: Repair): RepairState {
-  const { phase, brokerState } = repair.reading
-  const seenDown = brokerState === 'down' || (state.seenDown === true && brokerState !== 'up')
-  const before = state.repair?.taken ?? null
-  // Its log is empty at this moment: whatever was said of the old disk does not hold.
-  const refuted = phase === 'emptyBack'
-  // What was ticked off was for this failure.
-  const ticked = refuted || phase === 'nothing' ? new Set<StepId>() : (state.ticked ?? new Set<StepId>())
-  const made = stepsOf(repair.reading, state.method, {
-    before,
-    oldDiskBack: state.oldDiskBack,
-    ticked,
-    started: wasStarted({ seenDown, repair }),
-  })
-  return {
-    ...state,
-    method: state.method === 'keep' && refuted ? null : state.method,
-    oldDiskBack: state.oldDiskBack && !refuted,
-    ticked,
-    seenDown,
-    repair: { ...repair, ...made },
-  }
-}
 
 export function createRepairKeeper(services: RepairKeeperServices): RepairKeeper {
   let underWay: Promise<unknown> = Promise.resolve()
@@ -66,18 +35,12 @@ export function createRepairKeeper(services: RepairKeeperServices): RepairKeeper
     const startedAt = performance.now()
     changeRepair(control, target, (now) => ({ ...now, reading: true }), 'soon')
     try {
-      const repair = await readRepairSteps(services.cluster, target, {
-        durationMs: services.requestTimeoutMs,
-        writtenOff: state.writtenOff,
-        placements: services.placements,
-        records: services.records,
-        method: state.method,
-        // The console notes what lies in the directories of all brokers by itself.
-        otherBrokers: false,
-        ports: services.ports,
-        ...(state.repair === null ? {} : { previous: state.repair.reading.progress }),
+      const { cluster, ports, requestTimeoutMs: durationMs } = services
+      const assessment = await readAssessment(cluster, ports, {
+        durationMs,
+        directories: { ...state, skipsOthers: true },
       })
-      changeRepair(control, target, (now) => ({ ...takenOn(now, repair), reading: false, failure: null }))
+      changeRepair(control, target, (now) => ({ ...withAssessment(now, assessment), reading: false, failure: null }))
       return control.data.repairs.get(key)?.repair ?? null
     } catch (error) {
       const failure = errorText(error)

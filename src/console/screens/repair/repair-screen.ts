@@ -1,9 +1,7 @@
-import { methodReasonText } from '../../../assessment/repair/method.js'
-import type { RepairPhase } from '../../../assessment/repair/phase.js'
+import type { RepairPhase } from '../../../assessment/repair/facts.js'
 import type { Repair } from '../../../assessment/repair/reading.js'
-import { METHOD_TITLES } from '../../../assessment/repair/repair-lines.js'
-import type { RepairStep } from '../../../assessment/repair/repair-step.js'
-import { nextStep } from '../../../assessment/repair/steps.js'
+import { nextStep } from '../../../assessment/repair/repair-step.js'
+import { METHOD_TITLES, methodReasonText } from '../../../views/repair-lines.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { ageText, clockText } from '../../engine/layout/amounts.js'
@@ -14,8 +12,7 @@ import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, type ListWindow } from '../../state/list-state.js'
 import type { ListRows } from '../../state/rows.js'
-import { chooseNextMethod } from './choose-method.js'
-import { planForGate } from './repair-elect.js'
+import { chooseNextMethod, mayTick, planForGate, tickStep } from './repair-actions.js'
 import { type RepairRow, repairRows } from './repair-rows.js'
 import {
   REPAIR_COMMAND_SCREEN,
@@ -27,7 +24,6 @@ import {
   repairParams,
 } from './repair-state.js'
 import { confirmAndRun } from './run-step.js'
-import { mayTick, tickStep } from './tick-step.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -137,10 +133,6 @@ async function doRow(state: RepairState, { control, row, ...view }: Context, ser
   else control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: found.key })
 }
 
-function stepsIn(rows: readonly RepairRow[]): readonly RepairStep[] {
-  return rows.flatMap(({ step }) => step ?? [])
-}
-
 /** To the step that is next. */
 function toNext(context: Context): void {
   const next = nextStep(repairOf(context.control.data, context.view)?.repair?.steps ?? [])
@@ -177,7 +169,7 @@ function rowsIn({ data, view, look }: Pick<AppView<ConsoleData>, 'data' | 'view'
 
 /** The cursor begins at the step that is next. */
 function rowsOf(rows: readonly RepairRow[], state: RepairState | null): ListRows {
-  const next = nextStep(stepsIn(rows))
+  const next = nextStep(state?.repair?.steps ?? [])
   const now = rows.findIndex(({ step }) => step !== null && step === next)
   return {
     length: rows.length,
@@ -243,7 +235,7 @@ function headLines(
   width: number,
   ellipsis: string,
 ): Line[] {
-  const where = repair?.reading
+  const where = repair ?? undefined
   const host = where?.host == null ? '' : ` (${where.host})`
   const phase = where === undefined ? '' : `: ${PHASES[where.phase]}`
   const bad = where !== undefined && where.phase !== 'nothing' && where.phase !== 'catchingUp'
@@ -252,7 +244,7 @@ function headLines(
       ? reading || failure === null
         ? 'reading'
         : ''
-      : `read ${ageText(now.getTime() - where.snapshot.readAt.getTime())}`
+      : `read ${ageText(now.getTime() - where.assessment.view.snapshot.readAt.getTime())}`
   const title: Line = [' ', span('title', `${path} on broker ${broker}${host}`), span(bad ? 'danger' : 'ok', phase)]
   const right: Line = [span('muted', age)]
   const fits = lineWidth(title) + lineWidth(right) < width
@@ -265,7 +257,7 @@ function headLines(
     ...(failure === null
       ? []
       : wrapSentence(`Not read: ${failure}`, width - 1).map((text): Line => [' ', span('warning', text)])),
-    ...(where?.guide.steps.slice(0, 1) ?? []).map(
+    ...(where?.assessment.steps.slice(0, 1) ?? []).map(
       ({ title: next, isUrgent }): Line => [
         ' ',
         span(isUrgent ? 'danger' : 'plain', cutEnd(`Next in the recovery: ${next}`, width - 1, ellipsis)),
@@ -276,9 +268,9 @@ function headLines(
 }
 
 /** Which method is taken, and why; where facts have changed it, from which. */
-function wayLines({ taken, reading }: Repair, width: number): Line[] {
-  const { method, changedFrom } = taken
-  const why = methodReasonText(taken, reading.seenEmptiedAt === null ? null : clockText(reading.seenEmptiedAt))
+function wayLines(repair: Repair, width: number): Line[] {
+  const { method, changedFrom } = repair
+  const why = methodReasonText(repair, clockText)
   const text =
     changedFrom === null
       ? `Method: ${METHOD_TITLES[method]} (${why})`

@@ -1,5 +1,5 @@
-import type { RepairTarget } from '../../../assessment/repair/reading.js'
-import { startedLast } from '../../../recovery/repair/read-repair-steps.js'
+import type { Assessment } from '../../../assessment/assessment.js'
+import { repairOf as assessRepair, type RepairTarget, withChecklist } from '../../../assessment/repair/reading.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 
@@ -28,11 +28,6 @@ export function repairOf(
 ): RepairState | null {
   const target = repairTarget(view)
   return target === null ? null : (data.repairs.get(repairKey(target)) ?? null)
-}
-
-/** Whether the broker was started since it was seen down, as far as this console or the records of commands know. */
-export function wasStarted({ seenDown, repair }: Pick<RepairState, 'seenDown' | 'repair'>): boolean {
-  return seenDown === true || startedLast(repair?.runs ?? [])
 }
 
 /** What a view of this repair is named by. */
@@ -71,4 +66,30 @@ export function changeRepair(
     if (state === undefined) return data
     return { ...data, repairs: new Map(data.repairs).set(repairKey(target), change(state)) }
   }, when)
+}
+
+/** The state in a new assessment that has the directories of its broker. */
+export function withAssessment(state: RepairState, assessment: Assessment): RepairState {
+  const repair = assessRepair(assessment, choicesOf(state), state.repair)
+  if (repair.phase !== 'emptyBack' && repair.phase !== 'nothing') return { ...state, repair }
+  // The ticks were for a failure that is over. A log that is empty now refutes whatever was said of the old disk.
+  const refuted = repair.phase === 'emptyBack' && {
+    oldDiskBack: false,
+    method: state.method === 'keep' ? null : state.method,
+  }
+  return withChoices({ ...state, repair }, { ticked: new Set(), ...refuted })
+}
+
+/** The state with other choices about its checklist. */
+export function withChoices(
+  state: RepairState,
+  chosen: Partial<Pick<RepairState, 'method' | 'oldDiskBack' | 'ticked'>>,
+): RepairState {
+  const next = { ...state, ...chosen }
+  return { ...next, repair: state.repair && withChecklist(state.repair, choicesOf(next), state.repair) }
+}
+
+/** Without the earlier repair, which would keep all earlier assessments in memory. */
+function choicesOf({ repair: _, ...choices }: RepairState): Omit<RepairState, 'repair'> {
+  return choices
 }

@@ -4,8 +4,9 @@ import {
   shareCaughtUp,
   writtenOffIn,
 } from '../../../assessment/repair/progress.js'
-import { REPLICA_WORDS, returnedText } from '../../../assessment/repair/repair-lines.js'
+import { returnedText } from '../../../assessment/repair/run-refusal.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { REPLICA_WORDS } from '../../../views/repair-lines.js'
 import { type CellRoom, type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'
@@ -21,7 +22,7 @@ import { REPAIR_RETURN_SCREEN, repairOf } from './repair-state.js'
 /** The way back: the broker, the directory, and each replica with its log end against its leader's. */
 export function returnScreen(): Screen<ConsoleData> {
   const rows = lastOf<ReplicaProgress>()
-  const progressOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.reading.progress
+  const progressOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.progress
   return listScreen<ConsoleData, ReplicaProgress>({
     id: REPAIR_RETURN_SCREEN,
     title: 'Replicas of a repaired directory',

@@ -32,7 +32,7 @@ export async function confirmAndRun(
   const { repair } = state
   if (repair === null) return control.notice('The directory has not been read yet.', 'warning')
   if (services.runs.isBusy(control)) return
-  const { broker, path, host } = repair.reading
+  const { broker, path, host } = repair
   const filled = fillCommand(control.data.place.repairCommands, name, { broker, host, logDir: path })
   if (filled.kind === 'none') {
     return control.notice(
@@ -41,7 +41,7 @@ export async function confirmAndRun(
     )
   }
   if (filled.kind === 'impossible') return control.notice(`${filled.reason}; nothing was run`, 'danger')
-  const refusal = refusalOf(control.data, repair, name, state.oldDiskBack)
+  const refusal = refusalOf(control.data, repair, name)
   if (refusal !== null) return control.notice(`${refusal}; nothing was run`, 'danger')
   const command = shownCommand(filled.argv)
   if (command === null) {
@@ -51,7 +51,7 @@ export async function confirmAndRun(
     )
   }
   const text = runConfirmation(name, broker, repair.method)
-  const demo = name === 'start' && repair.reading.brokerState === 'down' ? services.stepTools.demo : null
+  const demo = name === 'start' && repair.brokerState === 'down' ? services.stepTools.demo : null
   const typed = await control.ask({
     label: `Type: ${text}`,
     expected: text,
@@ -72,7 +72,7 @@ export async function confirmAndRun(
     if (fresh === null || now === undefined) {
       return control.notice(`Nothing was run: ${now?.failure ?? 'the directory could not be read again'}`, 'danger')
     }
-    const late = refusalOf(control.data, fresh, name, now.oldDiskBack)
+    const late = refusalOf(control.data, fresh, name)
     if (late !== null) return control.notice(`${late}; nothing was run`, 'danger')
     if (fresh.method !== repair.method) {
       return control.notice('The method has changed: read the steps again; nothing was run', 'danger')
@@ -100,8 +100,9 @@ async function carryOut(
   services: ConsoleServices,
   run: CommandRun,
   argv: readonly [string, ...string[]],
-  { reading, method }: Repair,
+  reading: Repair,
 ): Promise<void> {
+  const { method } = reading
   const { broker, name } = run
   const state = control.data.repairs.get(repairKey(run))
   const stop = new AbortController()
@@ -122,7 +123,7 @@ async function carryOut(
         argv,
         // Only a start is confirmed with the disk that it is about; otherwise a method counts once it was chosen.
         { reading, method: name === 'start' || name === 'restart' ? method : (state?.method ?? null) },
-        { ...services.guidePorts, records: services.repairs.records },
+        services.guidePorts,
         {
           timeLimitMs: run.timeLimitMs,
           signal: stop.signal,
@@ -162,7 +163,7 @@ function change(control: Control, to: (run: CommandRun) => CommandRun, when: 'no
 }
 
 /** The method is on the screen, and what has to be typed names the old disk: so it counts as said. */
-function refusalOf(data: ConsoleData, repair: Repair, name: RepairCommandName, oldDiskBack: boolean): string | null {
+function refusalOf(data: ConsoleData, repair: Repair, name: RepairCommandName): string | null {
   const words = {
     step: name,
     keep: '"keep the directory" (w)',
@@ -170,7 +171,7 @@ function refusalOf(data: ConsoleData, repair: Repair, name: RepairCommandName, o
     elect: 'elect the best of the others',
   }
   const { readOnly } = data.place
-  return runRefusal(name, { reading: repair.reading, method: repair.method, readOnly, oldDiskBack, words })
+  return runRefusal(name, repair, { method: repair.method, readOnly, words })
 }
 
 function sentence(text: string): Sentence {
