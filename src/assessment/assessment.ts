@@ -5,7 +5,7 @@ import { stepsFrom } from './steps/advise.js'
 import { type Choices, NO_CHOICES } from './steps/choices.js'
 import type { Advice } from './steps/step.js'
 import { Verdicts } from './steps/verdicts.js'
-import { describing } from './steps/world.js'
+import { sceneOf } from './steps/world.js'
 
 /** The steps, what they follow from, and what they mean for each offline partition. */
 export interface Assessment extends Advice {
@@ -22,7 +22,8 @@ export function assess(view: Reading, incident: Incident, choices: Choices = NO_
 
 /** `assess`, yielding where a caller can pause: a large outage takes seconds, and the console must answer keys. */
 export function* assessing(view: Reading, incident: Incident, choices: Choices): Generator<void, Assessment> {
-  const world = yield* describing(view, incident, choices)
-  const advice = yield* stepsFrom(world)
-  return { ...advice, view, incident, choices, verdicts: new Verdicts(world, advice.steps) }
+  const advice = yield* stepsFrom(sceneOf(view, incident, choices))
+  // A scene of their own, so that the findings of the forecast are not kept.
+  const verdicts = new Verdicts(() => sceneOf(view, incident, choices), advice.steps)
+  return { ...advice, view, incident, choices, verdicts }
 }

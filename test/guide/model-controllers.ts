@@ -1,9 +1,9 @@
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
 import type { ControllersRead } from '../../src/kafka/cluster/controllers/reader/controllers.js'
 import type { MetadataImage } from '../../src/kafka/cluster/controllers/replay/image.js'
-import { replayMetadata } from '../../src/kafka/cluster/controllers/replay/replay.js'
 import type { ClusterSnapshot } from '../../src/kafka/cluster/snapshot.js'
 import { snapshotOf, withFacts, withOwnUnclean } from '../../src/kafka/cluster/with-controllers/connect.js'
+import { replayMetadata } from '../cluster/controllers/replay-whole.js'
 import { quorumOf } from './model-cluster.js'
 import type { World } from './world.js'
 

@@ -3,12 +3,12 @@ import type { Reading } from '../../incident/reading.js'
 import type { Incident, StepSummary } from '../../incident/record.js'
 import { update } from '../../incident/update.js'
 import { alarmOf, type Blocker, blockersOf } from './check-start.js'
-import { mayHold } from './finding.js'
-import { findingsOf } from './findings.js'
+import { NO_CHOICES } from './choices.js'
+import { indexing } from './findings.js'
 import { after, afterStop } from './forecast.js'
-import { unheldFor, unheldIn } from './hold-rules.js'
 import { isFetch } from './inspect-rules.js'
-import { nodesAfter, nodesOf, safeDrafts } from './safeguards.js'
+import { mayHold, type Partition } from './partition.js'
+import { nodesAfter, nodesOf, safeDrafts, unheldFor, unheldIn } from './safeguards.js'
 import {
   type Action,
   type Advice,
@@ -20,7 +20,7 @@ import {
   stepKey,
 } from './step.js'
 import { stepWords } from './text.js'
-import { type Partition, STRIDE, type World, worldOf } from './world.js'
+import { describing, type Scene, sceneOf, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 8
@@ -54,22 +54,22 @@ const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
 ])
 
 export function* advising(view: Reading, incident: Incident): Generator<void, Advice> {
-  return yield* stepsFrom(worldOf(view, incident))
+  return yield* stepsFrom(sceneOf(view, incident, NO_CHOICES))
 }
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
-export function* stepsFrom(present: World): Generator<void, Advice> {
-  const { incident } = present
+export function* stepsFrom(scene: Scene): Generator<void, Advice> {
+  const { incident } = scene.world
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
-  let world = present
+  let world = yield* describing(scene)
   let nodes = nodesOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
-    yield* examining(world)
+    yield* indexing(world)
     const drafts = safeDrafts(world, nodes)
     if (drafts.length === 0) break
 
@@ -86,14 +86,6 @@ export function* stepsFrom(present: World): Generator<void, Advice> {
     if (alarmOf(world, 'noQuorum') !== undefined) break
   }
   return { done, steps }
-}
-
-/** Most of the rules' work is in the findings, which are kept once they are worked out. */
-function* examining({ cases }: World): Generator<void> {
-  for (const [index, partition] of cases.entries()) {
-    findingsOf(partition)
-    if ((index + 1) % STRIDE === 0) yield
-  }
 }
 
 /**
@@ -129,15 +121,15 @@ export function checkStart(
   ]
   if (changed.every(({ disks }) => disks === 'intact')) return blockers
   // A declaration reports a loss that has happened. A change that is only proposed would cause it.
-  const hasCopy = ({ copies }: Partition): boolean => copies.some(mayHold)
+  const hasCopy = ({ replicas }: Partition): boolean => replicas.some(mayHold)
   const before = new Set(
     worldOf(view, incident)
       .cases.filter(hasCopy)
       .map(({ state }) => state),
   )
   const onlyCopies = world.cases.filter((partition) => {
-    const { state, copies } = partition
-    const others = copies.filter((copy) => copy.broker !== broker || copy.fate === 'kept')
+    const { state, replicas } = partition
+    const others = replicas.filter((replica) => replica.broker !== broker || replica.fate === 'kept')
     return state.leader === null && before.has(state) && !others.some(mayHold)
   })
   return [

@@ -12,14 +12,13 @@ import {
   onlyOnDisk,
 } from './check-start.js'
 import { FREE, isCheaper, movedIn } from './cost.js'
-import { mayHold } from './finding.js'
-import { findingsOf } from './findings.js'
-import { truncatedUnder } from './findings-offline.js'
+import { findingsOf, truncatedUnder } from './findings.js'
 import { afterStop } from './forecast.js'
+import { mayHold, type Partition, type Replica } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
 import type { ChangedDisk, Draft, StopCause } from './step.js'
-import type { Host, Partition, Replica, World } from './world.js'
+import type { Host, World } from './world.js'
 
 export function stopDangerous(world: World): Draft | null {
   const [first] = brokersToStop(world)
@@ -30,17 +29,23 @@ export function stopDangerous(world: World): Draft | null {
 }
 
 function stopDraft(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): Draft {
-  const victims = cases.map(({ copies }) =>
-    copies.filter((copy) => copy.broker !== broker && copy.fate !== 'lost' && (copy.log === null || !copy.isRefilled)),
+  const victims = cases.map(({ replicas }) =>
+    replicas.filter(
+      (replica) =>
+        replica.broker !== broker && replica.fate !== 'lost' && (replica.log === null || !replica.isRefilled),
+    ),
   )
-  const largest = victims.map((copies) =>
-    Math.max(0, ...copies.map(({ log }) => (log === null ? 0 : log.logEndOffset - log.logStartOffset))),
+  const largest = victims.map((replicas) =>
+    Math.max(0, ...replicas.map(({ log }) => (log === null ? 0 : log.logEndOffset - log.logStartOffset))),
   )
   const endangered = {
-    brokers: [...new Set(victims.flat().map((copy) => copy.broker))].sort((a, b) => a - b),
+    brokers: [...new Set(victims.flat().map((replica) => replica.broker))].sort((a, b) => a - b),
     offsets: largest.reduce((sum, offsets) => sum + offsets, 0),
-    isEmpty: cases.every(({ copies }) =>
-      copies.some((copy) => copy.broker === broker && (copy.isRefilled || (copy.log !== null && isEmptyLog(copy.log)))),
+    isEmpty: cases.every(({ replicas }) =>
+      replicas.some(
+        (replica) =>
+          replica.broker === broker && (replica.isRefilled || (replica.log !== null && isEmptyLog(replica.log))),
+      ),
     ),
   }
   const offline = ({ cases: all }: World): number => all.filter(({ state }) => state.leader === null).length
@@ -82,7 +87,8 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
   const held = new Set(blockers.flatMap((blocker) => (blocker.holder === holder ? (blocker.partition ?? []) : [])))
   const whole = world.cases
     .filter(
-      ({ state, copies }) => held.has(state) && copies.some((one) => one.broker === holder && one.source === 'disk'),
+      ({ state, replicas }) =>
+        held.has(state) && replicas.some((one) => one.broker === holder && one.source === 'disk'),
     )
     .map((partition) => ({ partition, ranges: lastResortRanges(partition, holder) }))
   return whole.length > 0 ? saveFromMounts(world, holder, whole) : reachDisk(world, holder, [...held])
@@ -90,9 +96,10 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
 
 /** Whether the broker may lead with a log that was not read, and may have lost its unflushed tail. */
 function mayLeadUnread(world: World, broker: number): boolean {
-  const isUnread = (copy: Replica): boolean => copy.broker === broker && copy.log === null && copy.stop !== 'clean'
+  const isUnread = (replica: Replica): boolean =>
+    replica.broker === broker && replica.log === null && replica.stop !== 'clean'
   return pathOf(world).partitions.some(
-    (partition) => partition.copies.some(isUnread) && leadersAfter(partition, broker).includes(broker),
+    (partition) => partition.replicas.some(isUnread) && leadersAfter(partition, broker).includes(broker),
   )
 }
 
@@ -111,10 +118,10 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       .map((path): ChangedDisk => ({ path, disks: 'intact' })),
   ]
   const path = pathOf(world)
-  const own = path.partitions.filter(({ copies }) =>
-    copies.some((copy) => copy.broker === broker && copy.access === 'away'),
+  const own = path.partitions.filter(({ replicas }) =>
+    replicas.some((replica) => replica.broker === broker && replica.access === 'away'),
   )
-  const isEmptied = ({ copies }: Partition): boolean => copies.every(({ fate }) => fate === 'lost')
+  const isEmptied = ({ replicas }: Partition): boolean => replicas.every(({ fate }) => fate === 'lost')
   const kept = own.filter((partition) => !isEmptied(partition))
   const led = kept.filter((partition) => leadersAfter(partition, broker).length > 0)
   const electable = kept.filter((partition) => leadersAfter(partition, broker).length === 0)
@@ -135,7 +142,7 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
         const leaders = leadersAfter(partition, broker)
         return (
           partition.secured.length > 0 &&
-          partition.copies.some((one) => one.log === null && leaders.includes(one.broker))
+          partition.replicas.some((one) => one.log === null && leaders.includes(one.broker))
         )
       }),
     },
@@ -189,7 +196,7 @@ export function askForMounts(world: World): Draft[] {
   const path = pathOf(world)
   for (const partition of isCheaper(FREE, path.best.cost, 'passedOver') ? path.partitions : []) {
     if (!isCheaper(FREE, path.costOf(partition), 'passedOver')) continue
-    const unread = partition.copies.filter((copy) => copy.access === 'away' && mayHold(copy))
+    const unread = partition.replicas.filter((replica) => replica.access === 'away' && mayHold(replica))
     for (const { broker } of unread) addTo(unsure, broker, partition.state)
   }
   return [...unsure].flatMap(([broker, partitions]) => {
@@ -204,7 +211,7 @@ export function findReadableDisk(world: World): Draft | null {
   for (const host of world.hosts.values()) {
     const { id, disks } = host
     if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue
-    const owed = world.cases.filter(({ copies }) => copies.some(({ broker, isOwed }) => broker === id && isOwed))
+    const owed = world.cases.filter(({ replicas }) => replicas.some(({ broker, isOwed }) => broker === id && isOwed))
     if (disks.mounts.length === 0 && isReadableUnread(world, host)) return reachDisk(world, id, onlyOnDisk(world, id))
     if (owed.length > 0)
       return reachDisk(

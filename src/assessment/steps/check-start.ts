@@ -1,19 +1,16 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
-import { hasRole, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
-import { withoutRanges } from '../../kafka/replication/ranges.js'
+import { hasRole, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo } from '../../lib/groups.js'
 import { isCheaper } from './cost.js'
-import { mayHold, type Risk, type StartEffect, type Unsaved } from './finding.js'
-import { findingsOf } from './findings.js'
-import { truncatedUnder } from './findings-offline.js'
+import { findingsOf, indexOf, truncatedUnder } from './findings.js'
 import { afterStop } from './forecast.js'
 import { candidateOf } from './outlook.js'
+import { mayHold, type Partition, type Replica, type Risk, type StartEffect, type Unsaved } from './partition.js'
 import { pathOf } from './path.js'
-import { uncleanTopics } from './unclean-topics.js'
-import type { Host, Partition, Replica, World } from './world.js'
+import type { Host, World } from './world.js'
 
 /** Why a broker must not start yet. */
 export interface Blocker {
@@ -43,13 +40,13 @@ export interface Blocker {
 /** Whether the operator has dealt with a broker's disk: all that could be saved from it is, or it is given up. */
 function isHandled({ hosts }: World, partition: Partition, broker: number): boolean {
   if (hosts.get(broker)?.disks.isGivenUp === true) return true
-  const copy = partition.copies.find((candidate) => candidate.broker === broker)
-  return copy?.source === 'disk' && lastResortRanges(partition, broker).length === 0
+  const replica = partition.replicas.find((candidate) => candidate.broker === broker)
+  return replica?.source === 'disk' && lastResortRanges(partition, broker).length === 0
 }
 
 /** Everything on a broker's disk that no salvage holds: what it loses if no order of steps lets it lead. */
-export function lastResortRanges({ copies, secured }: Partition, broker: number): readonly LostRange[] {
-  const held = copies.find((copy) => copy.broker === broker)?.held
+export function lastResortRanges({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
+  const held = replicas.find((replica) => replica.broker === broker)?.held
   return held == null ? [] : withoutRanges(rangesOf(held), secured)
 }
 
@@ -60,9 +57,11 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
   const known = stopsCache.get(world)
   if (known !== undefined) return known
   const found = new Map<number, Partition[]>()
-  for (const partition of world.cases) {
+  for (const partition of indexOf(world).endangered) {
     for (const { broker, holders } of findingsOf(partition).dangers) {
-      const isOpen = holders.some((copy) => copy.access !== 'away' || !isHandled(world, partition, copy.broker))
+      const isOpen = holders.some(
+        (replica) => replica.access !== 'away' || !isHandled(world, partition, replica.broker),
+      )
       if (isOpen || partition.state.leader === null) addTo(found, broker, partition)
     }
   }
@@ -74,21 +73,21 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
 /** A stop takes more partitions offline, so it has to keep committed records, or to hold an emptied log back. */
 function isWorthStopping(world: World, broker: number, cases: readonly Partition[]): boolean {
   if (cases.some(({ state }) => state.leader !== null)) return true
-  const isEmptied = cases.some(({ copies }) =>
-    copies.some((copy) => copy.broker === broker && (copy.isSuspect || copy.log?.logEndOffset === 0)),
+  const isEmptied = cases.some(({ replicas }) =>
+    replicas.some((replica) => replica.broker === broker && (replica.isSuspect || replica.log?.logEndOffset === 0)),
   )
   const { cost } = pathOf(afterStop(world, broker)).best
   return isCheaper(cost, pathOf(world).best.cost, isEmptied ? 'tailMoved' : 'mayMove')
 }
 
-function isUnreadHolder(copy: Replica): boolean {
-  return copy.access === 'away' && copy.log === null && !copy.hasFollowed && mayHold(copy)
+function isUnreadHolder(replica: Replica): boolean {
+  return replica.access === 'away' && replica.log === null && !replica.hasFollowed && mayHold(replica)
 }
 
 /** Running brokers about which the operator has to say whether they came back with their data. */
-export function doubtedBrokers({ declared }: World, { state, copies, isDoubtful }: Partition): number[] {
-  if (!isDoubtful || !copies.some(isUnreadHolder)) return []
-  const suspects = copies.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
+export function doubtedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
+  if (!isDoubtful || !replicas.some(isUnreadHolder)) return []
+  const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 
@@ -103,12 +102,14 @@ export function isReadableUnread(world: World, { id, disks }: Host): boolean {
 /** The partitions of which a broker's unmounted disk holds unsaved records that the others lack, or may. */
 export function onlyOnDisk(world: World, broker: number): TopicPartition[] {
   const holdsMore = (partition: Partition): boolean => {
-    const { state, copies, secured } = partition
-    const copy = copies.find((candidate) => candidate.broker === broker)
-    if (copy === undefined || copy.access !== 'away' || copy.fate === 'lost' || copy.source !== null) return false
-    if (state.leader !== null) return copy.isOwed || findingsOf(partition).unsaved.some((entry) => entry.copy === copy)
-    if (copy.held === null || !copy.isExact) return true
-    const own = withoutRanges(rangesOf(copy.held), secured)
+    const { state, replicas, secured } = partition
+    const replica = replicas.find((candidate) => candidate.broker === broker)
+    if (replica === undefined || replica.access !== 'away' || replica.fate === 'lost' || replica.source !== null)
+      return false
+    if (state.leader !== null)
+      return replica.isOwed || findingsOf(partition).unsaved.some((entry) => entry.replica === replica)
+    if (replica.held === null || !replica.isExact) return true
+    const own = withoutRanges(rangesOf(replica.held), secured)
     const log = candidateOf(world, partition)?.log
     return (log == null ? own : missingFrom(log, own)).length > 0
   }
@@ -166,11 +167,11 @@ export function blockersOf(world: World, broker: number): Blocker[] {
  */
 function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, isWhole: boolean): Risk[] {
   if (leaders.length === 0) return []
-  const follows = ({ copy }: Unsaved): boolean =>
-    copy.broker === broker ? leaders.some((id) => id !== broker) : copy.access !== 'away'
+  const follows = ({ replica }: Unsaved): boolean =>
+    replica.broker === broker ? leaders.some((id) => id !== broker) : replica.access !== 'away'
   const truncated = isWhole ? truncatedUnder(partition, leaders, broker) : []
   const unsaved = findingsOf(partition).unsaved.filter(follows).concat(truncated)
-  return [...new Set(unsaved.map(({ copy }) => copy))].map(({ source, broker: holder }) => ({
+  return [...new Set(unsaved.map(({ replica }) => replica))].map(({ source, broker: holder }) => ({
     code: source === null ? 'unreadDisk' : 'unsaved',
     holder,
   }))
@@ -183,9 +184,10 @@ function dearerThanBest(world: World, broker: number): Blocker[] {
   return path.partitions
     .filter((partition) => isCheaper(path.costOf(partition), path.costStarting(broker, partition), 'tailMoved'))
     .map((partition): Blocker => {
-      const { state, copies } = partition
+      const { state, replicas } = partition
       const isAwaited = (id: number): boolean =>
-        id !== broker && copies.some((copy) => copy.broker === id && copy.access === 'away' && mayHold(copy))
+        id !== broker &&
+        replicas.some((replica) => replica.broker === id && replica.access === 'away' && mayHold(replica))
       const awaited = path.electsNow(partition) ? undefined : path.best.brokers.find(isAwaited)
       return awaited === undefined
         ? { code: 'wipes', holder: candidateOf(world, partition)?.broker ?? null, partition: state }
@@ -197,9 +199,51 @@ function dearerThanBest(world: World, broker: number): Blocker[] {
  * A leader's log begins late, and a replica of the partition has lost its disk: either nothing was ever written, or an
  * empty log has led. That is too little to stop brokers for, so the unread disk has to be looked at.
  */
-function unexplained({ declared }: World, { state, copies, isDoubtful }: Partition, broker: number): Risk[] {
+function unexplained({ declared }: World, { state, replicas, isDoubtful }: Partition, broker: number): Risk[] {
   const hasLostDisk = (id: number): boolean => declared.emptied.has(id) || declared.withoutRecords.has(id)
   if (!isDoubtful || state.leader === null || !state.replicas.some(hasLostDisk)) return []
-  const isUnread = copies.some((copy) => copy.broker === broker && isUnreadHolder(copy))
+  const isUnread = replicas.some((replica) => replica.broker === broker && isUnreadHolder(replica))
   return isUnread ? [{ code: 'unreadDisk', holder: broker }] : []
+}
+
+/** Topics in which Kafka may elect any replica by itself, by name. */
+export interface UncleanTopics {
+  readonly on: readonly string[]
+  /** The setting was not read, or the controllers' own default decides and nothing shows what it is. */
+  readonly unknown: readonly string[]
+}
+
+/** Among the topics with a partition that is offline, or will be while one of the `stopped` groups of brokers is. */
+export function uncleanTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
+  const { snapshot, isLive } = world.view
+  const atRisk = new Map<string, boolean>()
+  const note = ({ topic, replicas }: PartitionState, mayStart: boolean): void => {
+    if (replicas.length > 1) atRisk.set(topic, mayStart || atRisk.get(topic) === true)
+  }
+  for (const partition of isLive ? indexOf(world).offline : []) {
+    note(partition.state, findingsOf(partition).starts.length > 0)
+  }
+  for (const state of stopped.flat().length === 0 ? [] : snapshot.partitions) {
+    if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)
+  }
+  const controller = snapshot.quorum?.leader ?? null
+  const isDefaultUnknown =
+    controller !== null && !world.hosts.has(controller) && world.incident.progress.isUncleanOffByDefault !== true
+  const switchedOff = new Set(world.settings.map(({ topic }) => topic))
+  const on: string[] = []
+  const unknown: string[] = []
+  for (const [topic, mayStart] of atRisk) {
+    // The configuration of a healthy topic is not read, and that of a forecast is the one from before its steps.
+    const isUnread =
+      world.isForecast ||
+      !snapshot.topicConfigs.has(topic) ||
+      snapshot.topicConfigs.get(topic)?.uncleanLeaderElection === null
+    if (isUnread && switchedOff.has(topic)) continue
+    const { uncleanLeaderElection = null, uncleanLeaderElectionOfBroker } = snapshot.topicConfigs.get(topic) ?? {}
+    if (uncleanLeaderElection === true) on.push(topic)
+    else if (mayStart && (uncleanLeaderElection === null || (uncleanLeaderElectionOfBroker && isDefaultUnknown))) {
+      unknown.push(topic)
+    }
+  }
+  return { on: on.sort(), unknown: unknown.sort() }
 }

@@ -1,9 +1,8 @@
 import type { CopyTarget } from '../../incident/record.js'
-import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
-import { mayHold } from './finding.js'
-import { bestOnReadableDisk } from './findings-offline.js'
+import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { lacks, mayHold, type Partition, type Replica, rankedWithDisks, replicaOn } from './partition.js'
 import { COPY_KEYS } from './step.js'
-import type { Partition, Replica, World } from './world.js'
+import type { World } from './world.js'
 
 /** An offline partition whose best log is on a readable disk, and the replicas that could take it. */
 export interface CopyOffer {
@@ -51,16 +50,24 @@ function offersIn(world: World): CopyOffer[] {
     // A pending move can drop the target, and the remote segments of a tiered log were not measured with a copy.
     if (view.moveTargets.has(name) || view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true) return []
     // An unread replica that will return may make the copy needless. One that may lead with an empty log is not awaited.
-    const isAwaited = (copy: Replica): boolean => !copy.isSuspect || !hasRole(copy.broker, state)
-    if (partition.copies.some((copy) => copy.log === null && mayHold(copy) && isAwaited(copy))) return []
+    const isAwaited = (replica: Replica): boolean => !replica.isSuspect || !hasRole(replica.broker, state)
+    if (partition.replicas.some((replica) => replica.log === null && mayHold(replica) && isAwaited(replica))) return []
     // An interrupted run may have left the whole log on the target, and not yet its checkpoints.
-    const rivals = partition.copies.filter(({ broker }) => earlier?.folder === undefined || broker !== earlier.broker)
-    const source = bestOnReadableDisk({ ...partition, copies: rivals })
-    const targets = partition.copies.filter(
-      (copy) => canTake(world, copy) && (earlier?.broker ?? copy.broker) === copy.broker,
+    const rivals = partition.replicas.filter(({ broker }) => earlier?.folder === undefined || broker !== earlier.broker)
+    const source = bestOnReadableDisk(state, rivals)
+    const targets = partition.replicas.filter(
+      (replica) => canTake(world, replica) && (earlier?.broker ?? replica.broker) === replica.broker,
     )
     return source === null || targets.length === 0 ? [] : [{ partition, source, targets }]
   })
+}
+
+/** The mounted disk that will not be used again, if its log is the best and no replica that returns has all of it. */
+function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
+  const [best] = rankedWithDisks({ state, replicas }, ({ source }) => source === 'disk')
+  if (best?.fate !== 'readable' || !best.isExact) return null
+  const isNeeded = replicas.every(({ log, returns }) => log === null || !returns || lacks(log, best))
+  return isNeeded ? replicaOn(replicas, best.broker) : null
 }
 
 /** The broker has to start again with all of its directories as they are. */

@@ -1,17 +1,19 @@
-import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
-import type { PlanningContext } from '../../kafka/replication/planning-context.js'
-import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
+import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { neededInSync } from '../../kafka/replication/in-sync.js'
+import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/planning-context.js'
 import { rankReplicas } from '../../kafka/replication/rank.js'
+import { countUp } from '../../lib/groups.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
-import type { DecidedPartition } from '../plan/plan.js'
-import { isPlanned } from '../plan/plan.js'
+import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
-import { lacks, truncatedUnder } from './findings-offline.js'
+import { indexOf, truncatedUnder } from './findings.js'
 import { candidateOf } from './outlook.js'
+import { lacks, type Partition, type Replica } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore } from './save-rules.js'
-import { type Draft, STEP_CODES, type StepCode } from './step.js'
-import type { Partition, Replica, World } from './world.js'
+import { type Draft, type Move, STEP_CODES, type StepCode } from './step.js'
+import type { World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
 
@@ -37,50 +39,47 @@ export function planOf(
   return planPartition(evidence, planning, isByRank ? undefined : leaderChoice(leader))
 }
 
-const plans = new WeakMap<Partition, DecidedPartition | null>()
+/** By the replicas, which a forecast save leaves as they are. */
+const candidateCodes = new WeakMap<Partition['replicas'], readonly StepCode[] | null>()
 
-function candidatePlan(world: World, partition: Partition): DecidedPartition | null {
-  const plan = plans.get(partition) ?? planOf(world, partition, candidateOf(world, partition)?.broker ?? null)
-  plans.set(partition, plan)
-  return plan
+/** What the election of the partition's candidate needs acknowledged. Null: it cannot be elected. */
+function codesOfCandidate(world: World, partition: Partition): readonly StepCode[] | null {
+  const known = candidateCodes.get(partition.replicas)
+  if (known !== undefined) return known
+  const codes = partition.choice?.kind === 'takenOut' ? null : codesOf(world, partition, candidateOf(world, partition))
+  candidateCodes.set(partition.replicas, codes)
+  return codes
 }
 
-export function codesOf(world: World, partition: Partition): StepCode[] {
-  const { state, copies } = partition
-  const plan = candidatePlan(world, partition)
-  const candidate = candidateOf(world, partition)
-  const codes: StepCode[] = []
-  if (plan !== null && isPlanned(plan)) {
-    codes.push(...acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
-    if (plan.loss.all === true) codes.push('empty')
-  } else if (partition.isInternal) codes.push('internalTopic')
-  if (copies.some(({ access }) => access === 'silent')) codes.push('unread')
-  // A role promises more only of a log that still exists, and was not compared.
-  const mayHoldMore = (copy: Replica): boolean =>
-    copy.fate === 'readable'
-      ? !copy.isExact || candidate?.log == null || lacks(candidate.log, { ...copy, log: copy.held })
-      : copy.log === null || copy.mayHaveGrown || candidate?.log == null || lacks(candidate.log, copy)
-  const isBetterMissing = copies.some(
-    (copy) => copy.access === 'away' && hasRole(copy.broker, state) && mayHoldMore(copy),
+/** What the election of this replica needs acknowledged. Null: it cannot be elected. */
+export function codesOf(world: World, partition: Partition, leader: Replica | null): readonly StepCode[] | null {
+  if (leader === null) return null
+  const { state, replicas } = partition
+  const plan = planOf(world, partition, leader.broker)
+  if (plan !== null && !isPlanned(plan)) return null
+  const codes = new Set<StepCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
+  if (plan?.loss.all === true) codes.add('empty')
+  if (plan === null && partition.isInternal) codes.add('internalTopic')
+  if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
+  // The plan goes by the roles. A role promises more only of a log that still exists, and was not compared.
+  const mayHoldMore = (replica: Replica): boolean =>
+    replica.fate === 'readable'
+      ? !replica.isExact || leader.log === null || lacks(leader.log, { ...replica, log: replica.held })
+      : replica.log === null || replica.mayHaveGrown || leader.log === null || lacks(leader.log, replica)
+  const isBetterMissing = replicas.some(
+    (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMore(replica),
   )
-  const others = codes.filter((code) => code !== 'betterMissing')
-  return isBetterMissing && candidate !== null ? [...others, 'betterMissing'] : others
-}
-
-function isElectable(world: World, partition: Partition): boolean {
-  if (candidateOf(world, partition) === null || partition.choice?.kind === 'takenOut') return false
-  const plan = candidatePlan(world, partition)
-  return plan === null || isPlanned(plan)
+  return orNone(STEP_CODES.filter((code) => (code === 'betterMissing' ? isBetterMissing : codes.has(code))))
 }
 
 /** Those that need no acknowledgement come first, so that an unattended run brings them back. */
 function electDraft(world: World, decided: readonly Partition[]): Draft {
-  const all = decided.map((partition) => ({ partition, codes: codesOf(world, partition) }))
+  const all = decided.map((partition) => ({ partition, codes: codesOfCandidate(world, partition) ?? NONE }))
   const plain = all.filter(({ codes }) => codes.length === 0)
   const chosen = plain.length > 0 ? plain : all
   const leaders = chosen.map(({ partition }) => {
     const candidate = candidateOf(world, partition)
-    const isKnown = partition.copies.every(({ access, log }) => access !== 'live' || log !== null)
+    const isKnown = partition.replicas.every(({ access, log }) => access !== 'live' || log !== null)
     const { topic, partition: index } = partition.state
     return {
       topic,
@@ -110,11 +109,11 @@ function electDraft(world: World, decided: readonly Partition[]): Draft {
 }
 
 /** Whether nothing that a partition held will come back: only new, empty replicas can serve it. */
-export function isAbandoned({ view }: World, { state, copies }: Partition): boolean {
+function isAbandoned({ view }: World, { state, replicas }: Partition): boolean {
   if (state.leader !== null) return false
   // The new replicas of a run that was killed halfway are empty, and its reassignment is pending.
-  const isHalfDone = view.moveTargets.has(partitionName(state)) && copies.some(({ returns }) => !returns)
-  return copies.every(
+  const isHalfDone = view.moveTargets.has(partitionName(state)) && replicas.some(({ returns }) => !returns)
+  return replicas.every(
     ({ returns, access, log }) => !returns || (isHalfDone && access === 'live' && log?.logEndOffset === 0),
   )
 }
@@ -124,7 +123,8 @@ export function electDecided(world: World): Draft | null {
   const path = pathOf(world)
   const decided = new Set(
     path.partitions.filter(
-      (partition) => path.electsNow(partition) && !isAbandoned(world, partition) && isElectable(world, partition),
+      (partition) =>
+        path.electsNow(partition) && !isAbandoned(world, partition) && codesOfCandidate(world, partition) !== null,
     ),
   )
   if (decided.size === 0) return null
@@ -137,10 +137,10 @@ export function electDecided(world: World): Draft | null {
 
 /** What is still offline after every other rule: the reason is the planner's. */
 export function chooseLeader(world: World): Draft | null {
-  const left = world.cases.filter(({ state }) => state.leader === null)
+  const left = indexOf(world).offline
   const [first] = left
   if (first === undefined) return null
-  const plan = candidatePlan(world, first)
+  const plan = planOf(world, first, candidateOf(world, first)?.broker ?? null)
   const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
   const reason = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
   const problem =
@@ -150,4 +150,68 @@ export function chooseLeader(world: World): Draft | null {
         ? reason
         : 'no broker will return, so start a new one, with a new id and empty disks'
   return { action: { kind: 'chooseLeader', problem }, partitions: left.map(({ state }) => state) }
+}
+
+/** Brings partitions back empty whose replicas are all on brokers that will not return. */
+export function recreate(world: World): Draft | null {
+  const states = indexOf(world)
+    .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
+    .map(({ state }) => state)
+  const moves = movesOf(world, states)
+  return moves.length === 0
+    ? null
+    : { action: { kind: 'recreate', moves }, partitions: moves, accept: ['recreateEmpty'] }
+}
+
+/** Replaces the replicas on brokers that will not return, where the others cannot make up min ISR. */
+export function reassign(world: World): Draft | null {
+  const { snapshot, moveTargets } = world.view
+  if ([...world.hosts.values()].every(({ disks }) => disks.returns)) return null
+  const offline = new Set(indexOf(world).offline.map(({ state }) => partitionName(state)))
+  const isStuck = (state: PartitionState): boolean => {
+    if (state.replicas.every((id) => returns(world, id)) || offline.has(partitionName(state))) return false
+    const target = moveTargets.get(partitionName(state)) ?? state.replicas
+    const staying = target.filter((id) => returns(world, id)).length
+    const needed = neededInSync({ topic: state.topic, replicas: target }, snapshot.topicConfigs) ?? 1
+    // The forecast has given the others their new replicas already.
+    return staying < needed && (state.leader !== null || staying > 0)
+  }
+  const moves = movesOf(world, snapshot.partitions.filter(isStuck))
+  if (moves.length === 0) return null
+  const isFewer = moves.some((move) => move.to.length < (moveTargets.get(partitionName(move)) ?? move.from).length)
+  return { action: { kind: 'reassign', moves }, partitions: moves, accept: isFewer ? ['fewerReplicas'] : [] }
+}
+
+function returns({ hosts }: World, broker: number): boolean {
+  const host = hosts.get(broker)
+  return host !== undefined && (host.state === 'up' || host.disks.returns)
+}
+
+/** New replicas go to another rack where there is one, then to the broker with the fewest replicas. */
+function movesOf(world: World, states: readonly PartitionState[]): Move[] {
+  if (states.length === 0) return []
+  const { snapshot, moveTargets } = world.view
+  const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
+  const running = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
+  const load = new Map<number, number>()
+  for (const { replicas } of snapshot.partitions) for (const id of replicas) countUp(load, id)
+  return states.flatMap((state): Move[] => {
+    const { topic, topicId, partition, replicas: from, leader } = state
+    const target = moveTargets.get(partitionName(state)) ?? from
+    // A leader that a pending move would remove may hold the only copy.
+    const to = [...new Set([...target, ...(typeof leader === 'number' ? [leader] : [])])].filter((id) =>
+      returns(world, id),
+    )
+    while (to.length < target.length) {
+      const sharesRack = (id: number): number =>
+        to.filter((other) => racks.get(id) != null && racks.get(other) === racks.get(id)).length
+      const [next] = running
+        .filter((id) => !to.includes(id))
+        .sort((a, b) => sharesRack(a) - sharesRack(b) || (load.get(a) ?? 0) - (load.get(b) ?? 0) || a - b)
+      if (next === undefined) break
+      to.push(next)
+      countUp(load, next)
+    }
+    return to.length === 0 ? [] : [{ topic, topicId, partition, from, to }]
+  })
 }

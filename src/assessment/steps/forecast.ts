@@ -4,9 +4,9 @@ import { byTopicPartition, type PartitionState, partitionName } from '../../kafk
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { stateAfterReturn, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
-import { withSecured } from './findings.js'
+import { changed, type Partition, type PartitionClass, type Replica } from './partition.js'
 import { type Draft, stepKey, type WantedRecords } from './step.js'
-import type { Host, Partition, Replica, World } from './world.js'
+import { classOf, type Host, type World } from './world.js'
 
 /**
  * The world that is expected after a step. It assumes the best: undeclared disks are intact, and unread logs hold what
@@ -24,35 +24,42 @@ export function after(before: World, { action, partitions }: Draft): World {
       const wanted = new PartitionMap<WantedRecords>()
       for (const records of action.records) wanted.set(records, records)
       const cases = world.cases.map((partition) => {
-        const replicas = wanted.get(partition.state)?.replicas ?? NONE
-        return replicas.reduce((saved, { ranges }) => withSecured(saved, ranges), partition)
+        const saved = wanted.get(partition.state)?.replicas
+        return saved === undefined
+          ? partition
+          : changed(partition, { secured: partition.secured.concat(...saved.map(({ ranges }) => ranges)) })
       })
       return { ...world, cases, expectedCut: world.expectedCut + action.offsets }
     }
-    case 'elect':
-    case 'recreate': {
-      const chosen = new Map(action.kind === 'elect' ? action.leaders.map((at) => [partitionName(at), at.leader]) : [])
-      const names = new Set(partitions.map(partitionName))
-      const cases = world.cases.flatMap((partition) => {
-        const name = partitionName(partition.state)
-        if (!names.has(name)) return [partition]
-        const leader = chosen.get(name) ?? partition.copies.find(({ access }) => access === 'live')?.broker
-        return leader === undefined || action.kind === 'recreate' ? [] : [ledBy(partition, leader)]
+    case 'elect': {
+      const leaders = new PartitionMap<number | null>()
+      for (const elected of action.leaders) leaders.set(elected, elected.leader)
+      const successor = successors()
+      const cases = world.cases.map((partition) => {
+        const named = leaders.get(partition.state)
+        const leader = named === null ? partition.replicas.find(({ access }) => access === 'live')?.broker : named
+        return leader === undefined ? partition : successor(partition, ledBy(partition, leader), leader)
       })
-      return { ...(action.kind === 'recreate' ? settled() : world), cases }
+      return { ...world, cases }
+    }
+    case 'recreate': {
+      const names = new Set(partitions.map(partitionName))
+      return { ...settled(), cases: world.cases.filter(({ state }) => !names.has(partitionName(state))) }
     }
     case 'copy': {
       const copied = new Map(action.logs.map((log) => [partitionName(log), { ...log.source, broker: action.broker }]))
       const cases = world.cases.map((partition) => {
         const log = copied.get(partitionName(partition.state))
-        const replaced = (copy: Replica): Replica => ({
-          ...copy,
+        const replaced = (replica: Replica): Replica => ({
+          ...replica,
           log: log ?? null,
           held: log ?? null,
           isRefilled: false,
           isSuspect: false,
         })
-        return log === undefined ? partition : withCopy(partition, action.broker, replaced)
+        if (log === undefined) return partition
+        const replicas = withReplica(partition, action.broker, replaced)
+        return changed(partition, { replicas, peers: classOf(world, { ...partition, replicas }) })
       })
       return { ...world, cases, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
     }
@@ -94,22 +101,38 @@ function withHost(world: World, broker: number, change: (host: Host) => Host): W
   return host === undefined ? world : { ...world, hosts: new Map([...world.hosts, [broker, change(host)]]) }
 }
 
-function withCopy(partition: Partition, broker: number, change: (copy: Replica) => Replica): Partition {
-  return { ...partition, copies: partition.copies.map((copy) => (copy.broker === broker ? change(copy) : copy)) }
+/** What a step changes of a partition. */
+type Change = Pick<Partition, 'state' | 'replicas' | 'isDoubtful'>
+
+/** Applies the changes of one step. A class stays together, unless its partitions get different leaders. */
+function successors(): (partition: Partition, change: Change, leader?: number) => Partition {
+  const classes = new Map<PartitionClass, PartitionClass[]>()
+  return (partition, { state, replicas, isDoubtful }, leader) => {
+    const byLeader = classes.get(partition.peers) ?? []
+    classes.set(partition.peers, byLeader)
+    const place = leader === undefined ? 0 : state.replicas.indexOf(leader)
+    const peers = byLeader[place] ?? { findings: null }
+    byLeader[place] = peers
+    return changed(partition, { state, replicas, isDoubtful, peers })
+  }
+}
+
+function withReplica({ replicas }: Partition, broker: number, change: (replica: Replica) => Replica): Replica[] {
+  return replicas.map((replica) => (replica.broker === broker ? change(replica) : replica))
 }
 
 /** Live replicas follow the leader, and are expected to catch up before anything else happens. */
-function ledBy(partition: Partition, leader: number): Partition {
-  const { state, copies } = partition
-  const { log = null } = copies.find(({ broker }) => broker === leader) ?? {}
-  const following = copies.map((copy): Replica => {
-    if (copy.access !== 'live') return copy
-    const own = log === null || log.broker === copy.broker ? log : { ...log, broker: copy.broker }
-    return { ...copy, log: own, held: own, isRefilled: false, isSuspect: false }
+function ledBy({ state, replicas }: Change, leader: number): Change {
+  const { log = null } = replicas.find(({ broker }) => broker === leader) ?? {}
+  const following = replicas.map((replica): Replica => {
+    if (replica.access !== 'live') return replica
+    const own = log === null || log.broker === replica.broker ? log : { ...log, broker: replica.broker }
+    if (replica.log === own && replica.held === own && !replica.isSuspect) return replica
+    return { ...replica, log: own, held: own, isRefilled: false, isSuspect: false }
   })
-  const isr = brokerLists.of(copies.filter(({ access }) => access === 'live').map(({ broker }) => broker))
+  const isr = brokerLists.of(replicas.filter(({ access }) => access === 'live').map(({ broker }) => broker))
   const led = { ...state, leader, leaderEpoch: state.leaderEpoch + 1, isr, elr: NONE, lastKnownElr: NONE }
-  return { ...partition, state: led, copies: following, evidence: null, choice: null, isDoubtful: false }
+  return { state: led, replicas: following, isDoubtful: false }
 }
 
 /** The state of a partition after a controlled shutdown of one replica's broker. */
@@ -124,12 +147,17 @@ function stateAfterStop(state: PartitionState, broker: number): PartitionState {
 
 export function afterStop(world: World, broker: number): World {
   const cases = [...world.cases, ...soleCases(world, broker)].sort((a, b) => byTopicPartition(a.state, b.state))
+  const successor = successors()
   const stopped = (partition: Partition): Partition => {
     if (!partition.state.replicas.includes(broker)) return partition
-    const away = withCopy(partition, broker, (copy) =>
-      copy.access === 'away' ? copy : { ...copy, access: 'away', source: null },
+    const replicas = withReplica(partition, broker, (replica) =>
+      replica.access === 'away' ? replica : { ...replica, access: 'away', source: null },
     )
-    return { ...away, state: stateAfterStop(partition.state, broker), evidence: null }
+    return successor(partition, {
+      state: stateAfterStop(partition.state, broker),
+      replicas,
+      isDoubtful: partition.isDoubtful,
+    })
   }
   const down = withHost(world, broker, (host) => ({
     ...host,
@@ -145,7 +173,8 @@ export function afterStop(world: World, broker: number): World {
 }
 
 /** Healthy partitions that go offline with this broker, since no other running one is in sync. */
-function soleCases({ view, cases, hosts }: World, broker: number): Partition[] {
+function soleCases(world: World, broker: number): Partition[] {
+  const { view, cases, hosts } = world
   const isUp = (id: number): boolean => hosts.get(id)?.state === 'up'
   const isSole = ({ leader, isr, replicas, offlineReplicas }: PartitionState): boolean =>
     leader !== null &&
@@ -162,7 +191,7 @@ function soleCases({ view, cases, hosts }: World, broker: number): Partition[] {
   return sole
     .filter((state) => !known.has(partitionName(state)))
     .map((state): Partition => {
-      const copies = state.replicas.map((id): Replica => {
+      const replicas = state.replicas.map((id): Replica => {
         const access = isUp(id) && !state.offlineReplicas.includes(id) ? 'live' : 'away'
         const returns = hosts.get(id)?.disks.returns ?? true
         const nothing = {
@@ -182,37 +211,53 @@ function soleCases({ view, cases, hosts }: World, broker: number): Partition[] {
         return { broker: id, access, returns, fate: 'kept', ...nothing }
       })
       const alone = { ...state, leader: broker, isr: [broker] }
-      const unwatched = { secured: [], saves: 0, evidence: null, choice: null, isWatched: false, isDoubtful: false }
-      return { state: alone, copies, ...unwatched, isInternal: isInternal(state.topic, view.planning.internalTopics) }
+      return {
+        state: alone,
+        replicas,
+        secured: NONE,
+        saves: 0,
+        evidence: null,
+        choice: null,
+        peers: classOf(world, { state: alone, replicas, isWatched: false }),
+        findings: null,
+        isWatched: false,
+        isInternal: isInternal(state.topic, view.planning.internalTopics),
+        isDoubtful: false,
+      }
     })
 }
 
 function afterStart(world: World, broker: number): World {
+  const successor = successors()
   const started = (partition: Partition): Partition => {
-    const { state, copies } = partition
-    const away = copies.find((copy) => copy.broker === broker && copy.access === 'away')
+    const { state, replicas, isDoubtful } = partition
+    const away = replicas.find((replica) => replica.broker === broker && replica.access === 'away')
     if (away === undefined) return partition
     const returning = { broker, stop: away.stop ?? 'clean' }
-    const back = withCopy(partition, broker, (copy) => ({
-      ...copy,
+    const back = withReplica(partition, broker, (replica) => ({
+      ...replica,
       access: 'live',
       fate: 'kept',
-      held: copy.log,
-      source: copy.log === null ? null : 'broker',
+      held: replica.log,
+      source: replica.log === null ? null : 'broker',
       isOwed: false,
       mayHaveGrown: false,
       awaitsRepair: false,
     }))
     const next = stateAfterReturn(state, returning)
     const online = {
-      ...back,
-      evidence: null,
       state: { ...next, offlineReplicas: brokerLists.of(next.offlineReplicas) },
+      replicas: back,
+      isDoubtful,
     }
-    if (typeof state.leader === 'number') return ledBy(online, state.leader)
-    const isLive = (id: number): boolean => copies.some((copy) => copy.broker === id && copy.access !== 'away')
+    if (typeof state.leader === 'number') return successor(partition, ledBy(online, state.leader))
+    const isLive = (id: number): boolean =>
+      replicas.some((replica) => replica.broker === id && replica.access !== 'away')
     const winner = winnerOfReturn(state, returning, isLive, 'touch')
-    return winner.kind === 'broker' && state.leader === null ? ledBy(online, winner.broker) : online
+    return successor(
+      partition,
+      winner.kind === 'broker' && state.leader === null ? ledBy(online, winner.broker) : online,
+    )
   }
   const up = withHost(world, broker, (host) => ({
     ...host,

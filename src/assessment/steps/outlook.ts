@@ -1,11 +1,10 @@
 import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { stateAfterReturn } from '../../kafka/replication/return-effect.js'
-import { type Cost, costOf, FREE, isCheaper, plus } from './cost.js'
-import { findingsOf } from './findings.js'
-import { lacks, leaderAfterStart, ranked, stopsOf } from './findings-offline.js'
-import { leaderCost } from './leader-cost.js'
-import type { Partition, Replica, World } from './world.js'
+import { type Cost, costOf, FREE, isCheaper, leaderCost, plus } from './cost.js'
+import { findingsOf, leaderAfterStart, stopsOf } from './findings.js'
+import { lacks, type Partition, type PartitionClass, type Replica, ranked, replicaOn, rolesOf } from './partition.js'
+import type { World } from './world.js'
 
 /** The election of a running replica. */
 export interface Election {
@@ -31,12 +30,13 @@ export class Outlook {
     private readonly partition: Partition,
     obeysDesignation: boolean,
   ) {
-    const { state, copies, choice } = partition
+    const { state, replicas, choice } = partition
     const { starts, touched } = findingsOf(partition)
     this.brokers = starts.map(({ broker }) => broker).sort((a, b) => a - b)
-    this.#running = copies.filter(({ access }) => access === 'live')
+    this.#running = replicas.filter(({ access }) => access === 'live')
     const chosen = this.#running.find(({ broker }) => choice?.kind === 'leader' && choice.broker === broker)
-    const forced = touched?.access === 'live' && !obeysDesignation ? touched : (chosen ?? null)
+    const byKafka = obeysDesignation ? null : replicaOn(this.#running, touched?.broker ?? null)
+    const forced = byKafka ?? chosen ?? null
     this.#isForced = forced !== null
     this.election = this.#elect(state, this.#running, forced)
   }
@@ -71,10 +71,10 @@ export class Outlook {
 
   /** The mean over the kinds of stop that the first broker may have had, each followed by the best that is left. */
   #start(state: PartitionState, running: readonly Replica[], [broker, ...later]: readonly number[]): Cost | null {
-    const { copies } = this.partition
-    const started = copies.find((copy) => copy.broker === broker)
+    const { replicas } = this.partition
+    const started = replicas.find((replica) => replica.broker === broker)
     if (started === undefined) return null
-    const alive = copies.filter((copy) => copy.access === 'silent' || running.includes(copy))
+    const alive = replicas.filter((replica) => replica.access === 'silent' || running.includes(replica))
     const costs = stopsOf(started).map((stop): Cost => {
       const leader = leaderAfterStart(state, alive, started, stop)
       if (leader !== null) {
@@ -92,49 +92,52 @@ export class Outlook {
   }
 }
 
+/** Null: each partition of the class has its own. */
+const ofClasses = new WeakMap<PartitionClass, Outlook | null>()
 /** By the replicas, which a forecast save leaves as they are: the costs take everything in reach to be saved. */
-const outlooks = new WeakMap<Partition['copies'], Outlook>()
-const classes = new WeakMap<World['incident'], Map<string, Outlook>>()
+const ofPartitions = new WeakMap<Partition['replicas'], Outlook>()
+/** Classes that differ only in the order of their offsets share an outlook too. */
+const ofRoles = new WeakMap<World['classes'], Map<string, Outlook>>()
 
 /** `partition`: one without a leader. */
-export function outlookOf({ view, incident }: World, partition: Partition): Outlook {
-  const known = outlooks.get(partition.copies)
-  if (known !== undefined) return known
-  const shared = classes.get(incident) ?? new Map<string, Outlook>()
-  classes.set(incident, shared)
-  const obeys = view.planning.elections === 'designated'
-  const key = classOf(partition, obeys)
-  const outlook = (key === null ? undefined : shared.get(key)) ?? new Outlook(partition, obeys)
-  if (key !== null) shared.set(key, outlook)
-  outlooks.set(partition.copies, outlook)
+export function outlookOf(world: World, partition: Partition): Outlook {
+  const { peers, replicas, choice } = partition
+  const shared = choice?.kind === 'leader' ? null : ofClasses.get(peers)
+  if (shared === undefined) {
+    ofClasses.set(peers, costsOffsets(partition) ? null : sharedOutlook(world, partition))
+    return outlookOf(world, partition)
+  }
+  if (shared !== null) return shared
+  const own = ofPartitions.get(replicas) ?? new Outlook(partition, world.view.planning.elections === 'designated')
+  ofPartitions.set(replicas, own)
+  return own
+}
+
+function sharedOutlook({ view, classes }: World, partition: Partition): Outlook {
+  const known = ofRoles.get(classes) ?? new Map<string, Outlook>()
+  const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
+  const key = `${rolesOf(partition)} ${findingsOf(partition).live} ${empty}`
+  const outlook = known.get(key) ?? new Outlook(partition, view.planning.elections === 'designated')
+  ofRoles.set(classes, known.set(key, outlook))
   return outlook
 }
 
 /** The running replica to elect now. Null: there is none, or the partition has a leader. */
 export function candidateOf(world: World, partition: Partition): Replica | null {
   const broker = partition.state.leader === null ? outlookOf(world, partition).election?.broker : undefined
-  return partition.copies.find((copy) => copy.broker === broker) ?? null
+  return replicaOn(partition.replicas, broker ?? null)
 }
 
-/** All that decides the costs of a partition whose likely leaders cost no known offset. Null: one may. */
-function classOf(partition: Partition, obeys: boolean): string | null {
-  const { state, copies } = partition
-  if (partition.choice?.kind === 'leader') return null
+/** Whether a likely leader may cost known offsets. If none does, the roles decide every cost. */
+function costsOffsets(partition: Partition): boolean {
+  const { state, replicas } = partition
   const { live } = findingsOf(partition)
-  const { isr, elr, lastKnownElr } = state
   const isRival = ({ broker, access }: Replica): boolean => access === 'away' || hasRole(broker, state)
-  let key = `${obeys} ${live?.broker} ${isr.length} ${elr?.length} ${lastKnownElr?.length}`
-  for (const copy of copies) {
-    const { broker, access, log, held } = copy
-    if (held !== null && held !== log) return null
+  return replicas.some((replica) => {
+    const { broker, log, held, returns } = replica
+    if (held !== null && held !== log) return true
+    if (log === null || !returns || (broker !== live && !isRival(replica))) return false
     // The best running replica lacks only superseded records of the other running ones, and those are saved.
-    const matters = (other: Replica): boolean => copy !== live || isRival(other)
-    const lacksAny = log !== null && copies.some((other) => matters(other) && lacks(log, other))
-    if (lacksAny && copy.returns && (copy === live || isRival(copy))) return null
-    const roles = [isr.includes(broker), elr?.includes(broker), lastKnownElr?.includes(broker)]
-    const facts = [copy.returns, copy.isSuspect, copy.isOwed, copy.mayHaveGrown, copy.awaitsRepair]
-    const flags = [...roles, ...facts, log === null, log !== null && isEmptyLog(log)]
-    key += ` ${broker}${access}${copy.fate}${copy.source}${copy.stop}${flags.reduce((bits, is) => 2 * bits + (is ? 1 : 0), 0)}`
-  }
-  return key
+    return replicas.some((other) => (broker !== live || isRival(other)) && lacks(log, other))
+  })
 }

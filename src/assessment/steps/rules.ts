@@ -2,21 +2,19 @@ import { missingFrom } from '../../incident/observe-partitions.js'
 import type { WatchedPartition } from '../../incident/record.js'
 import { INTERNAL_TOPICS, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
-import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { addTo } from '../../lib/groups.js'
 import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
-import { alarmOf, brokersToStop, doubtedBrokers } from './check-start.js'
+import { alarmOf, brokersToStop, doubtedBrokers, uncleanTopics } from './check-start.js'
 import { openCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
-import { chooseLeader, electDecided } from './elect-rules.js'
+import { chooseLeader, electDecided, reassign, recreate } from './elect-rules.js'
+import { indexOf } from './findings.js'
 import { inspect } from './inspect-rules.js'
-import { reassign, recreate } from './move-rules.js'
 import { brokersToRepair, missingHosts } from './path.js'
 import { saveFromBrokers, saveFromDisk } from './save-rules.js'
 import { type Draft, type Question, stepKey } from './step.js'
-import { uncleanTopics } from './unclean-topics.js'
 import type { World } from './world.js'
 
 /** Gives its steps, which may be done in any order; null or empty: it has nothing to say. */
@@ -106,8 +104,8 @@ function awaitAnswers({ incident, view, cases }: World): Draft[] {
   return incident.progress.silent
     .filter(({ since }) => view.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
     .map(({ broker }) => {
-      const unread = cases.filter(({ copies }) =>
-        copies.some((copy) => copy.broker === broker && copy.access === 'silent'),
+      const unread = cases.filter(({ replicas }) =>
+        replicas.some((replica) => replica.broker === broker && replica.access === 'silent'),
       )
       return { action: { kind: 'wait', until: 'answers', broker }, partitions: unread.map(({ state }) => state) }
     })
@@ -120,7 +118,7 @@ function awaitFreshView({ view, isForecast }: World): Draft | null {
 }
 
 function declare(world: World): Draft[] {
-  const { hosts, cases, view, incident, declared, settled } = world
+  const { hosts, view, incident, declared, settled } = world
   const ask = (
     broker: number,
     question: Question,
@@ -131,7 +129,7 @@ function declare(world: World): Draft[] {
     partitions,
   })
   const doubted = new Map<number, Draft['partitions'][number][]>()
-  for (const partition of cases)
+  for (const partition of indexOf(world).doubtful)
     for (const broker of doubtedBrokers(world, partition)) addTo(doubted, broker, partition.state)
   for (const { code, broker, partitions } of view.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
@@ -141,8 +139,8 @@ function declare(world: World): Draft[] {
     if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
   }
   const offlineOn = (broker: number): Draft['partitions'] =>
-    cases
-      .filter(({ state }) => state.leader === null && state.offlineReplicas.includes(broker))
+    indexOf(world)
+      .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
       .map(({ state }) => state)
   const down = missingHosts(world).filter(
     ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),

@@ -1,6 +1,6 @@
 import type { AdvisedNodes } from '../../incident/event.js'
-import { alarmOf } from './check-start.js'
-import { keepingHolds, type Unheld, unheldAfter, unheldIn } from './hold-rules.js'
+import type { Hold } from '../../incident/record.js'
+import { alarmOf, blockersOf } from './check-start.js'
 import {
   isWorkOn,
   keepingQuorum,
@@ -11,7 +11,7 @@ import {
   votersOf,
 } from './quorum-rules.js'
 import { nextDrafts } from './rules.js'
-import { type Draft, mustHold, type Step } from './step.js'
+import { type Action, type Draft, mustHold, type Step } from './step.js'
 import type { World } from './world.js'
 
 /** The processes on the brokers' hosts. The rules choose stops and starts by the logs; these decide how they are done. */
@@ -48,4 +48,56 @@ export function nodesAskedBy(steps: readonly Step[]): AdvisedNodes {
     toHold: steps.flatMap(({ action }) => (mustHold(action) ? [action.broker] : [])),
     controllerOnly: next !== undefined && 'controllerOnly' in next ? next.controllerOnly : [],
   }
+}
+
+/** A supervisor's restart, and a JVM's boot up to its first request to the controllers, take less than this. ms */
+const HOLD_MS = 30_000
+/** A simulated broker needs no time to boot. ms */
+const SIMULATED_HOLD_MS = 3_000
+
+/** The brokers whose protective stop is not yet seen to hold. */
+export type Unheld = ReadonlySet<number>
+
+function holdMsOf({ view }: World): number {
+  return view.holdMs ?? (view.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
+}
+
+export function unheldIn(world: World): Unheld {
+  const { holds = [], timeline } = world.incident.progress
+  const now = world.view.snapshot.readAt.getTime()
+  const isSkipped = ({ broker }: Hold): boolean => {
+    const last = timeline.findLast(({ step }) => step?.broker === broker && ['stop', 'wait'].includes(step.kind))?.step
+    return last?.result === 'skipped' && last.id === `hold-${broker}`
+  }
+  const isOpen = (hold: Hold): boolean =>
+    hold.quietSince !== null && Math.max(0, now - hold.quietSince.getTime()) < holdMsOf(world) && !isSkipped(hold)
+  return new Set(holds.filter(isOpen).map(({ broker }) => broker))
+}
+
+export function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
+  if (mustHold(action) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
+  const isSeen = action.kind === 'wait' && action.until === 'held'
+  if (isSeen) return new Set()
+  return action.kind === 'start' ? new Set([...unheld].filter((id) => id !== action.broker)) : unheld
+}
+
+/** The stopped broker that may be booting unseen, and must not run beside the one that starts. Null: there is none. */
+export function unheldFor(world: World, unheld: Unheld, starting: number): number | null {
+  return [...unheld].find((id) => id !== starting && blockersOf(world, id).length > 0) ?? null
+}
+
+/**
+ * A start waits for the stops that it relies on. An election does not: it ends the danger, while a wait would give the
+ * stopped broker time to return and be elected.
+ */
+export function keepingHolds(world: World, unheld: Unheld, draft: Draft): Draft {
+  const { action, accept = [] } = draft
+  if (action.kind === 'start') {
+    const broker = unheldFor(world, unheld, action.broker)
+    const seconds = Math.ceil(holdMsOf(world) / 1_000)
+    return broker === null ? draft : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
+  }
+  if (!mustHold(action)) return draft
+  const { returns = 0 } = world.incident.progress.holds?.find(({ broker }) => broker === action.broker) ?? {}
+  return returns === 0 ? draft : { ...draft, action: { ...action, returns }, accept: [...accept, 'supervised'] }
 }

@@ -1,15 +1,13 @@
 import { rangesOf } from '../../incident/observe-partitions.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
-import { mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { copyOffers } from './copy-offers.js'
-import { mayHold, type Unsaved } from './finding.js'
-import { findingsOf } from './findings.js'
-import { MOST_SAVES } from './findings-led.js'
+import { findingsOf, indexOf, MOST_SAVES } from './findings.js'
+import { mayHold, type Partition, type Replica, replicaOn, type Unsaved } from './partition.js'
 import type { Draft, WantedRecords } from './step.js'
-import { leadsAloneWithoutHistory, type Partition, type Replica, type World } from './world.js'
+import { leadsAloneWithoutHistory, type World } from './world.js'
 
 /**
  * A killed broker can lose records that it had not flushed, and still be elected. So the newest records of the best live
@@ -34,7 +32,7 @@ interface Wanted {
  */
 type Extent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 
-/** The records of a partition that a step needs saved. */
+/** The records of a partition that a step needs saved. Only `AHEAD` is asked about partitions with a leader. */
 type Due = (partition: Partition) => readonly Unsaved[]
 
 const AHEAD: Due = (partition) => findingsOf(partition).unsaved
@@ -82,16 +80,16 @@ export function saveFromBrokers(
  */
 function takenAway(
   { cases }: World,
-  isSource: (copy: Replica) => boolean,
+  isSource: (replica: Replica) => boolean,
   extent: Extent,
   wanted: readonly Wanted[],
 ): Wanted[] {
   const covered = new Set(wanted.map(({ partition }) => partition))
   const contested = cases.flatMap((partition) => {
-    const { state, copies, saves } = partition
-    const own = copies.find(isSource)
+    const { state, replicas, saves } = partition
+    const own = replicas.find(isSource)
     const isAlone = state.leader === null || (state.leader === own?.broker && state.isr.length === 1)
-    const hasRival = copies.some((copy) => copy.access === 'away' && !copy.hasFollowed && mayHold(copy))
+    const hasRival = replicas.some((replica) => replica.access === 'away' && !replica.hasFollowed && mayHold(replica))
     const isDue = own !== undefined && isAlone && hasRival && saves < MOST_SAVES && !covered.has(partition)
     return isDue ? [{ partition, own }] : []
   })
@@ -112,7 +110,7 @@ export function saveFromDisk(world: World, due = AHEAD): Draft | null {
     const toCopy = new Set(copyOffers(world).map(({ source }) => source))
     const wanted = wantedFrom(
       world,
-      (copy) => copy.broker === id && copy.source === 'disk' && !toCopy.has(copy),
+      (replica) => replica.broker === id && replica.source === 'disk' && !toCopy.has(replica),
       'doubtful',
       due,
     )
@@ -133,32 +131,45 @@ export function saveFromMounts(
   return saveDraft(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
 }
 
-function wantedFrom(world: World, isSource: (copy: Replica) => boolean, extent: Extent, due: Due): Wanted[] {
+function wantedFrom(world: World, isSource: (replica: Replica) => boolean, extent: Extent, due: Due): Wanted[] {
   const hasPrecaution = extent === 'newest' || extent === 'deep'
-  const exposedCount = hasPrecaution ? world.cases.filter((one) => findingsOf(one).exposed.length > 0).length : 0
+  const { toSave, offline } = indexOf(world)
+  const exposedCount = hasPrecaution ? toSave.filter((one) => findingsOf(one).exposed.length > 0).length : 0
   const wanted: Wanted[] = []
-  for (const partition of world.cases) {
+  for (const partition of due === AHEAD ? toSave : offline) {
     const unsaved = due(partition)
-    const exposed = hasPrecaution ? findingsOf(partition).exposed.find(isSource) : undefined
+    const exposed = hasPrecaution ? firstSource(partition, findingsOf(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
     const newest =
       exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount, extent)
-    const entries = unsaved.filter(({ copy }) => isSource(copy))
+    const entries = unsaved.filter(({ replica }) => isSource(replica))
     if (entries.length + newest.length === 0) continue
     const replicas: WantedRecords['replicas'][number][] = []
     let diverged: readonly LostRange[] = NONE
-    for (const copy of partition.copies) {
-      const entry = entries.find((candidate) => candidate.copy === copy)
+    for (const replica of partition.replicas) {
+      const entry = entries.find((candidate) => candidate.replica === replica)
       const own: readonly LostRange[] = entry?.diverged ?? NONE
-      const isTailDue = extent !== 'urgent' || copy.isRefilled || copy.broker === lastLeader(partition.state)
+      const isTailDue = extent !== 'urgent' || replica.isRefilled || replica.broker === lastLeader(partition.state)
       const tail = isTailDue ? (entry?.doubtful ?? NONE) : NONE
-      const ranges = mergeRanges(own.concat(tail, copy === exposed ? newest : NONE))
-      if (ranges.length > 0) replicas.push({ broker: copy.broker, ranges })
+      const ranges = mergeRanges(own.concat(tail, replica === exposed ? newest : NONE))
+      if (ranges.length > 0) replicas.push({ broker: replica.broker, ranges })
       if (own.length > 0) diverged = diverged.concat(own)
     }
     if (replicas.length > 0) wanted.push({ partition, replicas: orNone(replicas), diverged })
   }
   return wanted
+}
+
+function firstSource(
+  { replicas }: Partition,
+  brokers: readonly number[],
+  isSource: (replica: Replica) => boolean,
+): Replica | undefined {
+  for (const broker of brokers) {
+    const replica = replicaOn(replicas, broker)
+    if (replica !== null && isSource(replica)) return replica
+  }
+  return undefined
 }
 
 /** The share of each partition grows as others recover, so it is saved again only if much of it is unsaved. */

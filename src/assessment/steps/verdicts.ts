@@ -1,4 +1,4 @@
-import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
@@ -7,40 +7,47 @@ import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan
 import type { Choice } from './choices.js'
 import { codesOf, planOf } from './elect-rules.js'
 import { candidateOf } from './outlook.js'
+import { type Partition, type Replica, replicaOn } from './partition.js'
 import type { Step, StepCode } from './step.js'
-import type { Partition, Replica, World } from './world.js'
+import type { Scene } from './world.js'
 
 const DOUBTS: ReadonlySet<StepCode> = new Set(ACCEPTABLE_CODES)
 
 /** What the steps do with one offline partition. The getters compute on each call, so that a verdict stays small. */
 export class Verdict {
-  readonly #world: World
-  readonly #partition: Partition
+  readonly #scene: Scene
   readonly kind: VerdictKind
 
   constructor(
-    world: World,
-    partition: Partition,
+    scene: Scene,
+    readonly state: PartitionState,
     /** The first step that decides the partition. Null: the steps end before one does, as they do without a quorum. */
     readonly step: Step | null,
     /** The broker that `step` elects. Null: it is no election, or the logs have to be read first. */
     readonly leader: number | null,
   ) {
-    this.#world = world
-    this.#partition = partition
+    this.#scene = scene
     this.kind = this.#kindOf(step)
   }
 
-  get state(): PartitionState {
-    return this.#partition.state
+  get topic(): string {
+    return this.state.topic
+  }
+
+  get partition(): number {
+    return this.state.partition
+  }
+
+  get #partition(): Partition {
+    return this.#scene.describe(this.state)
   }
 
   get replicas(): readonly Replica[] {
-    return this.#partition.copies
+    return this.#partition.replicas
   }
 
   get choice(): Choice | null {
-    return this.#partition.choice
+    return this.#scene.choices.entries.size === 0 ? null : this.#partition.choice
   }
 
   /** The broker whose start it waits for. Null: it is not `waiting`. */
@@ -52,8 +59,9 @@ export class Verdict {
   get accept(): readonly StepCode[] {
     const { accept = NONE, kind } = this.step ?? {}
     if (kind !== 'elect' || accept.length === 0) return accept
-    const own = codesOf(this.#world, this.#partition)
-    return accept.filter((code) => own.includes(code))
+    const [{ world }, partition] = [this.#scene, this.#partition]
+    const own = codesOf(world, partition, replicaOn(partition.replicas, this.leader) ?? candidateOf(world, partition))
+    return own?.filter((code) => accept.includes(code)) ?? accept
   }
 
   /**
@@ -61,8 +69,8 @@ export class Verdict {
    * the steps advise against for now. Null: the logs were not read.
    */
   get plan(): DecidedPartition | null {
-    const leader = this.leader ?? candidateOf(this.#world, this.#partition)?.broker ?? null
-    return planOf(this.#world, this.#partition, leader)
+    const [{ world }, partition] = [this.#scene, this.#partition]
+    return planOf(world, partition, this.leader ?? candidateOf(world, partition)?.broker ?? null)
   }
 
   /** What the election of `leader` truncates. Null: there is no `leader`. */
@@ -79,7 +87,7 @@ export class Verdict {
       case 'recreate':
         return 'undecided'
       case 'elect': {
-        const mayDoubt = this.choice?.kind !== 'leader' && step.accept.some((code) => DOUBTS.has(code))
+        const mayDoubt = step.accept.some((code) => DOUBTS.has(code)) && this.choice?.kind !== 'leader'
         return mayDoubt && this.accept.some((code) => DOUBTS.has(code)) ? 'undecided' : 'ready'
       }
       default:
@@ -90,38 +98,32 @@ export class Verdict {
 
 /** The verdicts of all offline partitions, worked out at the first look-up. */
 export class Verdicts {
-  readonly #world: World
+  readonly #scene: () => Scene
   readonly #steps: readonly Step[]
-  #index: { readonly all: readonly Verdict[]; readonly byPartition: PartitionMap<Verdict> } | null = null
+  #all: readonly Verdict[] | null = null
 
-  constructor(world: World, steps: readonly Step[]) {
-    this.#world = world
+  constructor(scene: () => Scene, steps: readonly Step[]) {
+    this.#scene = scene
     this.#steps = steps
   }
 
   /** By topic, then partition. */
   get all(): readonly Verdict[] {
-    return this.#indexed().all
+    if (this.#all !== null) return this.#all
+    const decisions = decisionsOf(this.#steps)
+    const scene = this.#scene()
+    this.#all = scene.world.view.snapshot.partitions
+      .filter(({ leader }) => leader === null)
+      .map((state) => {
+        const { step = null, leader = null } = decisions.get(state) ?? {}
+        return new Verdict(scene, state, step, leader)
+      })
+    return this.#all
   }
 
   /** Undefined: the partition is not offline. */
   of(partition: TopicPartition): Verdict | undefined {
-    return this.#indexed().byPartition.get(partition)
-  }
-
-  #indexed(): { readonly all: readonly Verdict[]; readonly byPartition: PartitionMap<Verdict> } {
-    if (this.#index !== null) return this.#index
-    const decisions = decisionsOf(this.#steps)
-    const all = this.#world.cases
-      .filter(({ state }) => state.leader === null)
-      .map((partition) => {
-        const { step = null, leader = null } = decisions.get(partition.state) ?? {}
-        return new Verdict(this.#world, partition, step, leader)
-      })
-    const byPartition = new PartitionMap<Verdict>()
-    for (const verdict of all) byPartition.set(verdict.state, verdict)
-    this.#index = { all, byPartition }
-    return this.#index
+    return findPartition(this.all, partition)
   }
 }
 

@@ -3,7 +3,7 @@ import { hasOlderThan } from '../../incident/detectors/held-logs.js'
 import { beginning, LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../../incident/detectors/seen-empty.js'
 import { cutByStart } from '../../incident/detectors/unread-disks.js'
-import { type BrokerDisks, disksIn, type Fate } from '../../incident/disks.js'
+import { type BrokerDisks, disksIn } from '../../incident/disks.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -16,62 +16,14 @@ import {
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
+import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { type Choice, type Choices, checkedChoice, NO_CHOICES } from './choices.js'
+import { type Choices, checkedChoice, NO_CHOICES } from './choices.js'
+import { classKey, type Partition, type PartitionClass, type Replica } from './partition.js'
 
-/** One replica of a partition, with all that the cluster and the record know of it. */
-export interface Replica {
-  readonly broker: number
-  /** silent: the controller counts on it, and it did not report its log. away: down, fenced or in a failed directory. */
-  readonly access: 'live' | 'silent' | 'away'
-  /** Whether it is there, or its broker can start. */
-  readonly returns: boolean
-  readonly fate: Fate
-  /** The log with which it would lead. Null: unknown. */
-  readonly log: ReplicaLog | null
-  /** The records that it was last seen with, if it may still hold them. */
-  readonly held: ReplicaLog | null
-  /** `held` was read from its disk, and met no damage. */
-  readonly isExact: boolean
-  /** Where its records can be read now. Null: nowhere. */
-  readonly source: 'broker' | 'disk' | null
-  /** Its log began again from nothing, or may have. */
-  readonly isRefilled: boolean
-  /** It is refilled or has shrunk: a role no longer proves that it has the committed records. */
-  readonly isSuspect: boolean
-  /** It followed the partition's leader until a step stopped its broker, so it holds nothing of its own. */
-  readonly hasFollowed: boolean
-  /** It may hold records that no one has read and that the leader lacks. */
-  readonly isOwed: boolean
-  /** `log` was read while the partition took writes, and its broker has stopped since. */
-  readonly mayHaveGrown: boolean
-  /** How its broker stopped. Null: unknown. */
-  readonly stop: StopKind | null
-  /** It returns only after work on a failed directory of its broker. */
-  readonly awaitsRepair: boolean
-}
-
-/** A partition that some step may be about. */
-export interface Partition {
-  readonly state: PartitionState
-  readonly copies: readonly Replica[]
-  /** Offsets that are saved, or given up. */
-  readonly secured: readonly LostRange[]
-  /** The number of salvages taken under its present leader. */
-  readonly saves: number
-  /** Its logs as they were read. Null: they were not, or the state is a forecast. */
-  readonly evidence: PartitionEvidence | null
-  /** The record keeps its logs. */
-  readonly isWatched: boolean
-  /** Its leader's log, or that of the replica that would lead, may have been emptied. */
-  readonly isDoubtful: boolean
-  readonly isInternal: boolean
-  readonly choice: Choice | null
-}
+export type { Replica }
 
 export interface Host {
   readonly id: number
@@ -98,17 +50,49 @@ export interface World {
   /** Offsets that the forecast has saved and expects to be cut. */
   readonly expectedCut: number
   readonly isForecast: boolean
+  /** By `classKey`. */
+  readonly classes: Map<string, PartitionClass>
 }
 
 /** Partitions between two points at which the caller may pause. */
 export const STRIDE = 128
 
-export function worldOf(view: Reading, incident: Incident): World {
-  return runAtOnce(describing(view, incident, NO_CHOICES))
+/** A world before its partitions are listed, and the means to describe them one at a time. */
+export interface Scene {
+  readonly world: World
+  readonly choices: Choices
+  /** Whether some step may be about the partition. */
+  isAtRisk(state: PartitionState): boolean
+  describe(state: PartitionState): Partition
 }
 
-/** `worldOf`, yielding where a caller can pause. */
-export function* describing(view: Reading, incident: Incident, choices: Choices): Generator<void, World> {
+/** Lists the partitions of a scene. Yields where a caller can pause. */
+export function* describing({ world, isAtRisk, describe }: Scene): Generator<void, World> {
+  const cases: Partition[] = []
+  for (const state of world.view.snapshot.partitions) {
+    if (isAtRisk(state) && cases.push(describe(state)) % STRIDE === 0) yield
+  }
+  return { ...world, cases }
+}
+
+export function worldOf(view: Reading, incident: Incident): World {
+  return runAtOnce(describing(sceneOf(view, incident, NO_CHOICES)))
+}
+
+export function classOf(
+  { classes }: Pick<World, 'classes'>,
+  partition: Parameters<typeof classKey>[0],
+): PartitionClass {
+  const key = classKey(partition)
+  if (key === null) return { findings: null }
+  const known = classes.get(key)
+  if (known !== undefined) return known
+  const peers = { findings: null }
+  classes.set(key, peers)
+  return peers
+}
+
+export function sceneOf(view: Reading, incident: Incident, choices: Choices): Scene {
   const { snapshot, alarms, doubts } = view
   const { remembered, progress } = incident
   const disks = disksIn(incident)
@@ -124,6 +108,7 @@ export function* describing(view: Reading, incident: Incident, choices: Choices)
   const unread = cutByStart(remembered.unreadDisks, snapshot)
   const facts: Facts = {
     choices,
+    classes: new Map(),
     view,
     hosts,
     disks,
@@ -139,19 +124,14 @@ export function* describing(view: Reading, incident: Incident, choices: Choices)
   for (const partition of progress.partitions) watched.set(partition, partition)
   const named = new PartitionMap<true>()
   for (const { partitions } of [...unread, ...doubts]) for (const partition of partitions) named.set(partition, true)
-  const cases: Partition[] = []
-  for (const state of snapshot.partitions) {
-    const known = watched.get(state)
-    if (state.leader !== null && known === undefined && named.get(state) === undefined) continue
-    if (cases.push(caseOf(state, known, facts)) % STRIDE === 0) yield
-  }
-  const { declared } = facts
-  return {
+  const { declared, classes } = facts
+  const world: World = {
     view,
     incident,
     declared,
     hosts,
-    cases,
+    cases: NONE,
+    classes,
     settled: skippedKeys(incident),
     choicesProblem: choices.problem ?? null,
     settings: progress.settings,
@@ -159,6 +139,12 @@ export function* describing(view: Reading, incident: Incident, choices: Choices)
 
     expectedCut: 0,
     isForecast: false,
+  }
+  return {
+    world,
+    choices,
+    isAtRisk: (state) => state.leader === null || watched.get(state) !== undefined || named.get(state) !== undefined,
+    describe: (state) => partitionOf(state, watched.get(state), facts),
   }
 }
 
@@ -174,7 +160,7 @@ function skippedKeys({ progress }: Incident): ReadonlySet<string> {
   )
 }
 
-interface Facts {
+interface Facts extends Pick<World, 'classes'> {
   readonly choices: Choices
   readonly view: Reading
   readonly hosts: ReadonlyMap<number, Host>
@@ -187,15 +173,16 @@ interface Facts {
   readonly doubtful: ReadonlySet<string>
 }
 
-function caseOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Partition {
+function partitionOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Partition {
   const name = partitionName(state)
   const evidence = facts.view.logs.get(name) ?? null
-  const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? []
+  const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? NONE
+  const isWatched = watched !== undefined
   const givenUp = watched?.givenUp ?? NONE
-  const copies = holdersOf(state, watched).map((broker) => copyOf(broker, state, name, evidence, watched, facts))
+  const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
   return {
     state,
-    copies,
+    replicas,
     secured: saved.length === 0 ? givenUp : givenUp.concat(...saved.map(({ ranges }) => ranges)),
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
@@ -203,10 +190,12 @@ function caseOf(state: PartitionState, watched: WatchedPartition | undefined, fa
       state.leader === null
         ? checkedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.view.planning)
         : null,
-    isWatched: watched !== undefined,
+    peers: classOf(facts, { state, replicas, isWatched }),
+    findings: null,
+    isWatched,
     isInternal: isInternal(state.topic, facts.view.planning.internalTopics),
     isDoubtful:
-      facts.doubtful.has(name) || copies.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
+      facts.doubtful.has(name) || replicas.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
   }
 }
 
@@ -216,7 +205,7 @@ function holdersOf({ replicas }: PartitionState, watched: WatchedPartition | und
   return former.length === 0 ? replicas : [...replicas, ...former]
 }
 
-function copyOf(
+function replicaOf(
   broker: number,
   state: PartitionState,
   name: string,
@@ -224,14 +213,14 @@ function copyOf(
   watched: WatchedPartition | undefined,
   facts: Facts,
 ): Replica {
-  const replica = evidence?.replicas.find((candidate) => candidate.broker === broker)
-  const reported = reportedLog(replica) ?? null
+  const read = evidence?.replicas.find((candidate) => candidate.broker === broker)
+  const reported = reportedLog(read) ?? null
   const seen = watched?.logs.find(({ log }) => log.broker === broker)
   const isAway =
     !isCountedOn(facts.hosts.get(broker)?.state) ||
     !state.replicas.includes(broker) ||
     state.offlineReplicas.includes(broker) ||
-    (replica?.kind === 'notRead' && replica.cause === 'offlineLogDir')
+    (read?.kind === 'notRead' && read.cause === 'offlineLogDir')
   const disks = facts.disks(broker)
   const fate = isAway && reported === null ? disks.fateOf(state, seen) : 'kept'
   const stored = isAway && fate !== 'lost' ? seen : undefined

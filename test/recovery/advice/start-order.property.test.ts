@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Cost, costOf, FREE, isCheaper, plus } from '../../../src/assessment/steps/cost.js'
 import type { Outlook } from '../../../src/assessment/steps/outlook.js'
-import { cheapestOrder, within } from '../../../src/assessment/steps/start-order.js'
+import { cheapestOrder, within } from '../../../src/assessment/steps/path.js'
 import { runs } from '../../runs.js'
 
 const ids = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1)
