@@ -91,7 +91,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     memory,
     guidePorts,
   }
-  const runs = createRuns(base)
+  const runs = createRuns()
   const steps = followSteps({
     cluster,
     watcher,

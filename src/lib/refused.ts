@@ -14,6 +14,8 @@ export type RefusalReason =
   | 'notProducible'
   /** A step of the guided recovery is not acknowledged, cannot be skipped, or cannot run on this cluster. */
   | 'step'
+  /** The cluster, or the operator's answer, does not allow an election now. */
+  | 'election'
   /** A declaration that the cluster contradicts. */
   | 'contradicted'
 

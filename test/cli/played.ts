@@ -4,9 +4,11 @@ import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import type { Step } from '../../src/assessment/steps/step.js'
 import { demoOperator } from '../../src/cli/tasks/demo-operator.js'
+import { driveSession } from '../../src/cli/tasks/driving.js'
 import { withGuide } from '../../src/cli/tasks/guide-session.js'
-import type { Operator } from '../../src/cli/tasks/operator.js'
-import { Walk } from '../../src/cli/tasks/walk.js'
+import { withOperator } from '../../src/cli/tasks/operator.js'
+import { Driver } from '../../src/recovery/drive/driver.js'
+import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 import { WRITES } from './harness.js'
@@ -74,17 +76,19 @@ export async function played(given: object, ...connection: readonly string[]): P
     walk(before = async () => true, operator = {}) {
       const said: string[] = []
       const context = contextOf('kafka-recovery', false, said, said)
-      const playing = { ...demoOperator({ simulator, scenario, folder }), ...operator }
-      return withGuide(context, options, async (session) => {
-        const limits = { all: false, timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: null }
-        const walk = new Walk(context, session, playing, { ...limits, folders })
-        for (;;) {
-          const reading = await session.read()
-          const [step] = reading.guide.steps
-          const goesOn = step !== undefined && (await before(step)) && (await walk.take(step, reading)) === 'next'
-          if (!goesOn) return said.join('\n')
-        }
-      })
+      const limits = { timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: 0, folders }
+      return withGuide(context, options, (session) =>
+        withOperator(context, { yes: true }, async (printing) => {
+          const playing = { ...demoOperator({ simulator, scenario, folder }, printing), ...operator }
+          const driver = new Driver(driveSession(session, limits), playing)
+          for (;;) {
+            const reading = await session.read()
+            const [step] = reading.guide.steps
+            const goesOn = step !== undefined && (await before(step)) && (await driver.take(step, reading)) === 'next'
+            if (!goesOn) return said.join('\n')
+          }
+        }),
+      )
     },
   }
 }

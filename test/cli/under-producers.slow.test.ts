@@ -69,7 +69,8 @@ test('a replay whose preview could not read the leader sends nothing until anoth
       return true
     },
     {
-      async confirm(_, phrase) {
+      async confirm(request) {
+        const phrase = request.kind === 'step' ? request.phrase : request.kind
         night.simulator.clearFaults()
         asked.push({ phrase, wasSent: night.writes.includes('Produce') })
         return 'yes'

@@ -144,7 +144,7 @@ export async function runNight(night: BadNight, world: World): Promise<NightRun>
       const refusal = electionRefusal(planned.snapshot, planned.capabilities, {
         readOnly: false,
         method: night.method,
-        unfinished: [],
+        unfinished: null,
         whileDown: null,
       })
       if (refusal !== null) throw new Error(refusal.text)

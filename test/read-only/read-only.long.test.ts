@@ -1,14 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import { STEP_CODES } from '../../src/assessment/steps/step.js'
-import { createRuns, type RunServices } from '../../src/console/screens/plan/run/runs.js'
 import { runPlan } from '../../src/election/apply/apply-plan.js'
 import { findUnfinished } from '../../src/election/journal/found.js'
 import { nodeJournalStorage } from '../../src/election/journal/node-storage.js'
 import { restoreOrders } from '../../src/election/restore/restore.js'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
 import type { Election } from '../../src/kafka/cluster/cluster.js'
 import { systemClock } from '../../src/lib/clock.js'
 import { systemProcesses } from '../../src/lib/files/process-table.js'
+import { runElection } from '../../src/recovery/drive/election.js'
 import {
   connectTo,
   contentsOf,
@@ -120,36 +119,36 @@ describe('use cases that were told nothing of it', () => {
     },
   )
 
-  test("the console's apply: the report says why", async () => {
+  test('the election of every front end: the report says why', async () => {
     const { session, expectUntouched } = await readOnlySession()
-    const { plan, context } = await planRecovery(session, ALL, { ...PLANNING, method: 'auto' })
-    const live = { electing: () => () => {}, readNow: async () => {} } as unknown as RunServices['live']
-    const runs = createRuns({
-      guidePorts: memoryPorts(),
+    const planned = await planRecovery(session, ALL, { ...PLANNING, method: 'auto' })
+    const ports = {
+      ...memoryPorts(),
       cluster: session,
-      live,
       journals: journalsFor('console'),
+      clock: systemClock,
+      folders: { reports: folder.path('reports'), salvages: '', salvageIndex: '' },
+      clusterName: 'test',
       readOnly: false,
       requestTimeoutMs: 5_000,
-      recoveryDurationMs: 5_000,
-      clusterName: 'test',
-      reportsFolder: folder.path('reports'),
-      memory: nodeSeenEmptyStorage(folder.path('seen')),
-    })
-    let data: { finished?: { report: { outcome: { error: string | null }[] } } } = {}
-    const control = {
-      data,
-      ui: { stack: [], overlay: null },
-      update: (change: (now: typeof data) => typeof data) => {
-        data = change({ sent: [], run: null, ...data } as never)
-      },
-      notice: () => {},
-      open: () => {},
+      maxBytesPerSecond: null,
     }
-    const lookAgain = async () => ({ mode: 'kraft' as const })
-    runs.start(control as never, { plan, title: 'test', context, salvageFolder: null, lookAgain })
-    await runs.underWay
-    expect(data.finished?.report.outcome.map(({ error }) => error)).toEqual([
+    const election: Parameters<typeof runElection>[1] = {
+      ...planned,
+      method: 'auto',
+      terms: { refused: [], wanted: [], isAccepted: () => false },
+      saving: null,
+      recoveryDurationMs: 5_000,
+      read: async () => planned.guide,
+    }
+    const stop = new AbortController().signal
+    const { report } = await runElection(ports, election, {
+      deliberates: true,
+      stop,
+      confirm: async () => 'yes',
+      progress() {},
+    })
+    expect(report.outcome.map(({ error }) => error)).toEqual([
       expect.stringMatching(/read-only/),
       expect.stringMatching(/read-only/),
     ])

@@ -1,4 +1,3 @@
-import { describeUnfinished, type FoundJournal, isUnfinished } from '../../election/journal/found.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import type { BrokerState, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { RefusalReason } from '../../lib/refused.js'
@@ -25,8 +24,8 @@ export function electionRefusal(
   asked: {
     readonly readOnly: boolean
     readonly method: MethodChoice
-    /** Journals of earlier runs on this cluster. */
-    readonly unfinished: readonly FoundJournal[]
+    /** The description of an unfinished journal of this cluster; null: there is none. */
+    readonly unfinished: string | null
     /** The broker under repair, whose partitions are elected without it; null: none is. */
     readonly whileDown: number | null
   },
@@ -51,8 +50,7 @@ export function electionRefusal(
   }
   const mixed = problems.find(({ code }) => code === 'mixedClusters')
   if (mixed !== undefined) return { reason: 'mixedClusters', text: mixed.text }
-  const left = asked.unfinished.find(isUnfinished)
-  if (left !== undefined) return { reason: 'unfinishedJournal', text: describeUnfinished(left) }
+  if (asked.unfinished !== null) return { reason: 'unfinishedJournal', text: asked.unfinished }
   const noQuorum = problems.find(({ code }) => code === 'noQuorum')
   if (noQuorum !== undefined) return { reason: 'noQuorum', text: noQuorum.text }
   const repaired = brokers.find(({ id }) => id === asked.whileDown)

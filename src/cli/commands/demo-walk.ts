@@ -4,6 +4,8 @@ import { reportOf } from '../../election/apply/report.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { totalsOf } from '../../incident/totals.js'
+import { Driver, type Performed } from '../../recovery/drive/driver.js'
+import type { Operator } from '../../recovery/drive/operator.js'
 import { planOfStep } from '../../recovery/drive/perform-elect.js'
 import { statusOf } from '../../recovery/use-cases/read-status.js'
 import { accountOf } from '../../views/account.js'
@@ -17,55 +19,55 @@ import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { demoOperator, type Stage } from '../tasks/demo-operator.js'
+import { driveSession } from '../tasks/driving.js'
 import { DEMO_PORTS, type GuideSession, liveGuideOf, withGuide } from '../tasks/guide-session.js'
-import { type Performed, Walk, type WalkOptions } from '../tasks/walk.js'
+import { say, withOperator } from '../tasks/operator.js'
 
 /** `recover` on a simulated cluster, with an operator who plays the part. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {
-  return withGuide(context, connection, (session) => play(context, session, stage), stage.folder, DEMO_PORTS)
+  const played = (session: GuideSession): Promise<number> =>
+    withOperator(context, { yes: true, isCompact: true }, (printing) =>
+      play(context, session, stage, demoOperator(stage, printing)),
+    )
+  return withGuide(context, connection, played, stage.folder, DEMO_PORTS)
 }
 
-async function play(context: CommandContext, session: GuideSession, stage: Stage): Promise<number> {
-  const { output } = context
+async function play(
+  { output }: CommandContext,
+  session: GuideSession,
+  stage: Stage,
+  operator: Operator,
+): Promise<number> {
   const { simulator, scenario, folder } = stage
-  const walk = new Walk(context, session, demoOperator(stage), walkOptions(folder))
+  const folders = {
+    salvages: join(folder, 'salvages'),
+    salvageIndex: join(folder, 'index'),
+    reports: join(folder, 'reports'),
+  }
+  const limits = { timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: 0, folders }
+  const driver = new Driver(driveSession(session, limits), operator)
   const width = screenWidth(output.columns)
-  const say = (text: string): void => walk.say(...labelled('', text, 0, width))
-  say(`${scenario.clusterId}: the demo plays the operator of "recover".`)
+  const tell = (text: string): void => say(output, ...labelled('', text, 0, width))
+  tell(`${scenario.clusterId}: the demo plays the operator of "recover".`)
   for (const { failLogDir } of scenario.events ?? []) {
     if (failLogDir === undefined) continue
     await simulator.apply({ failLogDir })
-    say(`${failLogDir.path} on broker ${failLogDir.broker} fails now.`)
+    tell(`${failLogDir.path} on broker ${failLogDir.broker} fails now.`)
   }
   const first = await session.read()
   const before = liveGuideOf(first)
-  walk.say(...factLines(statusOf(before.view), before, width), '')
+  say(output, ...factLines(statusOf(before.view), before, width), '')
 
-  const { reading, turn } = await walk.toEnd(first)
+  const { reading, turn } = await driver.toEnd(first)
   const after = liveGuideOf(reading)
   // The salvages are removed with the demo's folder.
   const account = { ...accountOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }
-  walk.say('')
-  if (turn === 'next') walk.say(...endLines(after, account, width))
-  else say('The demo cannot do this step, and stops here.')
-  if (scenario.teaches !== undefined) say(`Lesson: ${scenario.teaches}.`)
-  if (output.json) output.document(demoToJson(before, after, walk.performed))
+  say(output, '')
+  if (turn === 'next') say(output, ...endLines(after, account, width))
+  else tell('The demo cannot do this step, and stops here.')
+  if (scenario.teaches !== undefined) tell(`Lesson: ${scenario.teaches}.`)
+  if (output.json) output.document(demoToJson(before, after, driver.performed))
   return turn === 'next' && offlineIn(after) === 0 ? EXIT.done : EXIT.failed
-}
-
-function walkOptions(folder: string): WalkOptions {
-  return {
-    all: false,
-    timeLimitMs: 60_000,
-    pollMs: 200,
-    isCompact: true,
-    maxBytesPerSecond: null,
-    folders: {
-      salvages: join(folder, 'salvages'),
-      salvageIndex: join(folder, 'index'),
-      reports: join(folder, 'reports'),
-    },
-  }
 }
 
 /** The plan and the report are those of all elections together. */

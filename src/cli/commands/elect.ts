@@ -1,7 +1,6 @@
 import { impactLines } from '../../assessment/consumers/impact-lines.js'
 import type { Planned } from '../../assessment/plan-of.js'
 import { brokersChangedSince, changesSince } from '../../assessment/saved-plan.js'
-import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { type ElectFile, parseElectFile } from '../../election/files/elect-file.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import type { Change } from '../../election/rehearsal/what-if/change.js'
@@ -23,16 +22,15 @@ import { type ConsumersOption, RECOVERY_DEFAULTS, type RecoveryOptions } from '.
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { confirmElection, type PlannedToConfirm, savingOf, termsOf } from '../tasks/confirm-election.js'
+import { termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { consumersOf } from '../tasks/consumers.js'
-import { electAndReport, refuseElection } from '../tasks/elect.js'
+import { electPlan } from '../tasks/elect.js'
 import { electWhenBetter } from '../tasks/elect-when-better.js'
 import { leadersNamed } from '../tasks/named-partitions.js'
 import { exitOfPlan, planFor, planningOptions, savedPlanFor } from '../tasks/plan.js'
 import { rehearseAndReport } from '../tasks/rehearse.js'
 import { requestsFor } from '../tasks/requests.js'
-import { saveBefore } from '../tasks/save-before.js'
 import { noteExtraFields } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 
@@ -62,10 +60,17 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
     }
     if (options.dryRun === true) return dryRun(context, connected, file, planned, options)
     let isUnfinished = false
-    const electOnce = (some: PlannedToConfirm, given: ElectOptions): Promise<number> =>
-      apply(context, connected, file, some, given, ({ summary }) => {
-        isUnfinished ||= (summary.notAttempted ?? 0) > 0
+    const electOnce = async (some: Planned, given: ElectOptions): Promise<number> => {
+      const consumers = await consumersOf(context, connected, some.plan, given)
+      const impact = consumers === null ? [] : impactLines(consumers.impact, given.all === true, connected.tools)
+      const { exit, report } = await electPlan(context, connected, some, given, {
+        terms: termsOf(some, given),
+        opening: [...ageLines(file, some), ...impact],
+        consumers: consumers?.read,
       })
+      isUnfinished ||= (report.summary.notAttempted ?? 0) > 0
+      return exit
+    }
     const { plan: path, waitForBetter } = options
     const exit =
       waitForBetter === undefined
@@ -185,43 +190,4 @@ async function dryRun(
 /** How old a saved plan is, and which brokers came and went since: its numbers are as of then. */
 function ageLines(file: ElectFile, { plan, snapshot }: Planned): string[] {
   return file.kind === 'plan' ? [ageText(plan, snapshot.readAt, brokersChangedSince(plan, snapshot))] : []
-}
-
-async function apply(
-  context: CommandContext,
-  connected: Connected,
-  file: ElectFile,
-  planned: PlannedToConfirm,
-  options: ElectOptions,
-  onReport: (report: RecoveryReport) => void,
-): Promise<number> {
-  const { output } = context
-  const all = options.all === true
-  await refuseElection(planned, connected, options)
-  const consumers = await consumersOf(context, connected, planned.plan, options)
-  const more = [
-    ...ageLines(file, planned),
-    ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
-  ]
-  const plan =
-    planned.plan.partitions.length === 0
-      ? planned.plan
-      : await confirmElection(context, connected, planned, termsOf(planned, options), options, {
-          yes: options.yes === true,
-          all,
-          more,
-          saving: savingOf(options),
-        })
-  const asks = options.yes !== true && output.canAsk
-  const saved = await saveBefore(context, connected, { ...planned, plan }, options, asks)
-  return electAndReport(context, connected, saved.planned, saved.options, {
-    all,
-    nextSteps(report) {
-      onReport(report)
-      return saved.lines
-    },
-    salvage: saved.report,
-    wasPreviewed: asks && planned.plan.partitions.length > 0,
-    consumers: consumers?.read ?? null,
-  })
 }

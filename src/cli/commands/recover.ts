@@ -1,7 +1,8 @@
 import type { Step, StepCode } from '../../assessment/steps/step.js'
 import { totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
-import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
+import { Driver, type Turn } from '../../recovery/drive/driver.js'
+import type { Operator } from '../../recovery/drive/operator.js'
 import { writesToCluster } from '../../recovery/drive/perform.js'
 import type { TextLine } from '../../views/text/lines.js'
 import { endLines, isServed, stoppedLines } from '../../views/text/recover-text.js'
@@ -11,10 +12,10 @@ import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
+import { driveSession, ownFolders } from '../tasks/driving.js'
 import { type GuideSession, hasBroker, type SessionRead, withGuide } from '../tasks/guide-session.js'
-import { atTerminal, unattended } from '../tasks/operator.js'
+import { say, withOperator } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
-import { type Turn, Walk, type WalkOptions } from '../tasks/walk.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly dryRun?: boolean
@@ -37,50 +38,44 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.dryRun === true && options.step !== undefined) {
     throw new CliError(EXIT.usage, '--dry-run prints the whole path, and does not go with --step')
   }
-  return withGuide(context, options, async (session) => {
-    const { output } = context
-    const accepted = new Set(options.accept)
-    const isAsked = output.canAsk && options.yes !== true
-    const operator = isAsked ? atTerminal(context, accepted) : unattended(options.yes === true, accepted)
-    const walk = new Walk(context, session, operator, walkOptions(options))
-    const first = await session.read()
-    walk.say(...headingOf(first.guide.view.snapshot, session.target, screenWidth(output.columns)))
-    if (first.guide.steps.length > 0) walk.say(...lossLines(first.guide, screenWidth(output.columns)))
-    if (first.connected === null) walk.say('No broker answers. These steps come from the incident record.')
-    const source = fromControllersText(first.guide.view.snapshot)
-    if (source !== null) walk.say(source)
-    const walking =
-      options.dryRun === true
-        ? dryRun(context, walk, first)
-        : options.step === undefined
-          ? walk.toEnd(first)
-          : oneStep(walk, session, first, options.step, options.skip === true)
-    const ended = await walking.catch((error: unknown) => Promise.reject(midway(context, walk, error)))
-    const closing = await closingLines(context, ended, options)
-    if (closing.length > 0) walk.say('', ...closing)
-    if (output.json) output.document(recoverToJson(walk, ended))
-    // An election that another broker has won is failed, and no longer a step.
-    const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(walk)
-    return isFailedStep ? EXIT.failed : exitOf(ended, options)
-  })
+  return withGuide(context, options, (session) =>
+    withOperator(context, options, (operator) => drive(context, session, operator, options)),
+  )
 }
 
-function walkOptions({ all, timeLimitMs, maxBytesPerSecond, salvage }: RecoverOptions): WalkOptions {
-  return {
-    all: all === true,
-    timeLimitMs,
-    pollMs: POLL_MS,
-    maxBytesPerSecond: maxBytesPerSecond === 0 ? null : maxBytesPerSecond,
-    folders: {
-      salvages: salvage ?? inStateFolder('salvages'),
-      salvageIndex: inStateFolder('salvage-index'),
-      reports: stateFolders().reports,
-    },
-  }
+async function drive(
+  context: CommandContext,
+  session: GuideSession,
+  operator: Operator,
+  options: RecoverOptions,
+): Promise<number> {
+  const { output } = context
+  const width = screenWidth(output.columns)
+  const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
+  const driver = new Driver(driveSession(session, limits), operator)
+  const first = await session.read()
+  say(output, ...headingOf(first.guide.view.snapshot, session.target, width))
+  if (first.guide.steps.length > 0) say(output, ...lossLines(first.guide, width))
+  if (first.connected === null) say(output, 'No broker answers. These steps come from the incident record.')
+  const source = fromControllersText(first.guide.view.snapshot)
+  if (source !== null) say(output, source)
+  const driving =
+    options.dryRun === true
+      ? dryRun(context, driver, first)
+      : options.step === undefined
+        ? driver.toEnd(first)
+        : oneStep(context, driver, session, first, options.step, options.skip === true)
+  const ended = await driving.catch((error: unknown) => Promise.reject(midway(context, driver, error)))
+  const closing = await closingLines(context, ended, options)
+  if (closing.length > 0) say(output, '', ...closing)
+  if (output.json) output.document(recoverToJson(driver, ended))
+  // An election that another broker has won is failed, and no longer a step.
+  const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(driver)
+  return isFailedStep ? EXIT.failed : exitOf(ended, options)
 }
 
 /** "Nothing was sent", as other commands end, would be untrue of the steps before. */
-function midway({ interruption }: CommandContext, { performed }: Walk, error: unknown): unknown {
+function midway({ interruption }: CommandContext, { performed }: Driver<SessionRead>, error: unknown): unknown {
   if (interruption.exit !== null) {
     return new CliError(interruption.exit, `${messageOf(interruption.signal.reason)}; run recover again to go on`)
   }
@@ -106,7 +101,7 @@ async function closingLines(
 }
 
 /** docs/commands.md, "recover". */
-function recoverToJson({ performed }: Walk, { reading: { guide }, turn }: Ended): object {
+function recoverToJson({ performed }: Driver<SessionRead>, { reading: { guide }, turn }: Ended): object {
   return {
     performed: performed.map(({ step: { id }, outcome: { isDone, text, notes } }) => ({
       id,
@@ -133,22 +128,23 @@ interface Ended {
   readonly turn: Turn
 }
 
-async function dryRun({ output }: CommandContext, walk: Walk, reading: SessionRead): Promise<Ended> {
+async function dryRun({ output }: CommandContext, driver: Driver<SessionRead>, reading: SessionRead): Promise<Ended> {
   const { steps, done } = reading.guide
   const [step] = steps
   if (step === undefined) return { reading, turn: 'next' }
-  walk.say('', ...wholePathLines(reading.guide, screenWidth(output.columns)))
+  say(output, '', ...wholePathLines(reading.guide, screenWidth(output.columns)))
   if (writesToCluster(step)) {
-    walk.say('', `Step ${done.length + 1} in detail:`)
-    await walk.preview(step, reading)
+    say(output, '', `Step ${done.length + 1} in detail:`)
+    await driver.preview(step, reading)
   }
   const closing = 'Dry run: nothing was sent. Later steps assume that undeclared disks are intact.'
-  walk.say('', ...labelled('', closing, 0, screenWidth(output.columns)))
+  say(output, '', ...labelled('', closing, 0, screenWidth(output.columns)))
   return { reading, turn: 'next' }
 }
 
 async function oneStep(
-  walk: Walk,
+  { output }: CommandContext,
+  driver: Driver<SessionRead>,
   session: GuideSession,
   first: SessionRead,
   id: string,
@@ -156,7 +152,7 @@ async function oneStep(
 ): Promise<Ended> {
   const { steps, done } = first.guide
   if (done.some((step) => step.id === id)) {
-    walk.say(`Step ${id} is done already.`)
+    say(output, `Step ${id} is done already.`)
     return { reading: first, turn: 'next' }
   }
   const readyIn = ({ guide }: SessionRead): Step | undefined =>
@@ -170,13 +166,13 @@ async function oneStep(
   }
   let reading = first
   for (let step = readyIn(reading); step !== undefined; step = readyIn(reading)) {
-    const turn = skip ? await walk.skip(step, reading).then((): Turn => 'next') : await walk.take(step, reading)
-    if (turn !== 'next') return { reading, turn: hasFailed(walk) ? 'failed' : turn }
+    const turn = skip ? await driver.skip(step, reading) : await driver.take(step, reading)
+    if (turn !== 'next') return { reading, turn: hasFailed(driver) ? 'failed' : turn }
     reading = await session.read()
   }
   return { reading, turn: 'next' }
 }
 
-function hasFailed({ performed }: Walk): boolean {
+function hasFailed({ performed }: Driver<SessionRead>): boolean {
   return performed.at(-1)?.outcome.isDone === false
 }

@@ -9,12 +9,10 @@ import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
-import { guidePortsOf } from '../tasks/guide-session.js'
+import { drivePortsOf, type SalvageLimits, saveWithProgress } from '../tasks/driving.js'
 import { noteSalvage } from '../tasks/known-salvages.js'
 import { planningOptions, savedPlanFor } from '../tasks/plan.js'
-import { noteInIncident } from '../tasks/steps-around.js'
 import { takeFromDisks } from '../tasks/take-from-disks.js'
-import { type SalvageLimits, saveWithProgress } from '../tasks/take-salvage.js'
 
 export interface SalvageTakeOptions extends ConnectionOptions, JsonOption, AllOption, SalvageLimits {
   readonly plan?: string
@@ -44,10 +42,9 @@ async function fromBrokers(context: CommandContext, path: string, options: Salva
   return withCluster(context, options, async (connected) => {
     // Worked out again, so that no number matters that someone changed in the file.
     const { plan } = await savedPlanFor(context, connected, file.plan, planningOptions(RECOVERY_DEFAULTS))
-    const taken = await saveWithProgress(context, connected, plan, options.output, options)
+    const taken = await saveWithProgress(context, drivePortsOf(connected, options), plan, options.output, options)
     const { output } = context
     await noteSalvage(output, plan.clusterId, taken.folder)
-    await noteInIncident(output, guidePortsOf(connected), taken.folder)
     const incomplete = incompleteIn(taken)
     noteReported(output, incomplete, options.all === true)
     if (output.json) output.document(salvageToJson(taken))

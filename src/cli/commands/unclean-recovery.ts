@@ -7,7 +7,7 @@ import { reportOf } from '../../election/apply/report.js'
 import { designatedLeadersText, planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
-import { closingLines } from '../../views/text/advice-text.js'
+import { beforeElectionLines, closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { runLines } from '../../views/text/command-line.js'
 import { noteReported } from '../../views/text/noted.js'
@@ -21,13 +21,12 @@ import type { PlacementOptions, RecoveryOptions, SelectionOptions } from '../opt
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { noteWhatWillBeDone, savingOf, termsOf } from '../tasks/confirm-election.js'
+import { termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
-import { electAndReport, refuseElection } from '../tasks/elect.js'
+import { electPlan } from '../tasks/elect.js'
 import { notePlacement, placementGiven } from '../tasks/placement.js'
 import { exitOfPlan, exitOfPlanned, planFor } from '../tasks/plan.js'
 import { requestsFor } from '../tasks/requests.js'
-import { saveBefore } from '../tasks/save-before.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 
@@ -114,15 +113,11 @@ async function finish(
     return exitOfPlanned(planned)
   }
   if (options.automatedRecovery === true) {
-    await refuseElection(planned, connected, options)
-    await noteWhatWillBeDone(context, connected, planned, plan, savingOf(options))
-    const saved = await saveBefore(context, connected, planned, options, false)
-    const exit = await electAndReport(context, connected, saved.planned, saved.options, {
-      all: texts.all,
-      nextSteps: () => saved.lines,
-      salvage: saved.report,
-      beside: replicas,
-    })
+    // An election shows the danger with its plan, unless that is empty.
+    if (plan.partitions.length === 0)
+      for (const line of beforeElectionLines(guide, output.stderrColumns)) output.note(line)
+    const extras = { terms: termsOf(planned, options, { tool: 'kafka-unclean-recovery' }), beside: replicas }
+    const { exit } = await electPlan(context, connected, planned, { ...options, yes: true }, extras)
     await printStepAfterElection(context, connected, guide)
     return exit
   }

@@ -8,11 +8,10 @@ import type { DiskState } from '../../incident/detectors/declarations.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { type Answerer, askStatement } from '../../recovery/drive/statement.js'
+import type { Operator, Question } from '../../recovery/drive/operator.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
-import type { Operator } from './operator.js'
 
 /** A simulated cluster, and a folder for the disks that are mounted. */
 export interface Stage {
@@ -22,25 +21,15 @@ export interface Stage {
 }
 
 /** Plays the operator of a scenario: answers as its `disks` say, confirms everything, and works on the simulated hosts. */
-export function demoOperator(stage: Stage): Operator {
-  const hands = demoHands(stage)
-  return {
-    isPresent: true,
-    deliberates: false,
-    async answer(step, guide) {
-      const { action } = step
-      if (action.kind !== 'declare') return null
-      return askStatement(action, guide, hands.answerer(step, action, guide))
-    },
-    confirm: async () => 'yes',
-    onHost: hands.onHost,
-  }
+export function demoOperator(stage: Stage, { stop, progress }: Operator): Operator {
+  const { ask, onHost } = demoHands(stage)
+  return { isPresent: true, deliberates: false, stop, ask, confirm: async () => 'yes', progress, onHost }
 }
 
 /** What only a person at the brokers' hosts could know and do, done on the simulated ones. */
 export function demoHands(stage: Stage): DemoHands {
   return {
-    answerer: (step, action, guide) => answerer(stage, step, action, guide),
+    ask: (question) => trueAnswer(stage, question),
     onHost: (step) => onHost(stage, step),
     repairDisk: (directory, method) => stage.simulator.apply({ [DISK_EVENTS[method]]: directory }),
   }
@@ -52,33 +41,24 @@ function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-function answerer(
-  stage: Stage,
-  step: Step,
-  action: Action & { readonly kind: 'declare' },
-  guide: Assessment,
-): Answerer {
+async function trueAnswer(stage: Stage, { about, step, guide }: Question): Promise<string[]> {
+  const { action } = step
+  if (action.kind !== 'declare' || about === 'emptiedDirs') return []
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
-  return {
-    state: async () => stateOf(host, action, step, guide),
-    emptiedDirs: async () => [],
-    async copyDirs() {
-      const target = action.copy?.targets.find((candidate) => brokerOf(stage, candidate.broker).takesCopy === true)
-      return target === undefined ? [] : writeHostDisks(stage, target.broker)
-    },
-
-    async mounts() {
-      const isReadable = question !== 'mount' || ['intact', 'readable'].includes(host.disks ?? 'intact')
-      const mounts: string[] = []
-      for (const path of isReadable ? (logDir === null ? host.logDirs : [logDir]) : []) {
-        const into = await mkdtemp(join(stage.folder, `${basename(path)}-`))
-        await stage.simulator.writeDisk(broker, path, into)
-        mounts.push(into)
-      }
-      return mounts
-    },
+  if (about === 'state') return [stateOf(host, action, step, guide)]
+  if (about === 'copyDirs') {
+    const target = action.copy?.targets.find((candidate) => brokerOf(stage, candidate.broker).takesCopy === true)
+    return target === undefined ? [] : writeHostDisks(stage, target.broker)
   }
+  const isReadable = question !== 'mount' || ['intact', 'readable'].includes(host.disks ?? 'intact')
+  const mounts: string[] = []
+  for (const path of isReadable ? (logDir === null ? host.logDirs : [logDir]) : []) {
+    const into = await mkdtemp(join(stage.folder, `${basename(path)}-`))
+    await stage.simulator.writeDisk(broker, path, into)
+    mounts.push(into)
+  }
+  return mounts
 }
 
 function stateOf(

@@ -13,22 +13,23 @@ import {
   untilBetterAnswers,
 } from '../../recovery/use-cases/wait-for-better.js'
 import type { SalvageReport } from '../../salvage/events.js'
+import { salvageTotals } from '../../salvage/report.js'
+import { cutByReturn } from '../../salvage/take/cut-by-return.js'
 import { nextLines } from '../../views/text/command-line.js'
 import { namesText } from '../../views/text/grouping.js'
+import { noteReported } from '../../views/text/noted.js'
+import { incompleteIn, readAnywayLines } from '../../views/text/taken-text.js'
 import { counted } from '../../views/text/words.js'
-import type { RecoveryOptions } from '../options/recovery.js'
-import type { SalvageBeforeOption } from '../options/salvage.js'
 import { refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, InterruptedError } from '../process/exit.js'
 import type { Connected } from './connected.js'
-import { refuseElection } from './elect.js'
+import { drivePortsOf, saveWithProgress } from './driving.js'
+import { beforeElection, type ElectionOptions, refuseElection } from './elect.js'
 import { guidePortsOf } from './guide-session.js'
+import { noteSalvage } from './known-salvages.js'
 import { planningOptions } from './plan.js'
-import { saveBeforeWait } from './save-before.js'
 import { noteDanger } from './steps-around.js'
-
-type Options = RecoveryOptions & SalvageBeforeOption & { readonly yes?: boolean }
 
 /**
  * Elects what need not wait, then waits for missing replicas that probably hold more, at most `waitMs`. Partitions whose replicas answer are planned again and
@@ -36,7 +37,7 @@ type Options = RecoveryOptions & SalvageBeforeOption & { readonly yes?: boolean 
  * @param electOnce confirms, elects and reports; returns the exit code
  * @param waitMs ms
  */
-export async function electWhenBetter<Given extends Options>(
+export async function electWhenBetter<Given extends ElectionOptions>(
   context: CommandContext,
   connected: Connected,
   first: Planned,
@@ -70,6 +71,39 @@ export async function electWhenBetter<Given extends Options>(
   }
 }
 
+/**
+ * Saves what the awaited brokers may cut when they return: Kafka then elects by itself, and nothing can be saved any more.
+ * @returns null: nothing is at risk, or --salvage was not given
+ */
+async function saveBeforeWait(
+  context: CommandContext,
+  connected: Connected,
+  { clusterId, planId, skipped }: Plan,
+  held: readonly HeldPartition[],
+  options: ElectionOptions,
+): Promise<SalvageReport | null> {
+  const { output } = context
+  const partitions = cutByReturn(held, skipped)
+  if (partitions.length === 0) return null
+  if (options.salvage === undefined) {
+    const offsets = offsetsText(partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
+    output.note(
+      `warning: a returning broker may cut up to ${offsets} of ${namesText(partitions, false, 3)}. They are NOT saved: --salvage DIR saves them.`,
+    )
+    return null
+  }
+  const toSave = { clusterId, planId, partitions }
+  const report = await beforeElection(
+    saveWithProgress(context, drivePortsOf(connected, options), toSave, options.salvage, options),
+  )
+  await noteSalvage(output, clusterId, report.folder)
+  const { records } = salvageTotals(report)
+  output.note(`Saved ${counted(records, 'record')} that a returning broker may cut in ${report.folder}`)
+  noteReported(output, incompleteIn(report), options.all === true)
+  for (const line of readAnywayLines(report)) output.note(line)
+  return report
+}
+
 interface Wait extends ReturnType<typeof holdForBetter> {
   /** When the waiting ends, by performance.now(). */
   readonly until: number
@@ -77,7 +111,7 @@ interface Wait extends ReturnType<typeof holdForBetter> {
   readonly saved: SalvageReport | null
 }
 
-async function electInTurn<Given extends Options>(
+async function electInTurn<Given extends ElectionOptions>(
   context: CommandContext,
   connected: Connected,
   first: Planned,
@@ -158,7 +192,7 @@ function freeFolder(salvage: string, election: number): string {
 }
 
 /** Each election saves into a folder of its own. */
-function savingApart<Given extends Options>(options: Given, election: number): Given {
+function savingApart<Given extends ElectionOptions>(options: Given, election: number): Given {
   const { salvage } = options
   return salvage === undefined || election === 1 ? options : { ...options, salvage: freeFolder(salvage, election) }
 }

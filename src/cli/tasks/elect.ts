@@ -1,130 +1,104 @@
 import { impactLines } from '../../assessment/consumers/impact-lines.js'
-import { electionRefusal } from '../../assessment/plan/election-refusal.js'
 import type { Planned } from '../../assessment/plan-of.js'
-import { runPlan } from '../../election/apply/apply-plan.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { exitCodeOf } from '../../election/apply/report.js'
 import { reportToJson } from '../../election/files/report-json.js'
-import type { FoundJournal } from '../../election/journal/found.js'
-import { applyNotingDisks } from '../../incident/detectors/unread-disks-memory.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { systemClock } from '../../lib/clock.js'
+import { type Election, refuseElection as refuseOnGround, runElection } from '../../recovery/drive/election.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/use-cases/read-consumer-impact.js'
-import type { SalvageReport } from '../../salvage/events.js'
 import { salvageToJson } from '../../salvage/report.js'
 import { failuresOf, noteFailures, reportText } from '../../views/text/report-text.js'
+import { savedBeforeText } from '../../views/text/taken-text.js'
 import { withResetCommands } from '../json/consumers-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
+import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
-import { CliError, EXIT } from '../process/exit.js'
+import { CliError, InterruptedError } from '../process/exit.js'
+import { electionDialog } from './confirm-election.js'
 import type { Connected } from './connected.js'
-import { unfinishedOf } from './journals.js'
-import { keepReport } from './keep-report.js'
-import { startProgress } from './progress.js'
+import { drivePortsOf } from './driving.js'
+import { guideFor } from './guide-session.js'
+import { type OperatorOptions, withOperator } from './operator.js'
 
-/**
- * What no election may begin with; found before anyone is asked to confirm one.
- * @param whileDown the broker under repair, which has to be down; null: none
- */
-export async function refuseElection(
-  { snapshot, capabilities, plan }: Planned,
-  { cluster, readOnly, journals }: Connected,
+export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
+
+/** What a command adds to the election of its plan. */
+export interface ElectionExtras extends Pick<Election, 'terms' | 'whileDown' | 'beforeWrite'> {
+  /** Lines for above the questions. */
+  readonly opening?: readonly string[]
+  /** Lines for below the report. */
+  readonly closing?: readonly string[]
+  /** What else belongs in the JSON document. */
+  readonly beside?: object
+  /** What was read of the partitions' consumers before the election. */
+  readonly consumers?: ConsumersRead | undefined
+}
+
+/** For a rehearsal or a wait, which must not begin where the election would be refused. */
+export function refuseElection(
+  planned: Planned,
+  connected: Connected,
   { electionMethod: method }: Pick<RecoveryOptions, 'electionMethod'>,
-  whileDown: number | null = null,
 ): Promise<void> {
-  const refuse = (unfinished: readonly FoundJournal[]) => {
-    const refusal = electionRefusal(snapshot, capabilities, { readOnly, method, unfinished, whileDown })
-    if (refusal !== null) throw new CliError(refusal.reason === 'noQuorum' ? EXIT.failed : EXIT.refused, refusal.text)
-  }
-  if (plan.partitions.length > 0) {
-    // What needs no more reading comes first.
-    refuse([])
-    await cluster.refuseMixedClusters()
-  }
-  // Also where all have a leader by now: a run that was interrupted may have elected them, and has assignments to restore.
-  const unfinished = await unfinishedOf(journals, snapshot.clusterId)
-  if (plan.partitions.length + unfinished.length > 0) refuse(unfinished)
+  return refuseOnGround(connected, { ...planned, method })
 }
 
-/** Applies a plan with progress on stderr. A signal ends it after the batch in progress. */
-async function electWithProgress(
-  { output, interruption }: CommandContext,
-  { cluster, readOnly, requestTimeoutMs, journals }: Connected,
-  { plan, context, capabilities }: Planned,
-  options: RecoveryOptions,
-  salvage: SalvageReport | null,
-): Promise<RecoveryReport> {
-  const progress = startProgress(output)
-  interruption.deferTo(progress.note)
-  const applied = {
-    context,
-    mode: capabilities.mode,
-    readOnly,
-    electionAttempts: options.recoveryElectionAttempts,
-    recoveryDurationMs: options.recoveryDurationMs,
-    requestTimeoutMs,
-    timeLimitMs: options.timeLimitMs ?? null,
-    salvageFolder: salvage?.folder ?? null,
-    stop: interruption.signal,
-  }
-  try {
-    return await runPlan(cluster, plan, { journals, clock: systemClock }, applied, progress.event)
-  } finally {
-    progress.stop()
-  }
-}
-
-/** Applies a plan, keeps the report and prints the result: failures on stderr, the report on stdout. Returns the exit code that follows from it. */
-export async function electAndReport(
+/** Elects a plan as the options say, and prints the result: failures on stderr, the report on stdout. */
+export async function electPlan(
   context: CommandContext,
   connected: Connected,
   planned: Planned,
-  options: RecoveryOptions,
-  {
-    all,
-    nextSteps,
-    salvage = null,
-    beside = {},
-    consumers = null,
-    wasPreviewed = false,
-  }: {
-    readonly all: boolean
-    /** Lines for below the report. */
-    readonly nextSteps: (report: RecoveryReport) => readonly string[]
-    /** What was saved before; null: nothing was. */
-    readonly salvage?: SalvageReport | null
-    /** What else belongs into the document. */
-    readonly beside?: object
-    /** What was read before the election of those who read its partitions; null: it is not asked for. */
-    readonly consumers?: ConsumersRead | null
-    /** The operator has just read why the plan skips partitions. */
-    readonly wasPreviewed?: boolean
-  },
-): Promise<number> {
+  options: ElectionOptions,
+  { opening = [], closing = [], beside = {}, consumers, ...given }: ElectionExtras,
+): Promise<{ readonly exit: number; readonly report: RecoveryReport }> {
   const { output } = context
-  const report = await applyNotingDisks(connected.memory, planned.plan, () =>
-    electWithProgress(context, connected, planned, options, salvage),
+  const { salvage: folder, recoveryDurationMs, all = false } = options
+  const election: Election = {
+    ...planned,
+    ...given,
+    method: options.electionMethod,
+    saving: folder === undefined ? null : { folder, readAnyway: options.readFailingBroker },
+    attempts: options.recoveryElectionAttempts,
+    recoveryDurationMs,
+    timeLimitMs: options.timeLimitMs,
+    read: () => guideFor(connected, { durationMs: recoveryDurationMs, previous: planned.guide }),
+  }
+  const confirm = electionDialog(context, connected, election, { ...options, opening, guide: planned.guide })
+  const { plan, report, salvage, saved, problems } = await beforeElection(
+    withOperator(context, options, (operator) =>
+      runElection(drivePortsOf(connected, options), election, { ...operator, confirm }),
+    ),
   )
-  const explained = new Set(wasPreviewed ? planned.plan.skipped.map(partitionName) : [])
+  // A person who was asked has just read why the plan skips partitions.
+  const wasAsked = options.yes !== true && planned.plan.partitions.length > 0
+  const explained = new Set(wasAsked ? plan.skipped.map(partitionName) : [])
   const failures = failuresOf(report).filter((failure) => !explained.has(partitionName(failure)))
   noteFailures(output, report, all, connected.connection, failures)
-  const clusterName = connected.reportName
-  await keepReport(output, connected.memory, { clusterName, report, plan: planned.plan, salvage })
-  const impact =
-    consumers === null ? null : await impactAfterElection(connected.cluster, consumers, planned.plan.partitions, report)
+  if (saved !== null && 'path' in saved) output.note(`report: ${saved.path}`)
+  for (const problem of problems) output.note(`warning: ${problem}`)
+  const impact = consumers && (await impactAfterElection(connected.cluster, consumers, plan.partitions, report))
   if (output.json) {
     output.document({
       ...reportToJson(report),
       ...beside,
-      ...(salvage === null ? {} : { salvage: salvageToJson(salvage) }),
-      ...(impact === null ? {} : { consumers: withResetCommands(impact, connected.tools) }),
+      ...(salvage && { salvage: salvageToJson(salvage) }),
+      ...(impact && { consumers: withResetCommands(impact, connected.tools) }),
     })
   } else {
     output.text([
-      ...reportText(report, planned.plan, { width: output.columns, all }, failures),
-      ...(impact === null ? [] : impactLines(impact, all, connected.tools)),
-      ...nextSteps(report),
+      ...reportText(report, plan, { width: output.columns, all }, failures),
+      ...(impact ? impactLines(impact, all, connected.tools) : []),
+      ...(salvage ? savedBeforeText(salvage, connected.connection, output.columns) : []),
+      ...closing,
     ])
   }
-  return exitCodeOf(report)
+  return { exit: exitCodeOf(report), report }
+}
+
+/** A signal that ends work before the first write is reported with what matters most then. */
+export function beforeElection<T>(work: Promise<T>): Promise<T> {
+  return work.catch((error: unknown) => {
+    if (!(error instanceof InterruptedError)) throw error
+    throw new CliError(error.exit, `${error.message} before the election: nothing was elected`)
+  })
 }

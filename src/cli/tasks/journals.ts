@@ -1,10 +1,4 @@
-import {
-  describeUnfinished,
-  type FoundJournal,
-  findRestorable,
-  findUnfinished,
-  unfinishedOn,
-} from '../../election/journal/found.js'
+import { describeUnfinished, type FoundJournal, findRestorable, unfinishedOn } from '../../election/journal/found.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import { nodeJournalStorage } from '../../election/journal/node-storage.js'
 import { rememberedLines } from '../../incident/detectors/alarm-lines.js'
@@ -94,12 +88,4 @@ export async function noteUnfinishedJournals(
   } catch (error) {
     output.note(`warning: journals of earlier runs cannot be looked for: ${messageOf(error)}`)
   }
-}
-
-/** What interrupted runs have left on this cluster. Throws where that cannot be looked for: then nothing is written. */
-export async function unfinishedOf(journals: Journals, clusterId: string): Promise<readonly FoundJournal[]> {
-  const found = await findUnfinished(journals.storage, journals.processes).catch(
-    cannotLook('set KAFKA_RECOVERY_HOME to a folder that can be read and written'),
-  )
-  return unfinishedOn(found, clusterId)
 }

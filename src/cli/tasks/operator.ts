@@ -1,91 +1,264 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Step, StepCode } from '../../assessment/steps/step.js'
-import { ANSWERS } from '../../assessment/steps/text.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
-import { isTyped } from '../../lib/text/wording.js'
-import { copyAdvice } from '../../recovery/drive/name-copy-target.js'
-import {
-  type Answerer,
-  askStatement,
-  mountAdvice,
-  type Statement,
-  typedPaths,
-  typedState,
-} from '../../recovery/drive/statement.js'
-import { answerLines } from '../../views/text/steps-text.js'
-import { ask } from '../process/confirm.js'
+import { counted, isTyped } from '../../lib/text/wording.js'
+import { isOnHost } from '../../recovery/drive/driver.js'
+import type {
+  Answer,
+  Confirmation,
+  DriveEvent,
+  Operator,
+  Question,
+  StepOutcome,
+} from '../../recovery/drive/operator.js'
+import { writesToCluster } from '../../recovery/drive/perform.js'
+import { typedAnswer } from '../../recovery/drive/statement.js'
+import { EXAMPLES, listsEach } from '../../views/text/grouping.js'
+import type { TextLine } from '../../views/text/lines.js'
+import { findingsText } from '../../views/text/produce-text.js'
+import { previewLines } from '../../views/text/step-preview.js'
+import { answerLines, hostAdvice, labelled, screenWidth } from '../../views/text/steps-text.js'
+import { ask, confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
+import type { Output } from '../process/output.js'
+import { type Progress, startProgress } from './progress.js'
 
-/** Makes the decisions of a recovery: a person at a terminal, the options of an unattended run, or the demo. */
-export interface Operator {
-  /** Whether someone is there who can do a step on a broker's host, and wait as long as it takes. */
-  readonly isPresent: boolean
-  /** Whether a confirmation takes time, so that the cluster has to be read again after it. */
-  readonly deliberates: boolean
-  /** The answer to a `declare` step. Null: there is none, and the recovery stops here. */
-  answer(step: Step, guide: Assessment): Promise<Statement | null>
-  /** `phrase`: what confirms a write; null: only the step's codes are to be acknowledged. */
-  confirm(step: Step, phrase: string | null): Promise<'yes' | 'skip' | 'no'>
-  /** Does a step on a broker's host at once. Absent: a person or a profile's command does it. */
-  readonly onHost?: (step: Step) => Promise<void>
+/** What the command line has decided in advance, and how much is printed. */
+export interface OperatorOptions {
+  readonly yes?: boolean
+  readonly accept?: readonly string[]
+  readonly all?: boolean
+  /** For a run that no one confirms: no blank lines, and only the title of a repeated step that writes nothing. */
+  readonly isCompact?: boolean
 }
 
-/** With --yes, or without a terminal: it decides nothing that the options have not decided. */
-export function unattended(yes: boolean, accepted: ReadonlySet<StepCode>): Operator {
-  return {
-    isPresent: false,
-    deliberates: false,
-    answer: async () => null,
-    confirm: async ({ accept }, phrase) =>
-      accept.every((code) => accepted.has(code)) && (yes || phrase === null) ? 'yes' : 'no',
+/**
+ * Runs work with the operator of a command. That is the person at the terminal. With --yes or without a terminal it is
+ * the options, which decide nothing that they do not name.
+ */
+export async function withOperator<T>(
+  context: CommandContext,
+  options: OperatorOptions,
+  work: (operator: Operator) => Promise<T>,
+): Promise<T> {
+  const isAsked = context.output.canAsk && options.yes !== true
+  const printer = new Printer(context, options, isAsked)
+  try {
+    return await work({
+      isPresent: isAsked,
+      deliberates: isAsked,
+      stop: context.interruption.signal,
+      ask: async (question) => (isAsked ? answer(context, question) : null),
+      confirm: (request) => decide(context, request, options, isAsked),
+      progress: (event) => printer.print(event),
+    })
+  } finally {
+    printer.stopBar()
   }
 }
 
-const HOW_TO_CHECK =
-  'On the broker\'s host, run "ls -l" in each directory of log.dirs. The original disk has partition folders from before the outage, and a replaced one has none. If the host does not answer and you cannot wait, say gone, and keep that broker stopped.'
+/** Prints the lines of a recovery. With --json stdout is for the document alone. */
+export function say(output: Output, ...lines: readonly TextLine[]): void {
+  if (output.json) for (const line of lines) output.note(line)
+  else output.text(lines)
+}
 
-export function atTerminal(context: CommandContext, accepted: ReadonlySet<StepCode>): Operator {
+async function answer(context: CommandContext, question: Question): Promise<readonly string[] | null> {
   const { output } = context
-  const line = async (question: string): Promise<string> => (await ask(context, question)).trim()
-  const typed = async (phrase: string, isOptional: boolean): Promise<'yes' | 'skip' | 'no'> => {
-    for (;;) {
-      const answer = await line(`Type "${terminalText(phrase)}" to go on${isOptional ? ', or "skip"' : ''}: `)
-      if (isTyped(answer, phrase)) return 'yes'
-      if (isOptional && answer === 'skip') return 'skip'
-      if (answer === '') return 'no'
-      output.note('The text did not match. Try again, or press Enter to stop here.')
+  if (question.about !== 'state') {
+    output.note(question.advice)
+    return typedAnswer(question, await ask(context, `${question.label} `))
+  }
+  for (const text of answerLines(question.step)) output.note(text)
+  for (;;) {
+    const line = (await ask(context, 'Answer (? if you are not sure): ')).trim()
+    const words = typedAnswer(question, line)
+    if (line === '' || words !== null) return words
+    output.note(line === '?' ? question.advice : `Answer ${Object.keys(question.choices).join(', ')} or ?.`)
+  }
+}
+
+/** The questions of an election are answered by `electionDialog`, which has the plan's text. */
+async function decide(
+  context: CommandContext,
+  request: Confirmation,
+  { yes = false, accept = [] }: OperatorOptions,
+  isAsked: boolean,
+): Promise<Answer> {
+  const { output } = context
+  if (request.kind === 'command') {
+    const { command, timeLimitMs, notes, phrase } = request
+    output.note(`To be run on this machine, without a shell, for at most ${timeLimitMs / 1000} s:`)
+    for (const line of [...commandLines(command.argv, output.stderrColumns), ...notes]) output.note(line)
+    await confirm(context, phrase, yes)
+    return 'yes'
+  }
+  if (request.kind !== 'step') return 'no'
+  await output.flushed()
+  const { step, phrase } = request
+  const missing = step.accept.filter((code) => !accept.includes(code))
+  if (!isAsked) return missing.length === 0 && (yes || phrase === null) ? 'yes' : 'no'
+  const acknowledged = missing.length === 0 ? 'yes' : await typed(context, `accept ${missing.join(' ')}`, step)
+  return acknowledged !== 'yes' || phrase === null ? acknowledged : typed(context, phrase, step)
+}
+
+async function typed(context: CommandContext, phrase: string, { isOptional }: Step): Promise<Answer> {
+  const prompt = `Type "${terminalText(phrase)}" to go on${isOptional ? ', or "skip"' : ''}: `
+  for (;;) {
+    const line = (await ask(context, prompt)).trim()
+    if (isTyped(line, phrase)) return 'yes'
+    if (isOptional && line === 'skip') return 'skip'
+    if (line === '') return 'no'
+    context.output.note('The text did not match. Try again, or press Enter to stop here.')
+  }
+}
+
+/** Prints what the driver reports: steps and results as data, progress and output on stderr. */
+class Printer {
+  readonly #kindsShown = new Set<Step['kind']>()
+  /** The present step is shown by its title alone. */
+  #isBrief = false
+  /** The step that is being performed. Null: none is, or the work belongs to no step. */
+  #performing: Step | null = null
+  #bar: Progress | null = null
+
+  constructor(
+    private readonly context: CommandContext,
+    private readonly options: OperatorOptions,
+    private readonly isAsked: boolean,
+  ) {}
+
+  print(event: DriveEvent): void {
+    const { output, interruption } = this.context
+    const { all = false } = this.options
+    // Without a bar, a step's title and result already say what the first line and the phases of a small job would.
+    const isQuiet = this.#performing !== null && output.stderrColumns === null
+    switch (event.type) {
+      case 'step':
+        this.#title(event.step, event.guide)
+        return
+      case 'note':
+        this.#tell(event.text)
+        return
+      case 'alert':
+        say(output, ...this.#alarmed(event.text))
+        return
+      case 'warning':
+        output.note(`warning: ${event.text}`)
+        return
+      case 'reading':
+      case 'saving':
+        return
+      case 'preview':
+        if (!this.#isBrief) say(output, ...previewLines(event, { width: this.#width, all }))
+        if (event.command === null) return
+        say(output, '  Your profile runs, on this machine:', ...commandLines(event.command.argv, this.#width))
+        return
+      case 'performing':
+        this.#performing = event.step
+        interruption.deferTo(() => this.#progress.note('Stopping cleanly, please wait.'))
+        return
+      case 'electing':
+        // The signal's own line speaks of batches and assignments, which only an election has.
+        interruption.deferTo(this.#progress.note)
+        return
+      case 'running':
+        interruption.deferTo(() => {
+          // The first signal is reported before it aborts the work.
+          if (interruption.signal.aborted) return
+          output.note(`ending ${event.command.name}: SIGTERM now, SIGKILL if that does not help`)
+        })
+        return
+      case 'output':
+        output.note(`  | ${event.line}`)
+        return
+      case 'performed':
+        this.#report(event.outcome)
+        return
+      case 'result':
+        this.#end(event.isDone, event.text)
+        return
+      case 'awaiting':
+        if (event.by === 'hand') this.#tell(`Do this yourself now. ${hostAdvice(event.step, event.guide)}`.trim())
+        if (event.by !== 'demo') this.#tell('Waiting until the cluster shows it ...')
+        return
+      case 'saved':
+        this.stopBar()
+        if (!interruption.signal.aborted) return
+        output.note(`${event.report.folder}: what was saved stays. To go on, run the same command again.`)
+        return
+      case 'salvage':
+        this.#progress.salvage(
+          isQuiet && event.event.type === 'started' ? { ...event.event, partitions: 0 } : event.event,
+        )
+        return
+      case 'election': {
+        const { event: happened } = event
+        const isSmall = happened.type === 'started' || (happened.type === 'phase' && happened.batches === 1)
+        if (!isQuiet || !isSmall) this.#progress.event(happened)
+        return
+      }
+      case 'count': {
+        const name = `${this.#performing?.kind}${event.unit === 'byte' ? ', bytes' : ''}`
+        this.#progress.count(name, event.done, event.total)
+        return
+      }
     }
   }
-  const paths = async (question: string): Promise<string[]> => typedPaths(await line(question))
-  const answerer = (step: Step, guide: Assessment): Answerer => ({
-    async state(question) {
-      for (const text of answerLines(step)) output.note(text)
-      for (;;) {
-        const answer = await line('Answer (? if you are not sure): ')
-        const disks = typedState(question, answer)
-        if (answer === '' || disks !== null) return disks
-        output.note(answer === '?' ? HOW_TO_CHECK : `Answer ${Object.keys(ANSWERS[question]).join(', ')} or ?.`)
-      }
-    },
-    mounts(disks) {
-      output.note(mountAdvice(step.broker, disks))
-      return paths('Paths of its log directories on this machine, with commas (Enter: none): ')
-    },
-    emptiedDirs: () => paths('The emptied directories, with commas (Enter: all): '),
-    copyDirs() {
-      output.note(copyAdvice(step, guide))
-      return paths('Paths of its log directories on this machine, with commas (Enter: no copy): ')
-    },
-  })
-  return {
-    isPresent: true,
-    deliberates: true,
-    answer: async (step, guide) =>
-      step.action.kind === 'declare' ? askStatement(step.action, guide, answerer(step, guide)) : null,
-    async confirm({ accept, isOptional }, phrase) {
-      const missing = accept.filter((code) => !accepted.has(code))
-      const acknowledged = missing.length === 0 ? 'yes' : await typed(`accept ${missing.join(' ')}`, isOptional)
-      return acknowledged !== 'yes' || phrase === null ? acknowledged : typed(phrase, isOptional)
-    },
+
+  stopBar(): void {
+    this.#bar?.stop()
+    this.#bar = null
+  }
+
+  get #progress(): Progress {
+    this.#bar ??= startProgress(this.context.output)
+    return this.#bar
+  }
+
+  get #width(): number {
+    return screenWidth(this.context.output.columns)
+  }
+
+  #alarmed(sentence: string): TextLine[] {
+    return labelled('', sentence, 0, this.#width).map((text) => ({ text, look: 'alarm' }))
+  }
+
+  #tell(text: string): void {
+    if (!this.#isBrief) say(this.context.output, ...labelled('', text, 2, this.#width))
+  }
+
+  #title(step: Step, { done, steps }: Assessment): void {
+    const { output } = this.context
+    const { isCompact = false } = this.options
+    const title = `[${done.length + steps.indexOf(step) + 1}/${done.length + steps.length}] ${step.title}`
+    this.#isBrief = isCompact && this.#kindsShown.has(step.kind) && !writesToCluster(step)
+    this.#kindsShown.add(step.kind)
+    if (!isCompact) say(output, '')
+    say(output, ...(step.isUrgent ? this.#alarmed(title) : labelled('', title, 0, this.#width)))
+    this.#tell(step.reason)
+    // No question offers to skip a step that is only waited for.
+    const isAwaited = step.kind === 'wait' || (step.args === null && step.kind !== 'stop' && isOnHost(step))
+    if (this.isAsked && step.isOptional && isAwaited) {
+      this.#tell(`To go on without it, press Ctrl-C and run recover --step ${step.id} --skip.`)
+    }
+  }
+
+  #report({ isDone, text, notes, produced }: StepOutcome): void {
+    const { all = false } = this.options
+    this.stopBar()
+    const shown = listsEach(notes.length, all)
+      ? notes
+      : [...notes.slice(0, EXAMPLES), `--all shows ${counted(notes.length - EXAMPLES, 'more line')}`]
+    for (const line of [...shown, ...findingsText(produced?.findings ?? [], all)]) this.context.output.note(line)
+    this.#end(isDone, `${isDone ? 'Done' : 'Not done'}: ${text}`)
+  }
+
+  #end(isDone: boolean, text: string): void {
+    this.#performing = null
+    this.context.interruption.deferTo(null)
+    if (!isDone) this.#isBrief = false
+    this.#tell(text)
   }
 }

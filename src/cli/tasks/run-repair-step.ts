@@ -8,7 +8,6 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { recordSalvage } from '../../recovery/drive/record-salvage.js'
 import { endText, succeeded } from '../../recovery/drive/run-command.js'
 import { declareMethod } from '../../recovery/repair/note-run.js'
 import { runRepairCommand } from '../../recovery/repair/run-repair-command.js'
@@ -26,13 +25,12 @@ import type { SalvageBeforeOption } from '../options/salvage.js'
 import { confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { confirmElection, savingOf, termsOf } from './confirm-election.js'
+import { termsOf } from './confirm-election.js'
 import type { Connected } from './connected.js'
-import { electAndReport, refuseElection } from './elect.js'
+import { electPlan } from './elect.js'
 import { guidePortsOf } from './guide-session.js'
 import { exitOfPlan, planFor } from './plan.js'
 import { requestsFor } from './requests.js'
-import { saveBefore } from './save-before.js'
 
 /**
  * Elects the best of the others for exactly the partitions that keep the gate shut. Only while the broker is down: what it led last
@@ -75,29 +73,12 @@ export async function electForRepair(
       ])
     return exitOfPlan(plan)
   }
-  await refuseElection(planned, connected, recovery, reading.broker)
-  const admitted =
-    plan.partitions.length === 0
-      ? plan
-      : await confirmElection(context, connected, planned, terms, recovery, {
-          yes: options.yes === true,
-          all,
-          more: [],
-          saving: savingOf(options),
-          whileDown: reading.broker,
-        })
-  const asks = options.yes !== true && output.canAsk
-  const saved = await saveBefore(context, connected, { ...planned, plan: admitted }, recovery, asks, reading.broker)
-  const ports = guidePortsOf(connected)
-  const warn = (error: unknown): void =>
-    output.note(`warning: the incident record was not updated: ${errorText(error)}`)
-  if (saved.report !== null) await recordSalvage(ports, saved.report.folder).catch(warn)
-  await declareMethod(reading, options.method ?? null, ports).catch(warn)
-  return electAndReport(context, connected, saved.planned, saved.options, {
-    all,
-    nextSteps: () => [...saved.lines, ...lookAgain(reading, options, output.columns)],
-    salvage: saved.report,
-  })
+  const beforeWrite = (): Promise<void> =>
+    declareMethod(reading, options.method ?? null, guidePortsOf(connected)).catch((error: unknown) =>
+      output.note(`warning: the incident record was not updated: ${errorText(error)}`),
+    )
+  const extras = { terms, whileDown: reading.broker, beforeWrite, closing: lookAgain(reading, options, output.columns) }
+  return (await electPlan(context, connected, planned, recovery, extras)).exit
 }
 
 function lookAgain({ choices }: Repair, options: RepairCommandOptions, width: number | null): string[] {

@@ -1,12 +1,9 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { IncidentStores } from '../../incident/incident-stores.js'
-import { recordSalvage } from '../../recovery/drive/record-salvage.js'
 import { closingLines, isAlarming } from '../../views/text/advice-text.js'
 import { type NextStep, nextLines } from '../../views/text/command-line.js'
 import { plainText } from '../../views/text/lines.js'
 import { dangerLines, screenWidth } from '../../views/text/steps-text.js'
 import type { CommandContext } from '../process/context.js'
-import { messageOf } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
 import { guideFor } from './guide-session.js'
@@ -46,13 +43,4 @@ export async function printStepAfterElection(
     ...(guide?.steps.length === 0 ? ['No recovery step is left.'] : []),
     ...(rest === null ? [] : nextLines(connection, rest, columns)),
   ])
-}
-
-/** Notes a salvage in the incident record, so that the steps ask to produce it and not to save it again. */
-export async function noteInIncident(output: Output, stores: IncidentStores, folder: string): Promise<void> {
-  try {
-    await recordSalvage(stores, folder)
-  } catch (error) {
-    output.note(`warning: the steps will not know of ${folder}, so produce it yourself: ${messageOf(error)}`)
-  }
 }

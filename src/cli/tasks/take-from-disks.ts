@@ -4,6 +4,7 @@ import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
 import { type IncidentStores, keepFacts, record } from '../../incident/incident-stores.js'
 import { nodeProgressStore } from '../../incident/store.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { systemClock } from '../../lib/clock.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { groupBy } from '../../lib/groups.js'
 import { commandText, shellWord } from '../../lib/text/command-text.js'
@@ -24,10 +25,9 @@ import { counted } from '../../views/text/words.js'
 import { type AllOption, type ConnectionOptions, namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
-import { seenEmptyIn, seenFolder } from './journals.js'
+import { type SalvageLimits, saveWithProgress } from './driving.js'
+import { journalsIn, seenEmptyIn, seenFolder } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
-import { noteInIncident } from './steps-around.js'
-import { type SalvageLimits, saveWithProgress } from './take-salvage.js'
 
 interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
   readonly output: string
@@ -47,12 +47,11 @@ export async function takeFromDisks(
   const earlier = await interruption.whileReading(alreadySaved(context, dirs, report))
   const lost = await interruption.whileReading(compareDisks(context, dirs, report, earlier.saved, all))
   // No broker is asked: nothing is to be spared, and nothing times out.
-  const limits = { ...options, maxBytesPerSecond: 0 }
-  const source = { cluster: lost.disk, requestTimeoutMs: 0 }
-  const taken = await saveWithProgress(context, source, lost.plan, options.output, limits)
-  await noteSalvage(output, report.clusterId, taken.folder)
+  const source = { cluster: lost.disk, requestTimeoutMs: 0, maxBytesPerSecond: null }
   const stores = { memory: seenEmptyIn([]), progress: nodeProgressStore(seenFolder()) }
-  await noteInIncident(output, stores, taken.folder)
+  const ports = { ...stores, ...source, journals: journalsIn(), clock: systemClock }
+  const taken = await saveWithProgress(context, ports, lost.plan, options.output, options)
+  await noteSalvage(output, report.clusterId, taken.folder)
   const { missing } = await readManifest(taken.folder)
 
   const checked = await checkReplicas(lost, missing)

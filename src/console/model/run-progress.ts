@@ -1,11 +1,5 @@
 import type { Plan } from '../../assessment/plan/plan.js'
-import type {
-  PartitionOutcome,
-  PhaseBegun,
-  RecoveryEvent,
-  RecoveryPhase,
-  RecoveryReport,
-} from '../../election/apply/outcome.js'
+import type { PartitionOutcome, PhaseBegun, RecoveryEvent, RecoveryPhase } from '../../election/apply/outcome.js'
 import {
   afterThisBatch,
   NOT_STARTED,
@@ -15,10 +9,11 @@ import {
   remainingMs,
   shareDone,
 } from '../../election/apply/progress.js'
-import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { countUp } from '../../lib/groups.js'
 import { offsetsText } from '../../lib/text/wording.js'
+import type { Elected } from '../../recovery/drive/election.js'
+import type { DriveEvent } from '../../recovery/drive/operator.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import { NO_SALVAGE, type SalvageProgress, salvageAfter } from '../../salvage/progress.js'
 
@@ -68,17 +63,8 @@ export interface RunCounts {
 }
 
 /** A recovery that has ended. */
-export interface FinishedRun {
-  readonly plan: Plan
+export interface FinishedRun extends Omit<Elected, 'problems'> {
   readonly title: string
-  readonly report: RecoveryReport
-  /** What was saved before; null: it was switched off, or nothing was cut. */
-  readonly salvage: SalvageReport | null
-  readonly endedAt: Date
-  /** Where the report was saved, or why it was not. */
-  readonly saved: { readonly path: string } | { readonly problem: string } | null
-  /** Disks to save before their brokers start. */
-  readonly unreadDisks: readonly UnreadDisk[]
 }
 
 /** Lines that are kept of each kind; the report has all. */
@@ -105,6 +91,26 @@ export function newRun(plan: Plan, title: string, startedAt: Date, salvageFolder
   }
 }
 
+/** `now`: when the event came. */
+export function afterDriveEvent(run: RunUnderWay, event: DriveEvent, now: Date): RunUnderWay {
+  switch (event.type) {
+    case 'salvage':
+      return afterSalvageEvent(run, event.event)
+    case 'saved':
+      return { ...run, salvage: run.salvage && { ...run.salvage, report: event.report } }
+    case 'electing': {
+      // The election's time counts from now.
+      const { plan } = event
+      const salvage = run.salvage && { ...run.salvage, isOver: true }
+      return { ...run, plan, salvage, startedAt: now, notes: [], total: plan.partitions.length + plan.skipped.length }
+    }
+    case 'election':
+      return afterEvent(run, event.event, now)
+    default:
+      return run
+  }
+}
+
 /** After an event of the salvage, before the election. */
 export function afterSalvageEvent(run: RunUnderWay, event: SalvageEvent): RunUnderWay {
   if (run.salvage === null) return run
@@ -120,17 +126,6 @@ export function afterSalvageEvent(run: RunUnderWay, event: SalvageEvent): RunUnd
     return { ...run, salvage: { ...salvage, incomplete } }
   }
   return { ...run, salvage: { ...salvage, saved: kept(salvage.saved, `${name}: ${offsetsText(saved)} saved`) } }
-}
-
-/** All is saved that can be: what follows is a question, or the election. */
-export function afterSalvage(run: RunUnderWay, report: SalvageReport): RunUnderWay {
-  return run.salvage === null ? run : { ...run, salvage: { ...run.salvage, report } }
-}
-
-/** The election of `plan` begins after its salvage: its time counts from now. */
-export function electionBegun(run: RunUnderWay, plan: Plan, now: Date): RunUnderWay {
-  const salvage = run.salvage === null ? null : { ...run.salvage, isOver: true }
-  return { ...run, plan, salvage, startedAt: now, notes: [], total: plan.partitions.length + plan.skipped.length }
 }
 
 /** `now`: when the event came. */

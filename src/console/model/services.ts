@@ -1,23 +1,19 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { DraftStorage } from '../../assessment/drafts/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
-import type { Plan } from '../../assessment/plan/plan.js'
 import type { Repair, RepairTarget } from '../../assessment/repair/reading.js'
 import type { RepairMethod } from '../../assessment/repair/repair-step.js'
-import type { Action, Step } from '../../assessment/steps/step.js'
+import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
 import type { Progress } from '../../incident/record.js'
-import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
-import type { PlanningContext } from '../../kafka/replication/planning-context.js'
-import type { HostCommand } from '../../recovery/drive/host-command.js'
+import type { Question } from '../../recovery/drive/operator.js'
 import type { Performer } from '../../recovery/drive/performing.js'
-import type { Answerer, DeclarePorts } from '../../recovery/drive/statement.js'
+import type { DeclarePorts } from '../../recovery/drive/statement.js'
 import type { GuidePorts } from '../../recovery/guide/read-guide.js'
 import type { RunRecords } from '../../recovery/repair/run-records.js'
 import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
-import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
 import type { ReadAccount } from './saved-state.js'
@@ -69,55 +65,33 @@ export interface LiveSteps {
   stop(): Promise<void>
 }
 
-/** What the console has from `recover`, so that both show and run the same for a step. */
+/** This machine's folders, and the demo's hosts. */
 export interface StepTools {
   readonly folders: Performer['folders']
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
-  /** What the step changes, and what its codes mean. Sends nothing that writes. */
-  preview(step: Step, guide: Assessment, width: number, replay?: ProducePlan): Promise<readonly string[]>
   /** The account of an incident, with this machine's reports. */
   account(clusterId: string, progress: Progress): Promise<ReadAccount>
-  /** What to know for doing the step on a broker's host by hand. Empty: nothing. */
-  hostAdvice(step: Step, guide: Assessment): string
-  /** The profile's command for it. A string: why that cannot be used. Null: there is none. */
-  hostCommand(step: Step, guide: Assessment): HostCommand | string | null
 }
 
 /** In a demo the simulator stands in for the person at the brokers' hosts. */
 export interface DemoHands {
-  /** The true answers to a step's questions. A disk that is asked for is mounted. */
-  answerer(step: Step, action: Action & { readonly kind: 'declare' }, guide: Assessment): Answerer
+  /** The true answer to a step's question. A disk that is asked for is mounted. */
+  ask(question: Question): Promise<readonly string[]>
   /** Stops or starts the step's broker, after any work on its disks that the step names. */
   onHost(step: Step): Promise<void>
   /** Does the work on the disk of a stopped broker. */
   repairDisk(directory: RepairTarget, method: RepairMethod): Promise<void>
 }
 
-export interface RunOrder {
-  readonly plan: Plan
-  /** What it is for, in words. */
-  readonly title: string
-  readonly context: Pick<PlanningContext, 'strategy' | 'topicConfigs'>
-  /** New folder in which is saved first what is cut; null: it is not saved. */
-  readonly salvageFolder: string | null
-  /**
-   * Whether the election may still begin: to type the confirmation may have taken minutes, and to save what is cut hours. Asked after each of them.
-   * `refusal`: why not, one line.
-   */
-  lookAgain(): Promise<{ readonly refusal: string } | { readonly mode: Capabilities['mode'] }>
-}
-
 /** Recoveries of this console: one at a time, whatever is on the screen meanwhile. */
 export interface Runs {
   /** The one in progress, until its report is saved or its work says that it is over; null: none. Never rejects. */
   readonly underWay: Promise<void> | null
-  /** Whether something is in progress, so that nothing else may begin; then a notice says what. Asked before a question: `start` and `hold` ask it by themselves. */
+  /** Whether something is in progress, so that nothing else may begin; then a notice says what. Asked before a question: `hold` asks it by itself. */
   isBusy(control: ConsoleControl<ConsoleData>): boolean
-  /** Begins, unless something else is in progress. Only after the confirmation: nothing is asked here any more. */
-  start(control: ConsoleControl<ConsoleData>, order: RunOrder): Promise<void>
   /**
-   * Other work that must not be left half done: nothing else may begin meanwhile, and leaving waits for it. It does not begin while something else is in
+   * Work that must not be left half done: nothing else may begin meanwhile, and leaving waits for it. It does not begin while something else is in
    * progress. Never rejects if `work` does not. `work` calls `over` in the same step in which it shows its end: a `q` at the result asks nothing.
    * `stop`: what ends it before its time.
    */

@@ -7,15 +7,19 @@ import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
 import type { StepSummary } from '../../incident/record.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
+import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
-import { INSPECTION_BYTES, type Inspection, logsOf, parseInspection } from '../../salvage/inspection/inspection.js'
+import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
+import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
+import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
+import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { hasFolder, loadedLogs, replicasIn } from './loaded-logs.js'
+import type { StepOutcome } from './operator.js'
 import { type MatchedLog, whyOutdated } from './outdated-inspection.js'
-
-export { INSPECTION_BYTES, parseInspection }
+import type { Job, LocalPerformer } from './performing.js'
 
 /** What joining needs. A `Performer` has it. */
 export interface JoinPorts extends IncidentStores {
@@ -153,4 +157,26 @@ export async function diskReadOf(
     text: `Read ${counted(taken, 'log')} ${where}.${verdict}`,
     notes,
   }
+}
+
+/** Reads the logs of a broker's unavailable replicas from its mounted directories, and compares them with their leaders'. */
+export async function inspect({ guide, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
+  const { broker, mounts } = action
+  const { clusterId, topicConfigs } = guide.view.snapshot
+  const asked = guide.incident.progress.asked?.step
+  const isStarting = asked?.kind === 'start' && asked.broker === broker
+  if (!isStarting) await awaitRelease(mounts, performer.clock, performer.stop)
+  const dirs = await openLogDirs(mounts, 'if it is starting, go on once it is up')
+  const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
+  if (other !== undefined) {
+    const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
+    throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
+  }
+  const inspection = await inspectDirs(dirs, {
+    now: performer.clock.now(),
+    isCompacted: (topic) => isCompacted(topicConfigs.get(topic)),
+    stop: performer.stop,
+  })
+  const { event, text, notes } = await diskReadOf(guide, inspection, mounts, performer)
+  return { isDone: true, text, notes, events: [event] }
 }

@@ -11,23 +11,24 @@ import { counted, shareText } from '../../lib/text/wording.js'
 import { checkCopy, copyLogs } from '../../salvage/copy/copy-logs.js'
 import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../salvage/copy/request.js'
 import { undoCopy } from '../../salvage/copy/undo-copy.js'
-import { inspect } from './perform-inspect.js'
+import { inspect } from './join-inspection.js'
+import type { StepOutcome } from './operator.js'
 import { newFolder } from './perform-save.js'
-import type { LocalJob, LocalPerformer, StepOutcome } from './performing.js'
+import type { Job, LocalPerformer } from './performing.js'
 
 /**
  * Replaces logs of a stopped broker with those of a readable disk, and reads them back. A partition that is refused is
  * left to the later steps, which save its records and produce them again.
  */
-export async function copy({ guide, step, action }: LocalJob<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
+export async function copy({ guide, step, action }: Job<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
   const request = requestOf(guide, action, performer.folders.salvages, clock.now())
   const { clusterId, folder } = request
-  await orSkip(step, checkCopy(request))
-  await record(performer, clusterId, { type: 'logsReplaced', broker, partitions: logs, folder, at: clock.now() })
+  const onChecked = (): Promise<unknown> =>
+    record(performer, clusterId, { type: 'logsReplaced', broker, partitions: logs, folder, at: clock.now() })
   const onProgress = (done: number, total: number): void => onEvent({ type: 'count', done, total, unit: 'byte' })
-  const result = await orSkip(step, copyLogs(request, { stop, now: () => clock.now(), onProgress }))
+  const result = await orSkip(step, copyLogs(request, { stop, now: () => clock.now(), onChecked, onProgress }))
   const copied = result.partitions.filter(({ outcome }) => outcome === 'copied').length
   const isDone = result.partitions.every(({ outcome }) => outcome === 'copied' || outcome === 'refused')
   const readBack = await inspect({ guide, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
@@ -62,7 +63,7 @@ export async function previewOfCopy(guide: Assessment, step: Step, salvages: str
   ]
 }
 
-function requestOf({ view }: Assessment, action: LocalJob<'copy'>['action'], salvages: string, at: Date): CopyRequest {
+function requestOf({ view }: Assessment, action: Job<'copy'>['action'], salvages: string, at: Date): CopyRequest {
   const { broker, dirs, from, logs, folder } = action
   const { clusterId, topicConfigs } = view.snapshot
   return {

@@ -1,35 +1,43 @@
 import { randomUUID } from 'node:crypto'
-import { electionRefusal } from '../../assessment/plan/election-refusal.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import { allMark } from '../../assessment/plan/loss-summary.js'
 import { makePlan } from '../../assessment/plan/make-plan.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import { leaderChoice, stepPlanning } from '../../assessment/steps/elect-rules.js'
-import { runPlan } from '../../election/apply/apply-plan.js'
 import { isDone } from '../../election/apply/report.js'
-import { keepRun } from '../../election/history/keep-run.js'
 import { findRestorable, unfinishedOn } from '../../election/journal/found.js'
 import { RESTORE_DEFAULTS, restoreOrders } from '../../election/restore/restore.js'
-import { applyNotingDisks, keepUnreadDisks } from '../../incident/detectors/unread-disks-memory.js'
 import type { Reading } from '../../incident/reading.js'
+import type { Progress } from '../../incident/record.js'
+import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { distinctOffsets } from '../../kafka/replication/loss.js'
+import { commonRanges } from '../../kafka/replication/ranges.js'
 import { rankReplicas } from '../../kafka/replication/rank.js'
-import { RefusedError } from '../../lib/refused.js'
+import { groupBy } from '../../lib/groups.js'
 import { count, counted } from '../../lib/text/wording.js'
-import type { Job, Performer, StepOutcome } from './performing.js'
-import { savedForElection } from './saved-for-election.js'
-
-/** How often an election that Kafka answers with a retriable error is sent. */
-const ELECTION_ATTEMPTS = 3
+import type { SalvagedPartition, SalvageReport } from '../../salvage/events.js'
+import { readManifest } from '../../salvage/manifest-file.js'
+import { NO_RECORDS, sumOf } from '../../salvage/take/counted-batches.js'
+import { type Election, runElection } from './election.js'
+import type { StepOutcome } from './operator.js'
+import type { Job, Performer } from './performing.js'
 
 /** The plan of an election step, from the logs that the step was advised from. Pure but for its id. */
-export function planOfStep({ snapshot, logs, planning }: Reading, { leaders }: Job<'elect'>['action']): Plan {
+export function planOfStep(
+  { snapshot, logs, planning }: Reading,
+  { leaders, choices = [] }: Job<'elect'>['action'],
+): Plan {
   const context = stepPlanning(planning)
   const chosen = leaders.flatMap(({ leader, ...partition }) => {
     const evidence = logs.get(partitionName(partition))
     return evidence === undefined || leader === null ? [] : [{ evidence, leader }]
   })
-  // Only a leader that the rank does not put first is a choice by hand.
+  // A leader counts as chosen by hand if the operator named it, or if the rank does not put it first.
+  const byHand = new Set(choices.filter(({ change }) => change === null).map(partitionName))
   const overruling = chosen.filter(
-    ({ evidence, leader }) => rankReplicas(evidence, context).eligible[0]?.broker !== leader,
+    ({ evidence, leader }) =>
+      byHand.has(partitionName(evidence.state)) || rankReplicas(evidence, context).eligible[0]?.broker !== leader,
   )
   return makePlan({
     clusterId: snapshot.clusterId,
@@ -42,36 +50,27 @@ export function planOfStep({ snapshot, logs, planning }: Reading, { leaders }: J
   })
 }
 
+/** The step's codes and phrase have confirmed this election, and `guide` was read after them. */
 export async function elect({ guide, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
-  const { cluster, memory, journals, clock, readOnly, requestTimeoutMs, stop } = performer
+  const { cluster, requestTimeoutMs, stop, onEvent } = performer
   const { view } = guide
-  const capabilities = await cluster.capabilities()
-  const refusal = electionRefusal(view.snapshot, capabilities, {
-    readOnly,
-    method: 'auto',
-    unfinished: [],
-    whileDown: null,
-  })
-  if (refusal !== null) throw new RefusedError('step', refusal.text)
   const plan = planOfStep(view, action)
-  const salvage = await savedForElection(plan, guide.incident.progress)
-  const options = {
+  const election: Election = {
+    plan,
     context: stepPlanning(view.planning),
-    mode: capabilities.mode,
-    readOnly,
-    electionAttempts: ELECTION_ATTEMPTS,
+    snapshot: view.snapshot,
+    capabilities: view.capabilities ?? (await cluster.capabilities()),
+    // An unfinished journal comes first among the steps, and refuses a new journal.
+    unfinished: [],
+    method: 'auto',
+    terms: { refused: [], wanted: [], isAccepted: () => false },
+    saving: null,
+    savedEarlier: await savedForElection(plan, guide.incident.progress),
     recoveryDurationMs: requestTimeoutMs,
-    requestTimeoutMs,
-    timeLimitMs: null,
-    salvageFolder: salvage?.folder ?? null,
-    stop,
+    read: async () => guide,
   }
-  const report = await applyNotingDisks(memory, plan, () =>
-    runPlan(cluster, plan, { journals, clock }, options, (event) => performer.onEvent({ type: 'election', event })),
-  )
-  const run = { clusterName: performer.clusterName, report, plan, salvage, endedAt: clock.now() }
-  const kept = await keepRun(performer.folders.reports, run)
-  await keepUnreadDisks(memory, plan, report, 'path' in kept ? kept.path : null)
+  const confirmed = { deliberates: false, stop, confirm: async () => 'yes' as const, progress: onEvent }
+  const { report, problems } = await runElection(performer, election, confirmed)
   const open = report.outcome.filter(
     ({ result, leader, designatedLeader }) => !isDone({ result }) || leader !== designatedLeader,
   )
@@ -88,16 +87,13 @@ export async function elect({ guide, action }: Job<'elect'>, performer: Performe
         (outcome) =>
           `${partitionName(outcome)}: ${outcome.error ?? `broker ${outcome.leader} leads it already, and lacks nothing`}`,
       ),
-      ...('problem' in kept ? [`the report could not be kept: ${kept.problem}`] : []),
+      ...problems,
     ],
     election: { plan, report },
   }
 }
 
-export async function restoreAssignments(
-  { guide }: Job<'restoreAssignments'>,
-  performer: Performer,
-): Promise<StepOutcome> {
+export async function restoreAssignments(guide: Assessment, performer: Performer): Promise<StepOutcome> {
   const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
   const { clusterId, topicConfigs } = guide.view.snapshot
   const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)
@@ -108,5 +104,49 @@ export async function restoreAssignments(
     isDone: open.length === 0 && complete,
     text: `Restored ${counted(restored.length, 'assignment')}${open.length === 0 ? '' : `; ${count(open.length)} left`}.`,
     notes: [...open.map((partition) => `${partitionName(partition)}: ${partition.reason}`), ...notes],
+  }
+}
+
+/** What earlier steps have saved of a plan's partitions, for the election's report. Null: no readable folder holds any. */
+async function savedForElection(plan: Plan, progress: Progress): Promise<SalvageReport | null> {
+  const names = new Set(plan.partitions.map(partitionName))
+  const saved = progress.partitions.filter((watched) => names.has(partitionName(watched))).flatMap((one) => one.saved)
+  const read = await Promise.all(
+    [...new Set(saved.map(({ folder }) => folder))].map((folder) =>
+      readManifest(folder).then(
+        ({ files }) => [{ folder, files }],
+        () => [],
+      ),
+    ),
+  )
+  const [folder, ...otherFolders] = read.flat().map((salvage) => salvage.folder)
+  if (folder === undefined) return null
+  const filesOf = groupBy(
+    read.flat().flatMap(({ files }) => files),
+    partitionName,
+  )
+  const partitions = plan.partitions.map(({ topic, partition, loss, evidence }): SalvagedPartition => {
+    const files = filesOf.get(partitionName({ topic, partition })) ?? []
+    const truncated = loss.perReplica.flatMap(({ ranges }) => ranges)
+    const held = files.flatMap(({ ranges }) => ranges)
+    const [lost, kept] = [distinctOffsets(truncated), distinctOffsets(commonRanges(truncated, held))]
+    return {
+      topic,
+      partition,
+      lost,
+      ...allMark(loss),
+      saved: kept,
+      ...files.reduce(sumOf, NO_RECORDS),
+      bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
+      notRead: evidence.replicas.filter(mayHoldUnseen).map(({ broker }) => broker),
+      incomplete: kept === lost ? null : `${counted(lost - kept, 'offset')} not saved before the election`,
+    }
+  })
+  return {
+    folder,
+    ...(otherFolders.length === 0 ? {} : { otherFolders }),
+    failingBrokers: [],
+    partitions,
+    durationMs: 0,
   }
 }

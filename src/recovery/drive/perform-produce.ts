@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { assessing } from '../../assessment/assessment.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
-import { advising } from '../../assessment/steps/advise.js'
 import { toProduce } from '../../assessment/steps/rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -9,15 +9,17 @@ import { counted } from '../../lib/text/wording.js'
 import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
-import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
+import type { StepOutcome } from './operator.js'
+import type { Job, LocalPerformer, Performer } from './performing.js'
 
 /** The steps as they would be if producing had never been skipped: the operator may change their mind. */
-export async function withProduceOffered<Read extends Assessment>(guide: Read): Promise<Read> {
+export async function withProduceOffered(guide: Assessment): Promise<Assessment> {
   const { remembered, progress } = guide.incident
   const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
   if (timeline.length === progress.timeline.length) return guide
   const unskipped = { remembered, progress: { ...progress, timeline } }
-  return { ...guide, ...(await runInSlices(advising(guide.view, unskipped), sharedSlices)) }
+  const offered = await runInSlices(assessing(guide.view, unskipped, guide.choices), sharedSlices)
+  return { ...offered, incident: guide.incident }
 }
 
 /** What a replay would send. Undefined: the step is of another kind, or no broker answers. */

@@ -19,11 +19,12 @@ import { rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
-import type { Job, LocalJob, LocalPerformer, StepOutcome } from './performing.js'
+import type { StepOutcome } from './operator.js'
+import type { Job, LocalPerformer } from './performing.js'
 import { rangesByPartition, savedEvent } from './record-salvage.js'
 
 /** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
-export async function save({ guide, action }: LocalJob<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
+export async function save({ guide, action }: Job<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs, accepted } = performer
   const { snapshot } = guide.view
   const { clusterId } = snapshot
@@ -98,10 +99,7 @@ interface Source {
   readonly partitions: readonly Omit<PartitionLoss, 'loss'>[]
 }
 
-async function sourceOf(
-  { guide, action }: Omit<LocalJob<'save'>, 'step'>,
-  { cluster }: LocalPerformer,
-): Promise<Source> {
+async function sourceOf({ guide, action }: Omit<Job<'save'>, 'step'>, { cluster }: LocalPerformer): Promise<Source> {
   const { snapshot, logs } = guide.view
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])

@@ -10,12 +10,13 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import { inspect } from './join-inspection.js'
+import type { StepOutcome } from './operator.js'
 import { copy } from './perform-copy.js'
 import { elect, restoreAssignments } from './perform-elect.js'
-import { inspect } from './perform-inspect.js'
 import { produce } from './perform-produce.js'
 import { save, wantedRanges } from './perform-save.js'
-import type { Job, LocalPerformer, Performer, StepOutcome } from './performing.js'
+import type { Job, LocalPerformer, Performer } from './performing.js'
 
 const WRITING: ReadonlySet<Action['kind']> = new Set([
   'restoreAssignments',
@@ -117,35 +118,23 @@ export function isLocal({ action }: Step): boolean {
   return kind === 'giveUp' || kind === 'inspect' || kind === 'copy' || (kind === 'save' && action.disk !== null)
 }
 
-async function run(guide: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
+async function run(guide: Assessment, step: Step, local: LocalPerformer): Promise<StepOutcome> {
   const { action } = step
-  if (action.kind === 'giveUp') return giveUp(action.broker, performer.clock.now())
-  if (action.kind === 'inspect') return inspect({ guide, step, action }, performer)
-  if (action.kind === 'copy') return copy({ guide, step, action }, performer)
-  if (action.kind === 'save') return save({ guide, step, action }, performer)
-  const { cluster } = performer
+  const job = { guide, step }
+  if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
+  if (action.kind === 'inspect') return inspect({ ...job, action }, local)
+  if (action.kind === 'copy') return copy({ ...job, action }, local)
+  if (action.kind === 'save') return save({ ...job, action }, local)
+  const { cluster } = local
   if (cluster === null || !guide.view.isLive) throw new TypeError(`step ${step.id} needs a broker`)
-  return runOnCluster({ guide, step }, action, { ...performer, cluster })
-}
-
-function giveUp(broker: number, at: Date): StepOutcome {
-  const text = `Gave up what only the disk of broker ${broker} holds.`
-  return { isDone: true, text, notes: [], events: [{ type: 'diskGivenUp', broker, at }] }
-}
-
-async function runOnCluster(
-  job: { readonly guide: Assessment; readonly step: Step },
-  action: Exclude<Action, { readonly kind: 'giveUp' | 'inspect' | 'copy' | 'save' }>,
-  performer: Performer,
-): Promise<StepOutcome> {
-  const { guide, step } = job
+  const performer = { ...local, cluster }
   switch (action.kind) {
     case 'elect':
       return elect({ ...job, action }, performer)
     case 'produce':
       return produce({ ...job, action }, performer)
     case 'restoreAssignments':
-      return restoreAssignments({ ...job, action: { kind: action.kind } }, performer)
+      return restoreAssignments(guide, performer)
     case 'disableUnclean':
       return disableUnclean({ ...job, action }, performer)
     case 'restoreUnclean':
@@ -157,15 +146,14 @@ async function runOnCluster(
       const wiped = await acknowledgeWiped(performer.memory, guide.view.snapshot.clusterId)
       return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
     }
-    case 'restoreQuorum':
-    case 'fixRecord':
-    case 'chooseLeader':
-    case 'declare':
-    case 'stop':
-    case 'start':
-    case 'wait':
+    default:
       throw new TypeError(`step ${step.id} is not one that this program performs`)
   }
+}
+
+function giveUp(broker: number, at: Date): StepOutcome {
+  const text = `Gave up what only the disk of broker ${broker} holds.`
+  return { isDone: true, text, notes: [], events: [{ type: 'diskGivenUp', broker, at }] }
 }
 
 async function disableUnclean({ guide, action }: Job<'disableUnclean'>, performer: Performer): Promise<StepOutcome> {

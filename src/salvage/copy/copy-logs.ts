@@ -53,6 +53,7 @@ export async function copyLogs(request: CopyRequest, options: CopyOptions = {}):
   return withHeldDirs(opened.target, async (scratchOf) => {
     const jobs = await plan(request, opened, 'contents')
     await checkJobs(jobs, folder)
+    await options.onChecked?.()
     await startJournal(request, opened, options.now?.() ?? new Date())
     const partitions = await runJobs(jobs, 'copied', { folder, scratchOf }, options)
     return { clusterId, target: opened.target, partitions }

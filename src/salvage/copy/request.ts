@@ -27,6 +27,8 @@ export interface CopyRequest {
 }
 
 export interface CopyOptions {
+  /** Called by a copy once nothing refuses it, before its first change. If it rejects, nothing is changed. */
+  readonly onChecked?: () => Promise<unknown>
   /** Stops before the next exchange of logs; an exchange that has begun is finished. */
   readonly stop?: AbortSignal
   readonly onProgress?: (doneBytes: number, totalBytes: number) => void

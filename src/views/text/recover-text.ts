@@ -5,14 +5,12 @@ import { partitionsText } from '../../assessment/steps/text.js'
 import type { ConnectionOptions } from '../../cli/options/connection.js'
 import { reachabilityOf, unservedText } from '../../kafka/replication/reachability.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { copyAdvice } from '../../recovery/drive/name-copy-target.js'
+import type { Stop } from '../../recovery/drive/driver.js'
+import { copyAdvice } from '../../recovery/drive/statement.js'
 import type { Account } from '../account.js'
 import { accountSummary, totalLossLine } from '../account-parts.js'
 import { runLines } from './command-line.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
-
-/** Why a walk stops at a step. */
-export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
 
 export function offlineIn({ view }: Assessment): number {
   return view.snapshot.partitions.filter(({ leader }) => leader === null).length
@@ -58,7 +56,7 @@ export interface Rerun {
   readonly width: number
 }
 
-/** Why the walk has stopped at a step, and the commands that go on from there. */
+/** Why the driver has stopped at a step, and the commands that go on from there. */
 export function stoppedLines(step: Step, stop: Stop, guide: Assessment, rerun: Rerun): string[] {
   const { connection, width, kept } = rerun
   const say = (text: string): string[] => labelled('', text, 0, width)

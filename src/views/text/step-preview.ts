@@ -8,10 +8,12 @@ import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot
 import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { brokerList, count, lossText } from '../../lib/text/wording.js'
+import type { Preview } from '../../recovery/drive/operator.js'
 import { skipCost } from '../../recovery/drive/perform.js'
 import { planOfStep } from '../../recovery/drive/perform-elect.js'
 import { columns } from './columns.js'
 import { listsEach, namesText } from './grouping.js'
+import { plannedText } from './produce-text.js'
 import { labelled, nodeAdvice } from './steps-text.js'
 import { counted, ids } from './words.js'
 
@@ -24,15 +26,17 @@ interface PreviewOptions {
 }
 
 /** What a step changes, and what each of its codes means. */
-export function previewLines(step: Step, guide: Assessment, options: PreviewOptions): string[] {
+export function previewLines({ step, guide, replay, copying }: Preview, options: PreviewOptions): string[] {
   const indent = Math.max(...step.accept.map(({ length }) => length)) + 4
+  const indented = (text: string): string[] => labelled('', text, 2, options.width)
   return [
+    ...(replay === undefined ? [] : plannedText(replay, options).flatMap(indented)),
     ...detailLines(step, guide, options),
     ...laterLines(step, guide),
-    ...labelled('', keepingText(step, guide), 2, options.width).filter((line) => line.trim() !== ''),
-
+    ...indented(keepingText(step, guide)).filter((line) => line.trim() !== ''),
     ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
-    ...(step.kind === 'save' && step.isOptional ? labelled('', skipCost(step) ?? '', 2, options.width) : []),
+    ...(step.kind === 'save' && step.isOptional ? indented(skipCost(step) ?? '') : []),
+    ...copying.flatMap(indented),
   ]
 }
 

@@ -17,8 +17,7 @@ import { joinPortsOf } from '../../../src/cli/tasks/import-inspection.js'
 import { seenFolder } from '../../../src/cli/tasks/journals.js'
 import { nodeProgressStore } from '../../../src/incident/store.js'
 import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
-import { joinInspection, parseInspection } from '../../../src/recovery/drive/join-inspection.js'
-import { inspect } from '../../../src/recovery/drive/perform-inspect.js'
+import { inspect, joinInspection } from '../../../src/recovery/drive/join-inspection.js'
 import type { LocalPerformer } from '../../../src/recovery/drive/performing.js'
 import { guideOf } from '../../../src/recovery/guide/read-guide.js'
 import {
@@ -26,6 +25,7 @@ import {
   type Inspection,
   inspectionDocument,
   logsOf,
+  parseInspection,
 } from '../../../src/salvage/inspection/inspection.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { bin } from '../harness.js'

@@ -50,7 +50,7 @@ describe('without a terminal', () => {
     const { exit, stdout } = await night.run('recover')
     expect(exit).toBe(4)
     expect(unwrapped(stdout)).toMatch(/not confirmed.* --step .*elect .*--yes/)
-    await expect(night.run('recover', '--yes', '--read-only')).rejects.toMatchObject({ exit: 4 })
+    await expect(night.run('recover', '--yes', '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
     expect(night.writes).toEqual([])
   })
 
@@ -155,14 +155,15 @@ describe("a profile's commands", () => {
 test('a write is not sent if the cluster changes after its preview', async () => {
   const night = await played(DIVERGED)
   const said = await night.walk(async ({ kind }) => kind !== 'produce', {
-    async confirm({ kind }) {
+    async confirm(request) {
+      const kind = request.kind === 'step' ? request.step.kind : null
       if (kind === 'elect' && night.simulator.inspect().brokers.get(2) === 'up') {
         await night.simulator.apply({ brokerDown: 2 })
         return 'yes'
       }
       return kind === 'save' ? 'yes' : 'no'
     },
-    answer: async ({ broker }) => (broker === 3 ? { broker, disks: 'gone', logDirs: [], isOldDiskBack: false } : null),
+    ask: async ({ step }) => (step.broker === 3 ? ['gone'] : null),
   })
   expect(said).toContain('The cluster has changed since the preview, and nothing was sent.')
   expect(night.writes).toEqual([])

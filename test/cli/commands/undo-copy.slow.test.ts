@@ -66,7 +66,7 @@ describe('the steps of a copy', () => {
     const night = await stopped()
     const before = await readFile(join(night.target, SEGMENT))
     expect(unwrapped((await night.run('recover')).stdout)).toMatch(/orders-0 4,200 5,000 .*not confirmed/)
-    await expect(night.run('recover', '--yes', '--read-only')).rejects.toMatchObject({ exit: 4 })
+    await expect(night.run('recover', '--yes', '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
     expect(await readFile(join(night.target, SEGMENT))).toEqual(before)
   })
 

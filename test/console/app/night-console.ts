@@ -1,4 +1,5 @@
 import type { MethodChoice } from '../../../src/assessment/plan/election-method.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
 import type { Connected } from '../../../src/cli/tasks/connected.js'
 import { stepToolsFor } from '../../../src/cli/tasks/console-steps.js'
 import { inspectCommandOf } from '../../../src/cli/tasks/host-command.js'
@@ -14,7 +15,7 @@ import type { ScreenOutput } from '../../../src/console/engine/terminal/screen-o
 import type { Terminal, TerminalHandlers } from '../../../src/console/engine/terminal/terminal.js'
 import { createLeaving } from '../../../src/console/leaving.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
-import type { ConsoleServices, RunOrder, Runs } from '../../../src/console/model/services.js'
+import type { ConsoleServices, Runs } from '../../../src/console/model/services.js'
 import { createScreens } from '../../../src/console/screens/all.js'
 import { everywhereActions } from '../../../src/console/screens/everywhere.js'
 import type { ListRows } from '../../../src/console/state/rows.js'
@@ -32,7 +33,8 @@ interface NightOptions {
 
 /** The real console, without a process and a pty: keys go in as bytes, what was read comes when the test says so, and what it would carry out is kept. */
 export class NightConsole {
-  readonly orders: RunOrder[] = []
+  /** The elections that were confirmed. Each is stopped before it reads or writes. */
+  readonly orders: { readonly plan: Plan; readonly salvageFolder: string | null }[] = []
   readonly ports = memoryPorts()
   readonly #night: WatchedNight
   readonly #console: RunningConsole<ConsoleData>
@@ -52,8 +54,17 @@ export class NightConsole {
     const runs: Runs = {
       underWay: null,
       isBusy: () => false,
-      start: async (_, order) => void this.orders.push(order),
-      hold: (_, work) => work(() => {}),
+      hold: async (control, work, stop) => {
+        const ended = work(() => {})
+        // The run is put on the screen in the same turn.
+        await Promise.resolve()
+        const { run } = control.data
+        if (run !== null) {
+          this.orders.push({ plan: run.plan, salvageFolder: run.salvage?.folder ?? null })
+          stop?.abort()
+        }
+        return ended
+      },
       stop: () => false,
     }
     const services = {
@@ -92,7 +103,7 @@ export class NightConsole {
           connectionOptions: [],
           filesKept: true,
           lesson: null,
-          repairCommands: null,
+          repairCommands,
         },
         readers,
         night.clock.now(),

@@ -1,12 +1,17 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { inShift } from '../../../src/console/drive/shift.js'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
 import { newRun } from '../../../src/console/model/run-progress.js'
 import { SAVE_FIRST, type SavingState, salvageFolderFor } from '../../../src/console/model/saving-state.js'
 import { electWords } from '../../../src/console/screens/plan/draft/elect-line.js'
-import { saveFirst } from '../../../src/console/screens/plan/run/save-first.js'
+import { planOperator } from '../../../src/console/screens/plan/run/apply-plan.js'
+import { createRuns } from '../../../src/console/screens/plan/run/runs.js'
+import { systemClock } from '../../../src/lib/clock.js'
 import { systemProcesses } from '../../../src/lib/files/process-table.js'
+import { runElection } from '../../../src/recovery/drive/election.js'
 import { openSalvage } from '../../../src/salvage/reading/open-salvage.js'
 import { ownFolder } from '../../cli/harness.js'
+import { MemoryStorage } from '../../recovery/journal/memory-storage.js'
 import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
 import { simulate } from '../../recovery/record-by-record.js'
 import { PlayedCluster } from '../../salvage/take/played-cluster.js'
@@ -33,24 +38,21 @@ const parted = (first: number) => {
 }
 
 /** Partition 0 cuts records of broker 0, partition 1 those of broker 2. */
-function started({ answers = [] as (string | null)[], refusal = null as string | null, stop = new AbortController() }) {
+function started({ answers = [] as (string | null)[], isAlarmed = false }) {
   const cluster = new PlayedCluster([parted(0), parted(2)])
   const plan = cluster.plan([1, 0])
   const path = folder.path(`salvage-${Math.random()}`)
-  const notices: string[] = []
   const asked: string[] = []
   const control = {
     data: {
       run: newRun(plan, 'all', new Date(0), path),
       saving: SAVE_FIRST,
-      watched: { snapshot: null },
-      diagnosis: { clusterId: 'played' },
+      watched: { snapshot: { clusterId: 'played' } },
       place: { savedAs: null, name: 'x' },
     },
     update(change: (data: unknown) => never) {
       this.data = change(this.data)
     },
-    notice: (text: string) => void notices.push(text),
     async ask({ expected }: { readonly expected: string }) {
       asked.push(expected)
       const answer = answers.shift()
@@ -58,57 +60,98 @@ function started({ answers = [] as (string | null)[], refusal = null as string |
       return answer === expected ? answer : null
     },
   }
-  const guidePorts = memoryPorts()
-  const services = { cluster, guidePorts, journals: { processes: systemProcesses }, requestTimeoutMs: 1000 }
-  const lookAgain = async () => (refusal === null ? { mode: 'kraft' as const } : { refusal })
-  const order = { folder: path, lookAgain }
-  const run = () => saveFirst(control as never, services as never, plan, order, stop.signal)
-  return { cluster, plan, path, notices, asked, control, run, guidePorts }
+  const stores = memoryPorts()
+  const runs = createRuns()
+  const snapshot = { clusterId: plan.clusterId, partitions: [], problems: [], brokers: [] }
+  const capabilities = { mode: 'kraft', method: 'reorder', mayElect: true }
+  const alarms = isAlarmed ? [{ code: 'emptyLeader', text: '', broker: 1, partitions: plan.partitions }] : []
+  const ports = {
+    ...stores,
+    cluster: Object.assign(cluster, { capabilities: async () => capabilities, refuseMixedClusters: async () => {} }),
+    journals: { storage: new MemoryStorage(), processes: systemProcesses },
+    clock: systemClock,
+    readOnly: false,
+    requestTimeoutMs: 1000,
+    maxBytesPerSecond: null,
+  }
+  const election = {
+    plan,
+    snapshot,
+    capabilities,
+    method: 'auto',
+    terms: { refused: [], wanted: [], isAccepted: () => false },
+    saving: { folder: path },
+    read: async () => ({ view: { isLive: true, snapshot, alarms } }),
+  }
+  /** Resolves to the run as its election would begin: the played cluster serves records, and elects nothing. */
+  const run = async () => {
+    await inShift(
+      control as never,
+      { runs, live: { electing: () => () => {}, readNow: async () => {} } } as never,
+      (shift) => {
+        shift.hold()
+        const operator = planOperator(control as never, shift)
+        const confirm: typeof operator.confirm = async (request) =>
+          request.kind === 'election' ? 'yes' : operator.confirm(request)
+        const progress: typeof operator.progress = (event) => {
+          operator.progress(event)
+          if (event.type === 'electing') throw BEGINS
+        }
+        return runElection(ports as never, election as never, { ...operator, confirm, progress }).then(
+          () => expect.unreachable('elected'),
+          (error: unknown) => (error === BEGINS ? undefined : Promise.reject(error)),
+        )
+      },
+    )
+    return control.data.run
+  }
+  return { cluster, plan, path, asked, control, run, runs, stores }
 }
+
+const BEGINS = new Error('the election begins')
 
 describe('a run that saves first', () => {
   it('elects the whole plan once all of it is saved, and asks nothing', async () => {
-    const { run, plan, path, control, guidePorts } = started({})
-    const saved = await run()
-    expect(saved?.plan.partitions).toHaveLength(plan.partitions.length)
-    expect(saved?.report?.partitions.map((one) => [one.lost, one.saved])).toEqual([
+    const { run, plan, path, stores } = started({})
+    const { plan: elected, salvage } = await run()
+    expect(elected.partitions).toHaveLength(plan.partitions.length)
+    expect(salvage?.report?.partitions.map((one) => [one.lost, one.saved])).toEqual([
       [9, 9],
       [9, 9],
     ])
     expect((await openSalvage(path)).manifest.missing).toEqual([])
-    expect(control.data.run).toMatchObject({ salvage: { isOver: true } })
-    const { partitions } = await guidePorts.progress.load(plan.clusterId)
+    expect(salvage?.isOver).toBe(true)
+    const { partitions } = await stores.progress.load(plan.clusterId)
     expect(partitions.map(({ saved }) => saved.map(({ folder }) => folder))).toEqual([[path], [path]])
   })
 
   it('reads a broker with a failed log directory only after that was typed', async () => {
     const { cluster, run, asked } = started({ answers: ['read 0'] })
     cluster.failedDirectories.add(0)
-    const saved = await run()
+    const { salvage } = await run()
     expect(asked).toEqual(['read 0'])
-    expect(saved?.report?.partitions.every(({ incomplete }) => incomplete === null)).toBe(true)
+    expect(salvage?.report?.partitions.every(({ incomplete }) => incomplete === null)).toBe(true)
   })
 
   it('elects what could not be saved only where that is accepted', async () => {
     const { cluster, run, asked } = started({ answers: [null, 'accept salvageIncomplete 1'] })
     cluster.failedDirectories.add(0)
-    expect((await run())?.plan.partitions.map(({ partition }) => partition)).toEqual([0, 1])
+    expect((await run()).plan.partitions.map(({ partition }) => partition)).toEqual([0, 1])
     expect(asked).toEqual(['read 0', 'accept salvageIncomplete 1'])
   })
 
   it('leaves it out where only the others are confirmed', async () => {
     const { cluster, run } = started({ answers: [null, null, 'elect 1 played'] })
     cluster.failedDirectories.add(0)
-    const saved = await run()
-    expect(saved?.plan.partitions.map(({ partition }) => partition)).toEqual([1])
-    expect(saved?.plan.skipped).toMatchObject([{ partition: 0, code: 'salvageIncomplete' }])
+    const { plan } = await run()
+    expect(plan.partitions.map(({ partition }) => partition)).toEqual([1])
+    expect(plan.skipped).toMatchObject([{ partition: 0, code: 'salvageIncomplete' }])
   })
 
   it('elects nothing where neither is typed, and the next run goes on in the same folder', async () => {
-    const { cluster, run, notices, path, control, plan } = started({ answers: [null, null, null] })
+    const { cluster, run, path, control, plan } = started({ answers: [null, null, null] })
     cluster.failedDirectories.add(0)
-    expect(await run()).toBeNull()
-    expect(notices.join()).toMatch(/^Nothing was elected: the salvage of 1 partition is incomplete/)
+    await expect(run()).rejects.toThrow('the salvage of 1 partition is incomplete')
     const { saving } = control.data as { saving: SavingState }
     expect(salvageFolderFor(saving, plan, '/own', new Date(0))).toBe(path)
     // With fewer partitions its manifest would lose some of what it holds.
@@ -117,26 +160,21 @@ describe('a run that saves first', () => {
   })
 
   it('elects nothing where it was stopped, or where an election is refused by then', async () => {
-    const stop = new AbortController()
-    const stopped = started({ stop })
+    const stopped = started({})
     stopped.cluster.fault = (_broker, _wanted, answer) => {
-      stop.abort()
+      stopped.runs.stop()
       return answer()
     }
-    expect(await stopped.run()).toBeNull()
-    expect(stopped.notices.join()).toMatch(/^Nothing was elected: stopped/)
+    await expect(stopped.run()).rejects.toThrow('aborted')
     // The question is open when a signal comes: no one answers it any more.
-    const asked = new AbortController()
-    const waiting = started({ stop: asked })
+    const waiting = started({})
     waiting.cluster.failedDirectories.add(0)
     waiting.control.ask = () => {
-      asked.abort()
+      waiting.runs.stop()
       return new Promise(() => {})
     }
-    expect(await waiting.run()).toBeNull()
-    const refused = started({ refusal: 'an ALARM stands on broker 6' })
-    expect(await refused.run()).toBeNull()
-    expect(refused.notices.join()).toMatch(/^Nothing was elected: an ALARM stands on broker 6/)
+    await expect(waiting.run()).rejects.toThrow('aborted')
+    await expect(started({ isAlarmed: true }).run()).rejects.toThrow('an ALARM is active for broker 1')
   })
 })
 

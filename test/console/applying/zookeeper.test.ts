@@ -53,7 +53,7 @@ describe('a console in ZooKeeper mode', () => {
     await console.close()
   })
 
-  it('elects, and the run knows the mode', async () => {
+  it('elects, and knows the mode', async () => {
     const console = new NightConsole(night())
     await planned(console)
     await console.press('a')
@@ -61,7 +61,7 @@ describe('a console in ZooKeeper mode', () => {
     await console.press('elect 1 night\r')
     await settled(() => console.orders.length > 0)
     expect(console.orders).toMatchObject([{ plan: { partitions: [{ topic: 'orders', partition: 0 }] } }])
-    expect(await console.orders[0]?.lookAgain()).toEqual({ mode: 'zookeeper' })
+    expect(console.data.plan?.target).toMatchObject({ capabilities: { mode: 'zookeeper' } })
     await console.close()
   })
 })

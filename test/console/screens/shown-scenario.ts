@@ -134,7 +134,7 @@ export class DrawnConsole {
     // Rendering asks the services only who does a step on a host, and no effect is carried out.
     const services = {
       inBackground: () => {},
-      stepTools: { demo: null, hostCommand: () => null },
+      stepTools: { demo: null },
     } as unknown as ConsoleServices
     this.screens = new Map(createScreens(services).map((screen) => [screen.id, screen]))
     this.#parts = {

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { electionRefusal } from '../../../src/assessment/plan/election-refusal.js'
-import type { FoundJournal } from '../../../src/election/journal/found.js'
+import { describeUnfinished, type FoundJournal } from '../../../src/election/journal/found.js'
 import type { ReadProblem } from '../../../src/kafka/cluster/snapshot.js'
 
 // What forbids every election of a cluster, and what does not. With real brokers: test/kafka/permissions.
 
 const problem = (code: ReadProblem['code']): ReadProblem => ({ code, broker: null, text: `a ${code}` })
 const all = { method: 'reorder', mayElect: true } as const
-const asked = { readOnly: false, method: 'auto', unfinished: [], whileDown: null } as const
+const asked = { readOnly: false, method: 'auto', unfinished: null, whileDown: null } as const
 const brokers = (['up', 'fenced', 'down', 'unreachable'] as const).map((state, index) => {
   return { id: index + 1, host: 'h', port: 1, rack: null, state, error: null }
 })
@@ -21,7 +21,7 @@ it.each([
   ['reading alone', [], { ...all, mayElect: false }, { ...asked, readOnly: true }, 'readOnly'],
   ['unknown brokers', [], { ...all, method: null }, asked, 'methodNotNamed'],
   ['ZooKeeper mode, the method named', [], { ...all, method: null }, { ...asked, method: 'reorder' }, null],
-  ['an unfinished journal', [], all, { ...asked, unfinished: [journal] }, 'unfinishedJournal'],
+  ['an unfinished journal', [], all, { ...asked, unfinished: describeUnfinished(journal) }, 'unfinishedJournal'],
   ['no quorum', [problem('noQuorum')], all, asked, 'noQuorum'],
   ['a broker under repair that is down', [], all, { ...asked, whileDown: 3 }, null],
   ['a broker under repair that is up', [], all, { ...asked, whileDown: 1 }, 'notDown'],

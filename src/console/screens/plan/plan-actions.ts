@@ -22,7 +22,7 @@ import { changePlan, PLAN_SCREEN } from './draft/open-plan.js'
 import type { PlanRow } from './draft/plan-rows.js'
 import { rehearsalAction } from './rehearsal-screen.js'
 import { termsIn, withAcknowledged } from './run/acknowledgements.js'
-import { confirmAndApply, nothingToElect } from './run/confirm-apply.js'
+import { applyPlan, nothingToElect } from './run/apply-plan.js'
 import { REPORT_SCREEN } from './run/runs.js'
 import { savingActions } from './saving-actions.js'
 
@@ -70,7 +70,7 @@ export function planActions(
           return 'read-only: nothing is elected; x exports the plan, w saves what it loses'
         return may === true ? (nothingToElect(context.data) ?? true) : may
       },
-      run: ({ control }) => confirmAndApply(control, services),
+      run: ({ control }) => applyPlan(control, services),
     }),
     ...savingActions(services, planned),
     rehearsalAction(services, planned),
@@ -206,17 +206,18 @@ export function planActions(
 /** Id of the screen with all that is said of one planned partition. */
 export const PLANNED_SCREEN = 'planned'
 
-function alarmedIn({ plan, diagnosis }: ConsoleData) {
-  if (plan?.now == null) return []
+function alarmedIn({ plan, steps: { guide } }: ConsoleData) {
+  if (plan?.now == null || guide === null) return []
   // Also what changed since it was seen: taken over, it would be refused again.
-  return termsIn({ diagnosis }, plan.scope, plan.now.selection.plan).refused.map(({ planned }) => planned)
+  return termsIn(guide, plan, plan.now.selection.plan).refused.map(({ planned }) => planned)
 }
 
 /** Overrules one code over the listed set, after its own text was typed. */
 async function overrule({ control }: Context, code: AcceptableCode, listed: Rows<PlanRow>): Promise<void> {
-  const { plan, diagnosis } = control.data
+  const { plan } = control.data
+  const { guide } = control.data.steps
   const rows = listed.rows.flatMap((row) => (row.kind === 'left' && row.skipped.code === code ? [row.skipped] : []))
-  if (plan === null || diagnosis === null || rows.length === 0) return
+  if (plan === null || guide === null || rows.length === 0) return
   const text = acceptText(code, rows.length)
   const typed = await control.ask({
     label: `Type: ${text}`,
@@ -238,7 +239,7 @@ async function overrule({ control }: Context, code: AcceptableCode, listed: Rows
   const evidences = rows.flatMap(({ evidence }) => (evidence === null ? [] : [evidence]))
   let still: readonly { readonly reason: string }[] = []
   changeDraft(control, (draft) => {
-    const accepted = acceptCode(draft, code, evidences, diagnosis.context)
+    const accepted = acceptCode(draft, code, evidences, guide.view.planning)
     still = accepted.stillLeft
     return accepted.draft
   })

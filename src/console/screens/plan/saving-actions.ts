@@ -5,7 +5,7 @@ import type { SavingState } from '../../model/saving-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { absolutePath } from './draft/export-plan.js'
 import { PLAN_SCREEN } from './draft/open-plan.js'
-import { saveOnly } from './run/save-only.js'
+import { saveOnly } from './run/apply-plan.js'
 
 type Context = ActionContext<ConsoleData>
 

@@ -1,10 +1,10 @@
-import { type DraftEntry, forget } from '../../../assessment/drafts/draft.js'
-import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { forget } from '../../../assessment/drafts/draft.js'
+import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
+import { type Advised, askToSkip, doStep, stepHint } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { choicesAgainst } from '../../model/hand-choices.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, moveCursor } from '../../state/list-state.js'
 import { openCompare } from '../compare/open-compare.js'
@@ -14,7 +14,6 @@ import { scopeParams } from '../listing/partition-lists.js'
 import { GROUP_SCREEN } from '../partitions/overview-screen.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
 import { alarmActions } from './alarm-actions.js'
-import { type Advised, askToSkip, doStep, stepHint } from './do-step.js'
 import { Dashboard } from './panels/dashboard.js'
 import { OFFLINE_LIST, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
 import { NEXT, stepRows } from './panels/step-rows.js'
@@ -49,9 +48,13 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
     if (step?.state === 'ready') return { step, guide: steps.guide }
     return steps.guide.steps.length === 0 ? 'no step is left' : 'move to a step that is ready'
   }
-  const against = (context: Context): DraftEntry[] => {
+  /** The leaders chosen for the step under the cursor, and the partitions that were taken out of every step. */
+  const chosen = (context: Context): TopicPartition[] => {
     const found = ready(context)
-    return typeof found === 'string' ? [] : choicesAgainst(found.step, context.data)
+    const action = typeof found === 'string' ? null : found.step.action
+    const entries = [...(context.data.draft?.entries.values() ?? [])]
+    const takenOut = entries.filter(({ choice }) => choice.kind === 'takenOut')
+    return [...(action?.kind === 'elect' ? (action.choices ?? []) : []), ...takenOut]
   }
   return [
     {
@@ -80,14 +83,14 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
     {
       id: 'recovery.undoChoices',
       keys: ['='],
-      label: 'undo the choices made by hand that differ from this step',
+      label: 'undo the choices made by hand that change this step',
       changes: true,
       hint: 'undo',
       hintOrder: 12,
       scope: RECOVERY_SCREEN,
-      enabled: (context) => against(context).length > 0 || 'no choice made by hand differs from this step',
+      enabled: (context) => chosen(context).length > 0 || 'no choice made by hand changes this step',
       run(context) {
-        changeDraft(context.control, (draft) => forget(draft, against(context)))
+        changeDraft(context.control, (draft) => forget(draft, chosen(context)))
         context.control.notice('Choice undone: the step elects the best log.', 'ok')
       },
     },

@@ -1,10 +1,10 @@
 import { withProduceOffered } from '../../../recovery/drive/perform-produce.js'
 import type { ActionContext } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
+import { doStep } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { doStep } from '../recovery/do-step.js'
 
 type Context = ActionContext<ConsoleData>
 

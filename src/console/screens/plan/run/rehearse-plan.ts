@@ -1,11 +1,11 @@
 import { errorText } from '../../../../lib/text/error-text.js'
+import { ELECTION_ATTEMPTS } from '../../../../recovery/drive/election.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { RehearsalState } from '../../../model/rehearsal-state.js'
 import type { ConsoleServices } from '../../../model/services.js'
 import { askTarget } from '../draft/open-plan.js'
-import { readyToElect, refusalOf } from './confirm-apply.js'
-import { ELECTION_ATTEMPTS } from './runs.js'
+import { electionOnScreen } from './apply-plan.js'
 
 /** Id of the screen with the result. */
 export const REHEARSAL_SCREEN = 'rehearsal'
@@ -15,14 +15,10 @@ export const REHEARSAL_SCREEN = 'rehearsal'
  * that the console may be read-only: the cluster is only read.
  */
 export async function rehearsePlan(control: ConsoleControl<ConsoleData>, services: ConsoleServices): Promise<void> {
-  const { data } = control
-  const ready = data.plan === null ? null : readyToElect(control, data.plan.planId)
+  const ready = electionOnScreen(control, services, false)
   if (ready === null) return
-  const { opened, diagnosis, toElect: plan } = ready
-  const place = { ...data.place, readOnly: false }
-  const refusal = refusalOf({ ...data, place }, services, opened, opened.target, plan)
-  if (refusal !== null) return control.notice(refusal, 'danger')
-  const { title } = opened.scope
+  const { plan, context } = ready.election
+  const { title } = ready.opened.scope
   const show = (result: RehearsalState['result']) =>
     control.update((now) => ({ ...now, rehearsal: { plan, title, at: new Date(), result }, whatIf: null }), 'now')
   show({ kind: 'running' })
@@ -32,7 +28,7 @@ export async function rehearsePlan(control: ConsoleControl<ConsoleData>, service
     if ('problem' in target) return show({ kind: 'failed', text: target.problem })
     // Only here: a console that rehearses nothing loads no simulator.
     const { rehearse } = await import('../../../../election/rehearsal/rehearse.js')
-    const election = { context: diagnosis.context, mode: target.capabilities.mode }
+    const election = { context, mode: target.capabilities.mode }
     const rehearsal = await rehearse(services.cluster, plan, {
       ...election,
       electionAttempts: ELECTION_ATTEMPTS,

@@ -1,5 +1,4 @@
 import { counted } from '../../../../lib/text/wording.js'
-import { wholeNumber } from '../../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { isSaving, phaseText } from '../../../model/run-progress.js'
 
@@ -11,10 +10,10 @@ export function sentSoFar({
   stepsSent,
 }: Pick<ConsoleData, 'run' | 'restore' | 'requestsSent' | 'stepsSent'>): string {
   if (run !== null && isSaving(run)) return 'Saving the records that will be cut. Nothing is elected yet.'
-  if (run !== null) return `Electing now: ${phaseText(run)}; ${requestsText(requestsSent)} sent so far.`
+  if (run !== null) return `Electing now: ${phaseText(run)}; ${counted(requestsSent, 'request')} sent so far.`
   if (restore?.kind === 'running') return 'Restoring assignments now.'
   const sent = [
-    ...(requestsSent === 0 ? [] : [requestsText(requestsSent)]),
+    ...(requestsSent === 0 ? [] : [counted(requestsSent, 'request')]),
     ...(stepsSent === 0 ? [] : [`the writes of ${counted(stepsSent, 'step')}`]),
   ]
   return sent.length === 0 ? 'Nothing has been sent.' : `Sent by this console: ${sent.join(' and ')}.`
@@ -25,13 +24,9 @@ export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finishe
   if (run?.plan.planId === planId && isSaving(run)) return 'The records that this plan cuts are being saved.'
   if (run?.plan.planId === planId) return `This plan is being applied: ${phaseText(run)}.`
   if (finished?.plan.planId === planId && finished.report.requests) {
-    return `This plan was applied: ${requestsText(finished.report.requests)} sent, see its report.`
+    return `This plan was applied: ${counted(finished.report.requests, 'request')} sent, see its report.`
   }
   return 'Nothing of this plan has been sent.'
-}
-
-function requestsText(number: number): string {
-  return `${wholeNumber(number)} ${number === 1 ? 'request' : 'requests'}`
 }
 
 /** What writes or runs now, so that nothing else may begin: "stop of broker 1 runs". */

@@ -2,11 +2,11 @@ import { isDone } from '../../../../election/apply/report.js'
 import type { Change } from '../../../../election/rehearsal/what-if/change.js'
 import { whyNotPossible } from '../../../../election/rehearsal/what-if/change-text.js'
 import { errorText } from '../../../../lib/text/error-text.js'
+import { ELECTION_ATTEMPTS } from '../../../../recovery/drive/election.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { WhatIfState } from '../../../model/rehearsal-state.js'
 import type { ConsoleServices } from '../../../model/services.js'
-import { ELECTION_ATTEMPTS } from './runs.js'
 
 /** The brokers of the copy. */
 export const WHAT_IF_SCREEN = 'what-if'

@@ -14,7 +14,6 @@ import { sentenceLines } from '../../../engine/layout/sentence.js'
 import type { Token } from '../../../engine/terminal/theme.js'
 import { alarmTexts } from '../../../model/alarm-texts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
-import { choicesAgainst, choicesText } from '../../../model/hand-choices.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
@@ -157,7 +156,6 @@ function standing(data: ConsoleData): Standing {
     tone: next.kind === 'wait' ? 'warning' : 'key',
     // A small screen cuts the end, so what must not be done comes before the reason.
     texts: [
-      ['warning', choicesText(choicesAgainst(next, data))],
       ['warning', cautions.join(' ')],
       ['plain', next.reason],
     ],
@@ -181,6 +179,5 @@ function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
   const [next] = steps.guide?.steps ?? []
   if (!steps.isCurrent || next === undefined || list.cursor !== NEXT || ui.overlay !== null) return ''
   if (next.kind === 'wait') return [span('muted', 'This step ends by itself')]
-  if (choicesAgainst(next, data).length > 0) return [span('key', 'enter'), ' plan your choice']
   return [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]
 }

@@ -1,0 +1,80 @@
+import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
+import { systemClock } from '../../lib/clock.js'
+import type { DriveSession } from '../../recovery/drive/driver.js'
+import { type SavePorts, saveCut } from '../../recovery/drive/election.js'
+import type { DrivePorts } from '../../recovery/drive/performing.js'
+import type { SalvageReport } from '../../salvage/events.js'
+import type { PlanToSave } from '../../salvage/take/take.js'
+import type { SalvageOptions } from '../options/salvage.js'
+import type { CommandContext } from '../process/context.js'
+import type { Connected } from './connected.js'
+import { type GuideSession, guidePortsOf, type SessionRead } from './guide-session.js'
+import { withOperator } from './operator.js'
+
+/** This user's folders. `salvages`: the one that an option names instead. */
+export function ownFolders(salvages = inStateFolder('salvages')): DrivePorts['folders'] {
+  return { salvages, salvageIndex: inStateFolder('salvage-index'), reports: stateFolders().reports }
+}
+
+export interface DriveOptions extends Pick<DriveSession<SessionRead>, 'timeLimitMs' | 'pollMs'> {
+  readonly folders: DrivePorts['folders']
+  /** For each broker; 0: no limit. */
+  readonly maxBytesPerSecond: number
+}
+
+/** The driver's view of a command's session. */
+export function driveSession(session: GuideSession, options: DriveOptions): DriveSession<SessionRead> {
+  const { name: savedAs, readOnly, repairCommands, journals } = session.target
+  const { timeLimitMs, pollMs, folders, maxBytesPerSecond } = options
+  const local = { ...session.ports, journals, readOnly, folders, clock: systemClock }
+  return {
+    savedAs,
+    readOnly,
+    repairCommands,
+    timeLimitMs,
+    pollMs,
+    read: () => session.read(),
+    portsAt: ({ connected }) => ({
+      ...local,
+      cluster: connected?.cluster ?? null,
+      clusterName: connected?.reportName ?? null,
+      requestTimeoutMs: connected?.requestTimeoutMs ?? 0,
+      maxBytesPerSecond: maxBytesPerSecond || null,
+    }),
+  }
+}
+
+/** The ports of a command that elects or saves by itself. */
+export function drivePortsOf(connected: Connected, { maxBytesPerSecond }: SalvageOptions): DrivePorts {
+  const { cluster, journals, readOnly, requestTimeoutMs, reportName } = connected
+  return {
+    ...guidePortsOf(connected),
+    cluster,
+    journals,
+    readOnly,
+    requestTimeoutMs,
+    clock: systemClock,
+    folders: ownFolders(),
+    clusterName: reportName,
+    maxBytesPerSecond: maxBytesPerSecond || null,
+  }
+}
+
+export interface SalvageLimits extends SalvageOptions {
+  /** ms */
+  readonly timeLimitMs?: number
+}
+
+/** Saves what a plan loses without electing it, with progress on stderr. A signal ends it at once, and it then rejects. */
+export async function saveWithProgress(
+  context: CommandContext,
+  ports: SavePorts,
+  plan: PlanToSave,
+  folder: string,
+  limits: Omit<SalvageLimits, 'maxBytesPerSecond'>,
+): Promise<SalvageReport> {
+  const saving = { folder, readAnyway: limits.readFailingBroker, timeLimitMs: limits.timeLimitMs }
+  const report = await withOperator(context, {}, (operator) => saveCut(ports, plan, saving, operator))
+  context.interruption.signal.throwIfAborted()
+  return report
+}

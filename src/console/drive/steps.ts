@@ -1,0 +1,86 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { Driver, type DriveSession, isOnHost, isPlayable, type Read } from '../../recovery/drive/driver.js'
+import { hostCommandOf } from '../../recovery/drive/host-command.js'
+import { skipCost, writesToCluster } from '../../recovery/drive/perform.js'
+import type { ConsoleControl } from '../app/screen.js'
+import type { ConsoleData } from '../model/console-data.js'
+import type { ConsoleServices } from '../model/services.js'
+import { drive, headingOf } from './operator.js'
+import { drivePortsIn } from './shift.js'
+
+type Control = ConsoleControl<ConsoleData>
+
+/** A step with the reading that it was advised from. */
+export interface Advised {
+  readonly step: Step
+  readonly guide: Assessment
+  /** Makes of a fresh reading the steps that `guide` has. Absent: they are the reading's own. */
+  readonly readvise?: (fresh: Assessment) => Promise<Assessment>
+}
+
+/** Between two readings while the driver waits for a step's effect. ms */
+const POLL_MS = 1_000
+
+function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: Advised): DriveSession<Read> {
+  const { savedAs, readOnly, repairCommands } = data.place
+  const ports = { ...services.guidePorts, ...drivePortsIn(data, services) }
+  return {
+    savedAs,
+    readOnly,
+    repairCommands,
+    timeLimitMs: COMMAND_TIME_LIMIT_MS,
+    pollMs: POLL_MS,
+    async read() {
+      const fresh = await services.steps.readNow()
+      return { guide: (await readvise?.(fresh)) ?? fresh }
+    },
+    portsAt: ({ guide }) => (guide.view.isLive ? ports : { ...ports, cluster: null }),
+  }
+}
+
+/** Takes one turn of the driver at a ready step. */
+export async function doStep(
+  control: Control,
+  services: ConsoleServices,
+  shown: Advised,
+  width: number,
+): Promise<void> {
+  const { step } = shown
+  if (step.kind === 'wait') return control.notice(`No key is needed. ${step.title}`, 'muted')
+  await drive(control, services, { title: step.title, width }, async (operator) => {
+    await new Driver(sessionOf(control.data, services, shown), operator).take(step, shown)
+    return null
+  })
+}
+
+/** What `doStep` will do first, for the key's hint. Empty: the step needs no key. */
+export function stepHint({ place }: ConsoleData, { stepTools }: ConsoleServices, { step, guide }: Advised): string {
+  if (step.kind === 'wait') return ''
+  if (isOnHost(step) && !(stepTools.demo !== null && isPlayable(step))) {
+    const command = hostCommandOf(step, guide, place)
+    if (command === null || typeof command === 'string') return 'how to do this step'
+  }
+  const asks = isOnHost(step) || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
+  return asks ? 'do this step, asks first' : 'do this step at once'
+}
+
+/** Leaves an optional step out for the rest of the incident. */
+export function askToSkip(control: Control, services: ConsoleServices, shown: Advised): Promise<void> {
+  const { step } = shown
+  const cost = skipCost(step)
+  const later =
+    step.kind === 'produce'
+      ? 'You can still produce them from the Saved records tab.'
+      : 'This step does not come back in this incident.'
+  const costs = cost === null ? [] : [{ sentence: cost, token: 'danger' as const }]
+  const body = [...headingOf(step), ...costs, { sentence: later }]
+  return drive(control, services, { title: step.title, width: 0 }, async (operator) => {
+    if ((await control.ask({ label: 'Type: skip', expected: 'skip', body })) === null) return null
+    operator.progress({ type: 'reading', text: '' })
+    operator.stop.throwIfAborted()
+    await new Driver(sessionOf(control.data, services, shown), operator).skip(step, shown)
+    return null
+  })
+}

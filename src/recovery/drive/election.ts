@@ -1,0 +1,298 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { MethodChoice } from '../../assessment/plan/election-method.js'
+import {
+  acceptText,
+  admittedPlan,
+  alarmRefusals,
+  type ElectionTerms,
+  type IsAccepted,
+  missingAcknowledgements,
+  refusedText,
+  salvageTerms,
+} from '../../assessment/plan/election-policy.js'
+import { type ElectionRefusal, electionRefusal } from '../../assessment/plan/election-refusal.js'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import { runPlan } from '../../election/apply/apply-plan.js'
+import type { RecoveryReport } from '../../election/apply/outcome.js'
+import type { ApplyOptions } from '../../election/apply/ports.js'
+import { keepRun, type SavedReport } from '../../election/history/keep-run.js'
+import {
+  describeUnfinished,
+  type FoundJournal,
+  findUnfinished,
+  isUnfinished,
+  unfinishedOn,
+} from '../../election/journal/found.js'
+import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
+import { applyNotingDisks, keepUnreadDisks } from '../../incident/detectors/unread-disks-memory.js'
+import type { Capabilities } from '../../kafka/cluster/cluster.js'
+import { hasLeader } from '../../kafka/cluster/partition-map.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { counted } from '../../lib/text/wording.js'
+import type { SalvageReport } from '../../salvage/events.js'
+import type { ClusterToSave, PlanToSave } from '../../salvage/take/take.js'
+import { takeSalvage } from '../../salvage/take/take-salvage.js'
+import { withSalvage } from '../../salvage/with-salvage.js'
+import { type Operator, untilStopped } from './operator.js'
+import type { DrivePorts } from './performing.js'
+import { recordSalvage } from './record-salvage.js'
+
+/** How often an election that Kafka answers with a retriable error is sent, unless an option says otherwise. */
+export const ELECTION_ATTEMPTS = 3
+
+/** What decides whether any election may begin. */
+export interface ElectionGround {
+  readonly plan: Plan
+  readonly snapshot: ClusterSnapshot
+  readonly capabilities: Pick<Capabilities, 'mode' | 'method' | 'mayElect'>
+  readonly method: MethodChoice
+  /** The journals that earlier runs have left on this cluster. Absent: they are looked for. */
+  readonly unfinished?: readonly FoundJournal[] | undefined
+  /** The broker under repair, which has to be down. */
+  readonly whileDown?: number | undefined
+}
+
+/** Where and how the records that an election cuts are saved. */
+export interface Saving {
+  readonly folder: string
+  /** Brokers that are read although one of their log directories has failed. */
+  readonly readAnyway?: readonly number[] | undefined
+  /** ms */
+  readonly timeLimitMs?: number | undefined
+}
+
+/** What saving needs. Its source may be a mounted disk. */
+export interface SavePorts extends Omit<DrivePorts, 'cluster' | 'folders' | 'clusterName' | 'readOnly'> {
+  readonly cluster: ClusterToSave
+}
+
+export interface Election extends ElectionGround {
+  readonly context: ApplyOptions['context']
+  /** What the plan needs acknowledged, and what of it the operator has accepted already. */
+  readonly terms: ElectionTerms & { readonly isAccepted: IsAccepted }
+  /** Null: nothing is saved first. */
+  readonly saving: Omit<Saving, 'timeLimitMs'> | null
+  /** What earlier steps have saved, for the report. */
+  readonly savedEarlier?: SalvageReport | null
+  readonly attempts?: number
+  /** How long a replica's log may take. ms */
+  readonly recoveryDurationMs: number
+  /** For saving and electing together. ms */
+  readonly timeLimitMs?: number | undefined
+  /** Reads the cluster again, after a question and after saving. */
+  read(): Promise<Assessment>
+  /** Called once nothing can refuse the election any more. */
+  readonly beforeWrite?: (() => Promise<void>) | undefined
+}
+
+export interface Elected {
+  /** As it was applied: what was refused or not accepted is skipped in it. */
+  readonly plan: Plan
+  readonly report: RecoveryReport
+  readonly salvage: SalvageReport | null
+  readonly endedAt: Date
+  /** Where the report is kept. Null: no election was sent, so there is nothing to keep. */
+  readonly saved: SavedReport | null
+  /** Disks to save before their brokers start. */
+  readonly unreadDisks: readonly UnreadDisk[]
+  /** What could not be recorded, one line each. */
+  readonly problems: readonly string[]
+}
+
+/** The operator has answered no. */
+export class DeclinedError extends RefusedError {}
+
+type Elector = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
+
+/**
+ * Carries out an election for every front end: refuses, has the risks and the whole confirmed, saves what is cut,
+ * checks again, applies, records and keeps the report. It rejects only before the first write.
+ * If `unfinished` is given, nothing is awaited before the first question, so keys that follow at once find it open.
+ */
+export async function runElection(ports: DrivePorts, election: Election, operator: Elector): Promise<Elected> {
+  const { terms, saving } = election
+  if (election.unfinished === undefined) await refuseElection(ports, election)
+  else refuse(ports, election)
+  let { plan, snapshot, capabilities, timeLimitMs } = election
+  if (plan.partitions.length > 0) {
+    const isAcknowledged = missingAcknowledgements(terms, terms.isAccepted).length === 0
+    plan = isAcknowledged ? admittedPlan(plan, terms, terms.isAccepted) : await acknowledge(plan, terms, operator)
+    const answer = await operator.confirm({ kind: 'election', plan })
+    if (answer !== 'yes') throw new DeclinedError('election', 'it was not confirmed')
+  }
+  if (operator.deliberates && plan.partitions.length > 0) {
+    ;({ snapshot, capabilities } = await recheck(
+      ports,
+      { ...election, plan },
+      operator,
+      'since the question was asked',
+    ))
+  }
+
+  let salvage = election.savedEarlier ?? null
+  // A partition that has a leader by now is not elected, and its replicas follow that leader already.
+  const partitions = plan.partitions.filter((planned) => !hasLeader(planned, snapshot))
+  if (saving !== null && partitions.length > 0) {
+    salvage = await saveCut(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
+    operator.stop.throwIfAborted()
+    plan = withSalvage(plan, salvage)
+    plan = await acknowledge(plan, { ...salvageTerms(plan), isAccepted: terms.isAccepted }, operator)
+    ;({ capabilities } = await recheck(ports, { ...election, plan }, operator, 'while the salvage was taken'))
+    timeLimitMs &&= Math.max(1, timeLimitMs - salvage.durationMs)
+  }
+  await election.beforeWrite?.()
+  return apply(ports, { ...election, plan, capabilities, timeLimitMs }, salvage, operator)
+}
+
+/** Why no election may begin, by what was read already. Null: nothing forbids it. */
+export function refusalOf(readOnly: boolean, ground: ElectionGround): ElectionRefusal | null {
+  const { plan, snapshot, capabilities, method, unfinished = [], whileDown = null } = ground
+  // Also if all have a leader by now: an interrupted run may have elected them, and has assignments to restore.
+  if (plan.partitions.length + unfinished.length === 0) return null
+  const journal = unfinished.find(isUnfinished)
+  const left = journal === undefined ? null : describeUnfinished(journal)
+  return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left, whileDown })
+}
+
+function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, ground: ElectionGround): void {
+  const refusal = refusalOf(readOnly, ground)
+  if (refusal === null) return
+  // A lost quorum is a failure of the cluster, and has another exit code than a refusal.
+  throw refusal.reason === 'noQuorum' ? new Error(refusal.text) : new RefusedError('election', refusal.text)
+}
+
+/** Rejects if the cluster, this user's rights or a journal on this machine forbid every election. */
+export async function refuseElection(
+  ports: Pick<DrivePorts, 'cluster' | 'journals' | 'readOnly'>,
+  ground: ElectionGround,
+): Promise<void> {
+  refuse(ports, { ...ground, unfinished: [] })
+  if (ground.plan.partitions.length > 0) await ports.cluster.refuseMixedClusters()
+  const found = await findUnfinished(ports.journals.storage, ports.journals.processes).catch((error: unknown) => {
+    const way = 'set KAFKA_RECOVERY_HOME to a folder that can be read and written'
+    const text = `journals of earlier runs cannot be looked for: ${errorText(error)}; nothing was sent; ${way}`
+    throw new RefusedError('journalUnavailable', text)
+  })
+  refuse(ports, { ...ground, unfinished: unfinishedOn(found, ground.snapshot.clusterId) })
+}
+
+/** Asks once for each risk that is not accepted yet. A partition that one answer leaves out is in no further question. */
+async function acknowledge(plan: Plan, terms: Election['terms'], operator: Elector): Promise<Plan> {
+  const typed = new Set<string>()
+  const leftOut = new Set<PlannedPartition>()
+  for (const { code, partitions: missing } of missingAcknowledgements(terms, terms.isAccepted)) {
+    const partitions = missing.filter((planned) => !leftOut.has(planned))
+    if (partitions.length === 0) continue
+    const others = plan.partitions.length - terms.refused.length - leftOut.size - partitions.length
+    const phrase = acceptText(code, partitions.length)
+    const answer = await operator.confirm({ kind: 'risk', wanted: { code, partitions }, others, phrase })
+    if (answer === 'yes') typed.add(code)
+    else if (answer === 'skip') for (const planned of partitions) leftOut.add(planned)
+    else {
+      const incomplete = `the salvage of ${counted(partitions.length, 'partition')} is incomplete`
+      throw new DeclinedError('election', code === 'salvageIncomplete' ? incomplete : `${code} was not accepted`)
+    }
+  }
+  return admittedPlan(plan, terms, (code, planned) => typed.has(code) || terms.isAccepted(code, planned))
+}
+
+/**
+ * A question may have taken minutes, and saving hours. An alarm, a lost quorum or a journal that is new since then
+ * refuses the election too. Each partition is checked again right before its write.
+ */
+async function recheck(
+  ports: DrivePorts,
+  election: Election,
+  operator: Elector,
+  since: string,
+): Promise<ElectionGround> {
+  operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
+  const reading = Promise.all([election.read(), ports.cluster.capabilities()])
+  const [{ view }, capabilities] = await untilStopped(reading, operator.stop)
+  if (!view.isLive) throw new RefusedError('election', 'no broker answers; nothing was sent')
+  const ground = { ...election, snapshot: view.snapshot, capabilities }
+  await untilStopped(refuseElection(ports, ground), operator.stop)
+  const alarmed = alarmRefusals(view.alarms)
+  const refused = election.plan.partitions.flatMap((planned) => {
+    const refusal = alarmed(planned)
+    return refusal === null ? [] : { planned, ...refusal }
+  })
+  const text = refusedText(refused)
+  if (text !== null) throw new RefusedError('election', `${since} ${text}; nothing was sent`)
+  return ground
+}
+
+/**
+ * Saves what a plan cuts, and notes the folder in the incident record. It elects nothing. A stop ends it at once: what
+ * was saved stays, and the same plan goes on in that folder.
+ */
+export async function saveCut(
+  ports: SavePorts,
+  plan: PlanToSave,
+  { folder, readAnyway = [], timeLimitMs }: Saving,
+  operator: Elector,
+): Promise<SalvageReport> {
+  const { cluster, clock, journals, maxBytesPerSecond, requestTimeoutMs } = ports
+  const limits = { maxBytesPerSecond, requestTimeoutMs, timeLimitMs: timeLimitMs ?? null, stop: operator.stop }
+  const take = async (brokers: readonly number[]): Promise<SalvageReport> => {
+    operator.progress({ type: 'saving', plan, folder })
+    const options = { ...limits, acceptedBrokers: new Set(brokers) }
+    const report = await takeSalvage(
+      cluster,
+      plan,
+      folder,
+      { clock, processes: journals.processes },
+      options,
+      (event) => operator.progress({ type: 'salvage', event }),
+    )
+    operator.progress({ type: 'saved', report })
+    await recordSalvage(ports, report.folder).catch((error: unknown) => {
+      const text = `the steps will not know of ${folder}, so produce it yourself: ${errorText(error)}`
+      operator.progress({ type: 'warning', text })
+    })
+    return report
+  }
+  const report = await take(readAnyway)
+  const brokers = report.failingBrokers
+  // What the failing brokers hold may have been read from others.
+  const isWhole = brokers.length === 0 || report.partitions.every(({ incomplete }) => incomplete === null)
+  if (isWhole || operator.stop.aborted) return report
+  const answer = await operator.confirm({ kind: 'failingBrokers', brokers, phrase: `read ${brokers.join(' ')}` })
+  return answer === 'yes' ? take([...readAnyway, ...brokers]) : report
+}
+
+/** The one place that sends an election, and that tells the incident record about it. */
+async function apply(
+  { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs }: DrivePorts,
+  { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: Election,
+  salvage: SalvageReport | null,
+  operator: Elector,
+): Promise<Elected> {
+  const options: ApplyOptions = {
+    context,
+    mode: capabilities.mode,
+    readOnly,
+    electionAttempts: attempts,
+    recoveryDurationMs,
+    requestTimeoutMs,
+    timeLimitMs: timeLimitMs ?? null,
+    salvageFolder: salvage?.folder ?? null,
+    stop: operator.stop,
+  }
+  operator.progress({ type: 'electing', plan })
+  const report = await applyNotingDisks(memory, plan, () =>
+    runPlan(cluster, plan, { journals, clock }, options, (event) => operator.progress({ type: 'election', event })),
+  )
+  const run = { plan, report, salvage, endedAt: clock.now() }
+  const { elected = 0, failed = 0, unknown = 0 } = report.summary
+  const saved = elected + failed + unknown === 0 ? null : await keepRun(folders.reports, { ...run, clusterName })
+  const path = saved !== null && 'path' in saved ? saved.path : null
+  const { disks, problem } = await keepUnreadDisks(memory, plan, report, path)
+  const problems = [
+    ...(saved !== null && 'problem' in saved ? [`the report could not be kept: ${saved.problem}`] : []),
+    ...(problem !== null && disks.length > 0 ? [problem] : []),
+  ]
+  return { ...run, saved, unreadDisks: disks, problems }
+}

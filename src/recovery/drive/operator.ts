@@ -1,0 +1,135 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { WantedAcknowledgement } from '../../assessment/plan/election-policy.js'
+import type { Plan } from '../../assessment/plan/plan.js'
+import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
+import type { Step } from '../../assessment/steps/step.js'
+import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
+import type { findingsIn } from '../../salvage/produce/produce.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import type { PlanToSave } from '../../salvage/take/take.js'
+
+/** Decides and watches a recovery: a person at a terminal or in the console, the options of a script, or the demo. */
+export interface Operator {
+  /** Whether someone is there who can do a step on a broker's host, and wait as long as it takes. */
+  readonly isPresent: boolean
+  /** Whether an answer takes time, so that the cluster has to be read again after it. */
+  readonly deliberates: boolean
+  /** Aborted when the operator stops the work. Reading ends at once, and a write ends cleanly. */
+  readonly stop: AbortSignal
+  /** One of the question's choices, or a list of paths. Null: there is no answer, and the recovery stops here. */
+  ask(question: Question): Promise<readonly string[] | null>
+  confirm(request: Confirmation): Promise<Answer>
+  progress(event: DriveEvent): void
+  /** Stops or starts a simulated node at once. Absent: a person or a profile's command does it. */
+  readonly onHost?: (step: Step) => Promise<void>
+}
+
+/** skip: go on without this step, or without these partitions. */
+export type Answer = 'yes' | 'skip' | 'no'
+
+/** One question of a `declare` step. */
+export interface Question {
+  readonly step: Step
+  readonly guide: Assessment
+  /** state: of the disks. mounts: where this machine reads them. copyDirs: where it writes those of another broker. */
+  readonly about: 'state' | 'mounts' | 'emptiedDirs' | 'copyDirs'
+  readonly label: string
+  /** How to find the answer. */
+  readonly advice: string
+  /** The possible answers with their meanings. Empty: the answer is a list of paths. */
+  readonly choices: Readonly<Record<string, string>>
+}
+
+/** A command of the profile, with its placeholders filled in. */
+export interface HostCommand {
+  readonly name: RepairCommandName
+  readonly argv: readonly [string, ...string[]]
+}
+
+/** `phrase` is what a person types to say yes. */
+export type Confirmation =
+  /** The previewed step: first its codes, then its phrase. Null: it changes nothing in the cluster. */
+  | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null }
+  /** A command that belongs to no step. */
+  | {
+      readonly kind: 'command'
+      readonly command: HostCommand
+      readonly phrase: string
+      readonly notes: readonly string[]
+      readonly timeLimitMs: number
+    }
+  /** One risk of an election. `others`: the number of partitions that are elected if these are skipped. */
+  | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
+  /** What is left of a plan after the risks. It may be nothing. */
+  | { readonly kind: 'election'; readonly plan: Plan }
+  /** Saving from brokers with a failed log directory, which can take their other directories offline. */
+  | { readonly kind: 'failingBrokers'; readonly brokers: readonly number[]; readonly phrase: string }
+
+/** What a step would change, beyond what the step itself says. */
+export interface Preview {
+  readonly step: Step
+  readonly guide: Assessment
+  /** What a `produce` step would send. */
+  readonly replay: ProducePlan | undefined
+  /** What a copy needs and leaves out, one sentence each. */
+  readonly copying: readonly string[]
+  readonly command: HostCommand | null
+}
+
+export interface StepOutcome {
+  readonly isDone: boolean
+  /** One sentence for the operator and the timeline. */
+  readonly text: string
+  /** One line each: what failed, or what the operator has to know. */
+  readonly notes: readonly string[]
+  /** What the incident record has to learn. */
+  readonly events?: readonly IncidentEvent[]
+  readonly election?: { readonly plan: Plan; readonly report: RecoveryReport }
+  readonly produced?: { readonly plan: ProducePlan; readonly findings: ReturnType<typeof findingsIn> }
+}
+
+/** What the driver reports. Front ends only render it. */
+export type DriveEvent =
+  | { readonly type: 'step'; readonly step: Step; readonly guide: Assessment }
+  /** note: about the present step. alert: about the recovery. warning: something could not be recorded. */
+  | { readonly type: 'note' | 'alert' | 'warning'; readonly text: string }
+  /** Work begins that may take a while and sends no write. */
+  | { readonly type: 'reading'; readonly text: string }
+  | ({ readonly type: 'preview' } & Preview)
+  | { readonly type: 'performing'; readonly step: Step }
+  | { readonly type: 'running'; readonly command: HostCommand }
+  /** One line that the running command has printed, not escaped. */
+  | { readonly type: 'output'; readonly line: string }
+  | { readonly type: 'performed'; readonly outcome: StepOutcome }
+  /** The end of a turn that performed nothing on the cluster itself: an answer, a skip, a command, a changed cluster. */
+  | { readonly type: 'result'; readonly isDone: boolean; readonly text: string }
+  /** A step on a host is done once the cluster shows it. `by`: who carries it out. */
+  | {
+      readonly type: 'awaiting'
+      readonly step: Step
+      readonly guide: Assessment
+      readonly by: 'hand' | 'command' | 'demo'
+    }
+  | { readonly type: 'saving'; readonly plan: PlanToSave; readonly folder: string }
+  | { readonly type: 'salvage'; readonly event: SalvageEvent }
+  | { readonly type: 'saved'; readonly report: SalvageReport }
+  | { readonly type: 'electing'; readonly plan: Plan }
+  | { readonly type: 'election'; readonly event: RecoveryEvent }
+  | {
+      readonly type: 'count'
+      readonly done: number
+      readonly total: number
+      readonly unit: 'record' | 'partition' | 'byte'
+    }
+
+/** Waits for work that may be abandoned at any time. Rejects with the signal's reason as soon as it is aborted. */
+export function untilStopped<T>(work: Promise<T>, stop: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(stop.reason)
+    if (stop.aborted) onAbort()
+    stop.addEventListener('abort', onAbort, { once: true })
+    void work.then(resolve, reject).finally(() => stop.removeEventListener('abort', onAbort))
+  })
+}
