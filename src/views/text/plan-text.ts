@@ -20,6 +20,7 @@ import {
   groupedLines,
   isGrouped,
   listsEach,
+  namesText,
   type Remark,
   reasonLines,
 } from './grouping.js'
@@ -152,8 +153,10 @@ function leftText(plan: Plan, { width, all }: PlanTextOptions): string[] {
 /** The totals: how many, how, what is lost, what is left and why. What stands right above a question. */
 export function planSummary(plan: Plan): string[] {
   const { partitions } = plan
-  const left = leftOf(plan)
-  const led = plan.skipped.length - left.length
+  const waiting = leftOf(plan).filter(({ verdict }) => verdict === 'waiting')
+  const left = leftOf(plan).filter(({ verdict }) => verdict !== 'waiting')
+  const led = plan.skipped.length - left.length - waiting.length
+  const later = partitions.filter(({ verdict }) => verdict === 'waiting' || verdict === 'held')
   const lost = summedLoss(partitions)
   const committed =
     lost.allIn !== undefined && partitions.every(({ committedAtLeast }) => committedAtLeast === 0)
@@ -162,10 +165,13 @@ export function planSummary(plan: Plan): string[] {
   const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && lost.atLeast === 0))
   const methods = codesText(partitions.map(({ method }) => ({ code: method })))
   return [
-    `plan ${plan.planId} for ${plan.clusterId}: ${counted(partitions.length, 'partition')} planned, ${numberText(left.length)} awaiting your decision, ${numberText(led)} with a leader already`,
+    `plan ${plan.planId} for ${plan.clusterId}: ${counted(partitions.length, 'partition')} planned, ${waiting.length === 0 ? '' : `${numberText(waiting.length)} waiting for a broker, `}${numberText(left.length)} awaiting your decision, ${numberText(led)} with a leader already`,
     ...(partitions.length === 0
       ? []
       : [`to elect: ${numberText(partitions.length)} (${methods}), lost ${leastLossText(lost)}, ${committed}`]),
+    ...(later.length === 0
+      ? []
+      : [`The recovery steps do not elect ${counted(later.length, 'planned partition')} now: ${namesText(later)}.`]),
     ...(left.length === 0 ? [] : [`needs your decision: ${codesText(left)}`]),
     ...(unknown.length === 0 ? [] : [`${unknownLossText(unknown.map(({ evidence }) => evidence))}.`]),
     ...totalLossLines(partitions).map((line) => `WARNING: ${line}`),
