@@ -56,7 +56,7 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
       keys: ['W'],
       label: 'start or stop a countdown for missing brokers',
       argument: 'TIME',
-      enabled: ({ data }) => data.diagnosis !== null && (data.diagnosis.overview.offline !== 0 || 'nothing is offline'),
+      enabled: ({ data }) => data.outage !== null && (data.outage.partitions.length !== 0 || 'nothing is offline'),
       run: ({ control }, time) => waitOrStop(control, time),
     }),
     action({

@@ -11,6 +11,7 @@ import type { ConsoleData } from './model/console-data.js'
 import { attempted, isSaving, phaseText } from './model/run-progress.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
+import { missingBrokers } from './screens/partitions/counts.js'
 import { partitionsText } from './screens/plan/draft/plan-words.js'
 import { waitingText } from './screens/plan/draft/waiting.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
@@ -21,7 +22,7 @@ const STALE_AFTER = 3
 
 /** What stands above every view: where we are, how old what is shown is, alarms, and the views. */
 export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: number): readonly Line[] {
-  const { watched, diagnosis, place, now } = data
+  const { watched, outage, place, now } = data
   const { snapshot } = watched
   // The Recovery screen has panels for the brokers, the alarms and the running step.
   const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help'
@@ -41,7 +42,7 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
           : {
               ageMs,
               stale: watched.failure !== null || ageMs > STALE_AFTER * watched.refreshMs + 1000,
-              complete: diagnosis !== null && diagnosis.progress.notRead === 0,
+              complete: outage !== null && outage.notRead === 0,
             },
       silent: [
         ...cameTrueLines(data),
@@ -51,7 +52,7 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
         ...(waiting === null ? [] : [waiting]),
       ],
 
-      alarms: isRecoveryShown ? [] : alarmLines(diagnosis?.alarms ?? []),
+      alarms: isRecoveryShown ? [] : alarmLines(outage?.alarms ?? []),
       running: runningText(data) ?? (isRecoveryShown ? null : stepText(data)),
       tabs: TABS.map(({ screen, digit, short, label }) => ({
         digit,
@@ -124,26 +125,20 @@ function runningText({ run, restore, command, now }: ConsoleData): string | null
 }
 
 /** "9 brokers: 6 up, 3 DOWN (7 8 9)"; "6 of 9 up, DOWN 7 8 9" where there is little room: who is missing is never cut off for it. */
-function brokersText({ diagnosis, watched, place }: ConsoleData, width: number): string {
-  if (diagnosis === null) return ''
-  const { up, down, fenced, unreachable } = diagnosis.overview.brokers
-  const all = up.length + down.length + fenced.length + unreachable.length
+function brokersText({ watched, place }: ConsoleData, width: number): string {
+  if (watched.snapshot === null) return ''
+  const { brokers, clusterId, simulated } = watched.snapshot
+  const up = brokers.filter(({ state }) => state === 'up')
+  const all = brokers.length
+  const missing = missingBrokers(brokers)
   // Nothing is known of now: a number of brokers that are up would be taken for one.
   if (watched.failure !== null) return `${counted(all, 'broker')}: CONNECTION LOST, last known ${up.length} up`
-  const parts = [`${up.length} up`]
-  if (unreachable.length > 0) parts.push(`${unreachable.length} UNREACHABLE (${unreachable.join(' ')})`)
-  if (down.length > 0) parts.push(`${down.length} DOWN (${down.join(' ')})`)
-  if (fenced.length > 0) parts.push(`${fenced.length} FENCED (${fenced.join(' ')})`)
+  const parts = [`${up.length} up`, ...missing.map(({ state, ids }) => `${ids.length} ${state} (${ids.join(' ')})`)]
   const long = `${counted(all, 'broker')}: ${parts.join(', ')}`
-  const marks = (watched.snapshot?.simulated === true ? 10 : 0) + (place.readOnly ? 10 : 0)
-  const taken = marks + place.name.length + diagnosis.clusterId.length + READ_WIDTH
+  const marks = (simulated ? 10 : 0) + (place.readOnly ? 10 : 0)
+  const taken = marks + place.name.length + clusterId.length + READ_WIDTH
   if (taken + long.length <= width) return long
-  const missing = [
-    ...(unreachable.length > 0 ? [`UNREACHABLE ${unreachable.join(' ')}`] : []),
-    ...(down.length > 0 ? [`DOWN ${down.join(' ')}`] : []),
-    ...(fenced.length > 0 ? [`FENCED ${fenced.join(' ')}`] : []),
-  ]
-  return [`${up.length} of ${all} up`, ...missing].join(', ')
+  return [`${up.length} of ${all} up`, ...missing.map(({ state, ids }) => `${state} ${ids.join(' ')}`)].join(', ')
 }
 
 /** Blanks, and "partly read 12 s ago" at the right end. */

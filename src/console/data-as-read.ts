@@ -1,11 +1,10 @@
 import { emptyDraft } from '../assessment/drafts/draft.js'
 import type { Watcher } from '../kafka/cluster/watcher.js'
-import type { LiveDiagnosis } from '../recovery/use-cases/live-diagnosis.js'
+import type { Watch } from '../recovery/watch/watch.js'
 import type { ConsoleData, Place } from './model/console-data.js'
 import { withOffline } from './model/offline-history.js'
 import { NOTHING_READ } from './model/saved-state.js'
 import { SAVE_FIRST } from './model/saving-state.js'
-import type { LiveSteps } from './model/services.js'
 import { followPlan } from './screens/plan/draft/follow.js'
 import { followWaiting } from './screens/plan/draft/waiting.js'
 import { withAlarmsOf } from './screens/recovery/alarm-actions.js'
@@ -13,23 +12,20 @@ import { withAlarmsOf } from './screens/recovery/alarm-actions.js'
 /** Anyone who reads the cluster. */
 export interface Readers {
   readonly watcher: Pick<Watcher, 'current'>
-  readonly live: Pick<LiveDiagnosis, 'current' | 'notices'>
-  readonly steps: Pick<LiveSteps, 'current'>
+  readonly live: Pick<Watch, 'current'>
 }
 
 /** What a console knows when it opens. */
-export function firstData(place: Place, { watcher, live, steps }: Readers, now: Date): ConsoleData {
+export function firstData(place: Place, { watcher, live }: Readers, now: Date): ConsoleData {
   return {
     place,
     now,
     watched: watcher.current(),
-    diagnosis: live.current(),
-    notices: live.notices(),
+    ...live.current(),
     wipedKnownAt: null,
     offlineHistory: [],
     draft: null,
     firstReadAt: null,
-    steps: steps.current(),
     stepRun: null,
     saved: NOTHING_READ,
     alarmOpened: null,
@@ -60,27 +56,27 @@ export function firstData(place: Place, { watcher, live, steps }: Readers, now: 
   }
 }
 
-/** The data with its plan and its countdown as they follow from diagnosis and choices: part of every change of it. */
+/** The data with its plan and its countdown as they follow from the outage and the choices: part of every change of it. */
 export function followed(data: ConsoleData): ConsoleData {
   return followWaiting(followPlan(data))
 }
 
 /** The data with what was read last. */
-export function asRead(data: ConsoleData, { watcher, live, steps }: Readers): ConsoleData {
-  const diagnosis = live.current()
+export function asRead(data: ConsoleData, { watcher, live }: Readers): ConsoleData {
+  const { outage, steps, notices } = live.current()
   const watched = watcher.current()
   return {
     ...data,
     watched,
-    diagnosis,
-    alarmOpened: diagnosis === data.diagnosis ? data.alarmOpened : withAlarmsOf(data.alarmOpened, diagnosis),
-    steps: steps.current(),
-    notices: live.notices(),
+    outage,
+    alarmOpened: outage === data.outage ? data.alarmOpened : withAlarmsOf(data.alarmOpened, outage),
+    steps,
+    notices,
     offlineHistory:
-      diagnosis === null || watched.snapshot === null
+      outage === null || watched.snapshot === null
         ? data.offlineHistory
-        : withOffline(data.offlineHistory, watched.snapshot.readAt, diagnosis.overview.offline),
-    draft: data.draft ?? (diagnosis === null ? null : emptyDraft(diagnosis.clusterId)),
+        : withOffline(data.offlineHistory, watched.snapshot.readAt, outage.partitions.length),
+    draft: data.draft ?? (outage === null ? null : emptyDraft(outage.clusterId)),
     firstReadAt: data.firstReadAt ?? watched.snapshot?.readAt ?? null,
   }
 }

@@ -13,12 +13,12 @@ export type FarewellLine = string | { readonly command: readonly string[] }
 
 /** What is left on the normal screen: where things stand, and how to go on. Without escape sequences; names are not escaped here. */
 export function farewellLines(data: ConsoleData, now: Date): FarewellLine[] {
-  const { diagnosis, place } = data
-  if (diagnosis === null) return [`${place.name}: closed before the cluster was read`]
-  const { overview } = diagnosis
-  const simulated = overview.simulated ? 'SIMULATED ' : ''
+  const { place } = data
+  const { snapshot } = data.watched
+  if (snapshot === null) return [`${place.name}: closed before the cluster was read`]
+  const simulated = snapshot.simulated ? 'SIMULATED ' : ''
   return [
-    `${simulated}${place.name} (${overview.clusterId}): ${wholeNumber(offlineNow(data))} of ${partitionsText(overview.partitions)} offline${lastKnown(data)}`,
+    `${simulated}${place.name} (${snapshot.clusterId}): ${wholeNumber(offlineNow(data))} of ${partitionsText(snapshot.partitions.length)} offline${lastKnown(data)}`,
     ...reportLines(data),
     ...salvageLines(data),
     ...planLines(data, now),
@@ -80,10 +80,10 @@ function salvageLines({ finished, saving, place }: ConsoleData): FarewellLine[] 
 
 /** A plan that was looked at and is still to be applied. */
 function planLines(data: ConsoleData, now: Date): FarewellLine[] {
-  const { plan, place, finished, diagnosis } = data
+  const { plan, place, finished, outage } = data
   if (plan?.now == null || finished?.plan.planId === plan.planId) return []
   const toElect = planToElect(plan.now)
-  const oldest = evidenceTime(toElect, diagnosis)
+  const oldest = evidenceTime(toElect, outage)
   if (oldest === null) return []
   const { partitions, skipped } = toElect
   const age = ageText(now.getTime() - oldest.getTime())

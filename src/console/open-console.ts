@@ -1,11 +1,11 @@
-import { monotonicTimers, systemClock } from '../lib/clock.js'
+import { monotonicTimers } from '../lib/clock.js'
+import { Watch } from '../recovery/watch/watch.js'
 import './app/react-mode.js'
 import type { MethodChoice } from '../assessment/plan/election-method.js'
 import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
 import { watchCluster } from '../kafka/cluster/watcher.js'
 import { errorText } from '../lib/text/error-text.js'
 import { nodeDraftStorage } from '../recovery/drafts/node-draft-storage.js'
-import { diagnoseLive } from '../recovery/use-cases/live-diagnosis.js'
 import { type ConsoleEnd, runConsole } from './app/run-console.js'
 import { appActions } from './app-actions.js'
 import { headerOf } from './console-header.js'
@@ -17,12 +17,10 @@ import type { ConsoleData, Place } from './model/console-data.js'
 import type { ConsoleServices } from './model/services.js'
 import { createScreens, FIRST_SCREEN } from './screens/all.js'
 import { everywhereActions } from './screens/everywhere.js'
-import { prefetchFilterText } from './screens/listing/partition-cells.js'
 import { createDraftKeeper } from './screens/plan/draft/draft-keeper.js'
 import { createRuns } from './screens/plan/run/runs.js'
 import { openRepairs } from './screens/repair/open-repairs.js'
 import { findLeftOrders } from './screens/restore/left-orders.js'
-import { followSteps } from './steps/live-steps.js'
 
 export interface OpenOptions {
   readonly terminal: Terminal
@@ -64,52 +62,35 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     fullReadMs: FULL_READ_MS,
     clock: monotonicTimers,
   })
-  const live = diagnoseLive(
-    cluster,
-    watcher,
-    {
-      durationMs: recoveryDurationMs,
-      rereadMs: FULL_READ_MS,
-      strategy: 'rank',
-      method,
-      accepted: new Set(),
-      memory: options.memory,
-    },
-    systemClock,
-  )
   const { journals, memory, guidePorts } = options
-  const { readOnly } = place
-  const base = {
-    cluster,
-    live,
-    journals,
-    readOnly,
-    requestTimeoutMs,
-    recoveryDurationMs,
-    reportsFolder,
-    clusterName: place.name,
-    memory,
-    guidePorts,
-  }
-  const runs = createRuns()
-  const steps = followSteps({
+  const live: Watch = new Watch({
     cluster,
     watcher,
-    live,
     ports: guidePorts,
-    durationMs: requestTimeoutMs,
+    method,
+    durationMs: recoveryDurationMs,
+    requestTimeoutMs,
+    rereadMs: FULL_READ_MS,
     timers: monotonicTimers,
     isBusy: () => runs.underWay !== null,
   })
-  const readers = { watcher, live, steps }
+  const runs = createRuns()
+  const readers = { watcher, live }
   const drafts = nodeDraftStorage(options.draftFolder)
   const { notes, ...repairs } = openRepairs(cluster, watcher, options)
   const { salvagesFolder, stepTools } = options
   const services: ConsoleServices = {
-    ...base,
+    cluster,
+    live,
+    journals,
+    readOnly: place.readOnly,
+    requestTimeoutMs,
+    recoveryDurationMs,
+    reportsFolder,
+    memory,
+    guidePorts,
     salvagesFolder,
     watcher,
-    steps,
     stepTools,
     drafts,
     method,
@@ -125,27 +106,29 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     actions: [...everywhereActions(services), ...appActions(services, leaving)],
     first: FIRST_SCREEN,
     data: firstData(place, readers, new Date()),
-    follow: followed,
+    follow(data) {
+      if (data.draft !== null) live.choose(data.draft)
+      return followed(data)
+    },
     header: headerOf,
     onQuit: leaving.quit,
     onSignal: leaving.onSignal,
     refuseSuspend: (data) => (runs.underWay === null ? null : suspendRefusal(data)),
   })
   const { control } = running
-  const prepareWords = prefetchFilterText()
   let journalsDue = 0
   /** From the first read of the cluster on; other programs on this machine may be interrupted at any time, too. */
   const lookForJournals = () => {
-    if (control.data.diagnosis === null || runs.underWay !== null || performance.now() < journalsDue) return
+    if (control.data.outage === null || runs.underWay !== null || performance.now() < journalsDue) return
     journalsDue = performance.now() + FULL_READ_MS
     const before = control.data.unfinished.length
     void findLeftOrders(control, services).then(() => {
-      if (control.data.unfinished.length !== before) steps.outdate()
+      if (control.data.unfinished.length !== before) live.outdate()
     })
   }
   const changed = () => {
     // That all is read is what the operator waits for: it does not wait for the turn of data (10 s where the screen is spoken).
-    const allRead = isComplete(live.current()) && !isComplete(control.data.diagnosis)
+    const allRead = isComplete(live.current().outage) && !isComplete(control.data.outage)
     control.update(
       (data) => ({
         ...asRead(data, readers),
@@ -154,21 +137,18 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
       }),
       allRead ? 'now' : 'soon',
     )
-    prepareWords(control.data.diagnosis?.partitions ?? [])
     keeper.tick(control)
     repairs.keeper.tick(control)
-    steps.look()
     lookForJournals()
   }
   const stopWatching = watcher.subscribe(changed)
   const stopListening = live.subscribe(changed)
   const stopNotes = notes.subscribe(changed)
-  const stopSteps = steps.subscribe(() => control.update((data) => ({ ...data, steps: steps.current() })))
   const clock = setInterval(() => {
-    control.update((data) => ({ ...data, now: new Date(), steps: steps.current() }))
+    control.update((data) => ({ ...data, now: new Date(), steps: live.current().steps }))
     keeper.tick(control)
     repairs.keeper.tick(control)
-    steps.look()
+    live.look()
     lookForJournals()
   }, CLOCK_MS)
   try {
@@ -184,16 +164,14 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     clearInterval(clock)
     stopListening()
     stopNotes()
-    stopSteps()
     stopWatching()
     notes.stop()
     repairs.keeper.stop()
-    live.stop()
     watcher.stop()
-    await steps.stop()
+    await live.stop()
   }
 }
 
-function isComplete(diagnosis: ConsoleData['diagnosis']): boolean {
-  return diagnosis !== null && diagnosis.progress.notRead === 0
+function isComplete(outage: ConsoleData['outage']): boolean {
+  return outage !== null && outage.notRead === 0
 }

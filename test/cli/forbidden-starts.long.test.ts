@@ -76,7 +76,7 @@ test('no screen advises the start of a broker that was seen empty', async () => 
   const frames = [
     drawn.frame(),
     drawn.show('brokers'),
-    ...(data.diagnosis?.partitions ?? []).map((partition) =>
+    ...(data.outage?.partitions ?? []).map((partition) =>
       drawn.show('compare', { partition: partitionName(partition), details: 'yes' }),
     ),
   ]

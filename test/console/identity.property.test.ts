@@ -238,7 +238,7 @@ class Operator {
     }
     if (keys === 'p' && screen === 'partitions') {
       const groups: readonly (string | null)[] = list.marks.size > 0 ? [...list.marks] : [list.cursor]
-      const inGroups = data.diagnosis?.groups.filter(({ id }) => groups.includes(id)) ?? []
+      const inGroups = data.outage?.groups.filter(({ id }) => groups.includes(id)) ?? []
       const members = inGroups.flatMap(({ partitions }) => partitions.map(partitionName))
       for (const planned of scope) expect(members).toContain(planned)
     }

@@ -1,10 +1,9 @@
-import type { LiveSteps } from '../../src/console/model/services.js'
-import { followSteps, type StepSources } from '../../src/console/steps/live-steps.js'
 import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import type { DeclarePorts } from '../../src/recovery/drive/statement.js'
 import type { GuidePorts } from '../../src/recovery/guide/read-guide.js'
+import { Watch, type Watched, type WatchSources } from '../../src/recovery/watch/watch.js'
 import { memoryStore } from '../memory-store.js'
 
 export const UNCLEAN_OFF: TopicConfig = {
@@ -27,15 +26,25 @@ export function memoryPorts(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEM
   }
 }
 
-/** The steps of a watched cluster. Unless `timers` are given, time stands still, so that they never rest. */
-export function stepsOn(
-  sources: Pick<StepSources, 'cluster' | 'watcher' | 'live' | 'ports'> & Partial<StepSources>,
-): LiveSteps {
+/** Watches a cluster. Unless `timers` are given, time stands still, so that it never rests. */
+export function watchOn(sources: Pick<WatchSources, 'cluster' | 'watcher'> & Partial<WatchSources>): Watch {
   const timers = { now: () => 0, after: () => () => {} }
-  const steps = followSteps({ durationMs: 5_000, timers, isBusy: () => false, ...sources })
-  sources.live.subscribe(() => steps.look())
-  sources.watcher.subscribe(() => steps.look())
-  steps.subscribe(() => steps.look())
-  steps.look()
-  return steps
+  // Only a silent broker takes that long, and one of a busy machine is not silent.
+  const times = { durationMs: 5_000, requestTimeoutMs: 5_000, rereadMs: 30_000, timers }
+  return new Watch({ ports: memoryPorts(), method: 'auto', isBusy: () => false, ...times, ...sources })
+}
+
+/** Resolves when `reached` holds, now or after a change. Rejects if an assessment fails first. */
+export function watchedUntil(live: Watch, reached = ({ steps }: Watched) => steps.isCurrent): Promise<Watched> {
+  return new Promise((resolve, reject) => {
+    const look = () => {
+      const now = live.current()
+      if (reached(now)) resolve(now)
+      else if (now.steps.problem !== null) reject(new Error(now.steps.problem))
+      else return
+      end()
+    }
+    const end = live.subscribe(look)
+    look()
+  })
 }

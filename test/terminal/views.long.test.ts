@@ -179,7 +179,7 @@ describe('Compare', () => {
       flat(lines).includes('3 (by hand) broker 4: 11,900-12,309 (410); broker 1: ? 410 + ?'),
     )
     await screen.waitFor((lines) => flat(lines).includes('at least 380 of these were committed'))
-    await screen.waitFor((lines) => flat(lines).includes('IF 1 STARTS new disk 3 AND 4 MAY BE WIPED: elect before all'))
+    await screen.waitFor((lines) => flat(lines).includes('IF 1 STARTS new disk DO NOT: '))
     screen.send('jc')
     await screen.waitFor('Chosen by hand: broker 3 leads orders-0')
     await screen.waitFor((lines) => flat(lines).includes('Decided: by hand: broker 3, loses 380 committed.'))

@@ -1,4 +1,3 @@
-import { outcomesOfStarts, type StartOutcome } from '../../incident/detectors/if-started.js'
 import type { PartitionHistory, ReplicaHistory } from '../../kafka/cluster/controllers/facts.js'
 import {
   diskLog,
@@ -105,17 +104,18 @@ export interface Comparison {
   readonly candidates: readonly Candidate[]
   /** Why the first of them is the first; null: there is one at most. */
   readonly whyFirst: string | null
-  readonly ifStarted: readonly StartOutcome[]
   /** Which broker an ordinary unclean election would take, as the assignment stands. */
   readonly kafkaTakes: PredictedWinner
-  /** Chosen by hand, else the first by rank; null: no replica can be elected. */
+  /** The `choice`, else the first by rank; null: no replica can be elected. */
   readonly chosen: number | null
 }
 
 export interface ComparisonOptions {
   readonly brokers: readonly Broker[]
-  /** The leader chosen by hand. */
+  /** The leader that was chosen by hand, or that the steps prefer to the first by rank. */
   readonly choice?: number
+  /** Brokers whose records of the partition will not come back. */
+  readonly lost?: readonly number[]
   readonly history?: PartitionHistory | undefined
 }
 
@@ -123,11 +123,11 @@ export interface ComparisonOptions {
 export function comparePartition(
   evidence: PartitionEvidence,
   context: PlanningContext,
-  { brokers, choice, history }: ComparisonOptions,
+  { choice, ...options }: ComparisonOptions,
 ): Comparison {
   const { state } = evidence
   const ranking = rankReplicas(evidence, context)
-  const replicas = comparedReplicas(evidence, ranking, context, { brokers, history })
+  const replicas = comparedReplicas(evidence, ranking, context, options)
   // A disk that ends below the live logs' start would hide where those part.
   const start = Math.max(0, ...ranking.eligible.map(({ logStartOffset }) => logStartOffset))
   const onDisks = diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > start ? log : []))
@@ -146,7 +146,6 @@ export function comparePartition(
     differing: differingAmong(ranking.eligible),
     candidates,
     whyFirst: rankReason(ranking.eligible, state, context.strategy, lostBySecond),
-    ifStarted: outcomesOfStarts(evidence, context),
     kafkaTakes: predictedWinner(state, state.replicas, acceptableAsLeader(state, context.brokers)),
     chosen: choice ?? ranking.eligible[0]?.broker ?? null,
   }
@@ -156,11 +155,11 @@ function comparedReplicas(
   evidence: PartitionEvidence,
   ranking: Ranking,
   context: PlanningContext,
-  { brokers, history }: ComparisonOptions,
+  { brokers, history, lost = [] }: ComparisonOptions,
 ): ComparedReplica[] {
   const { state, replicas } = evidence
   const [best] = ranking.eligible
-  const awaited = missingWithMore(evidence, ranking.replicas, best?.broker ?? null)
+  const awaited = missingWithMore(evidence, ranking.replicas, best?.broker ?? null).filter((id) => !lost.includes(id))
   const known = new Map(brokers.map((broker) => [broker.id, broker]))
   const last = history?.lastLeader?.broker ?? lastLeader(state)
   const compared = ranking.replicas.map(({ broker, rank, reason }): ComparedReplica => {

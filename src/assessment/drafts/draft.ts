@@ -1,18 +1,9 @@
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import {
-  byTopicPartition,
-  leaderText,
-  type PartitionLeader,
-  partitionName,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
-import type { Diagnosis } from '../../recovery/diagnosis/diagnosis.js'
 import type { PlannedPartition } from '../plan/plan.js'
 import { isPlanned } from '../plan/plan.js'
 import { planPartition } from '../plan/plan-partition.js'
-import { changedSince } from '../plan/stale.js'
 
 /** What a person decided of one partition. `planned`: the plan that was looked at, with its evidence; checked again later. */
 export type DraftChoice =
@@ -97,49 +88,9 @@ export function forget(draft: Draft, partitions: Iterable<TopicPartition>): Draf
   return entries.size === draft.entries.size ? draft : { ...draft, entries }
 }
 
-/** What has become of a choice. gone: it needs none any more: it has a leader, or is not there. unread: not checked yet. */
-type ChoiceStatus =
-  | { readonly kind: 'asPlanned' }
-  | { readonly kind: 'changed'; readonly what: string }
-  | { readonly kind: 'gone'; readonly what: string }
-  | { readonly kind: 'unread' }
-
-export interface CheckedChoice extends DraftEntry {
-  readonly status: ChoiceStatus
-}
-
-/** Every choice against what is known now; by topic, then partition. `leaderOf`: who leads one that is not offline any more. */
-export function checkDraft(
-  draft: Draft,
-  diagnosis: Pick<Diagnosis, 'partitions' | 'context' | 'clusterId'>,
-  leaderOf: (partition: TopicPartition) => PartitionLeader = () => null,
-): CheckedChoice[] {
-  return [...draft.entries.values()]
-    .sort(byTopicPartition)
-    .map((entry) => ({ ...entry, status: statusOf(entry, draft, diagnosis, leaderOf) }))
-}
-
-function statusOf(
-  entry: DraftEntry,
-  draft: Draft,
-  { partitions, context, clusterId }: Pick<Diagnosis, 'partitions' | 'context' | 'clusterId'>,
-  leaderOf: (partition: TopicPartition) => PartitionLeader,
-): ChoiceStatus {
-  if (clusterId !== draft.clusterId) return { kind: 'changed', what: `it was chosen on cluster ${draft.clusterId}` }
-  const now = findPartition(partitions, entry)
-  if (now === undefined) {
-    const leader = leaderOf(entry)
-    return {
-      kind: 'gone',
-      what: leader === null ? 'it is not offline any more' : `${leaderText(leader)} leads it by now`,
-    }
-  }
-  const { choice } = entry
-  if (choice.kind === 'takenOut') return { kind: 'asPlanned' }
-  const evidence = now.decided?.evidence ?? null
-  if (evidence === null || now.outdated) return { kind: 'unread' }
-  const what = changedSince(choice.planned, evidence, context)
-  return what === null ? { kind: 'asPlanned' } : { kind: 'changed', what }
+/** What was chosen by hand and would be elected. Null: nothing was, or it was taken out. */
+export function plannedByHand(choice: DraftChoice | undefined): PlannedPartition | null {
+  return choice === undefined || choice.kind === 'takenOut' ? null : choice.planned
 }
 
 function withEntries(draft: Draft, added: readonly DraftEntry[]): Draft {

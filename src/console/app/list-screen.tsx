@@ -186,9 +186,15 @@ export function listScreenLines<Data, Row>({ view, rows, columns, look }: ListSc
 
 /** Remembers the last answer: the same parts, by identity, give the same object. Make one for each list. */
 export function lastOf<Row>(): (parts: readonly unknown[], make: () => readonly Row[]) => readonly Row[] {
+  // A screen that is not shown must not keep an old assessment in memory.
+  const weak = (part: unknown): unknown => (typeof part === 'object' && part !== null ? new WeakRef(part) : part)
+  const isSame = (kept: unknown, part: unknown): boolean =>
+    kept instanceof WeakRef ? part !== undefined && kept.deref() === part : kept === part
   let last: { readonly parts: readonly unknown[]; readonly rows: readonly Row[] } | null = null
   return (parts, make) => {
-    if (last === null || last.parts.some((part, index) => part !== parts[index])) last = { parts, rows: make() }
+    if (last?.parts.every((kept, index) => isSame(kept, parts[index])) !== true) {
+      last = { parts: parts.map(weak), rows: make() }
+    }
     return last.rows
   }
 }

@@ -223,16 +223,16 @@ class ConsoleOperator implements Operator {
       this.#pause()
       return
     }
-    const { steps } = this.services
+    const { live } = this.services
     const { title } = this.driven
     const { isDone, text, notes } = result
     const ran = [`${title} ${text}`, ...(notes ?? [])].map((line) => ({ at: new Date(), text: line }))
-    steps.outdate()
+    live.outdate()
     this.shift.release()
     this.control.update(
       (data) => ({
         ...data,
-        steps: steps.current(),
+        steps: live.current().steps,
         stepRun: {
           title,
           state: isDone ? 'done' : 'failed',

@@ -33,7 +33,7 @@ function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: A
     timeLimitMs: COMMAND_TIME_LIMIT_MS,
     pollMs: POLL_MS,
     async read() {
-      const fresh = await services.steps.readNow()
+      const fresh = await services.live.assessNow()
       return { guide: (await readvise?.(fresh)) ?? fresh }
     },
     portsAt: ({ guide }) => (guide.view.isLive ? ports : { ...ports, cluster: null }),

@@ -11,10 +11,11 @@ import type { RestoreWait } from '../../election/restore/wait-text.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { WatchedCluster } from '../../kafka/cluster/watcher.js'
 import type { ProfileColour, RepairCommands } from '../../kafka/config/profile-schema.js'
-import type { Diagnosis } from '../../recovery/diagnosis/diagnosis.js'
-import type { Notice } from '../../recovery/live/notices.js'
 import type { NotedDirectory } from '../../recovery/repair/note-directories.js'
 import type { RecordTimeRead } from '../../recovery/use-cases/last-record-time.js'
+import type { Notice } from '../../recovery/watch/notices.js'
+import type { Outage } from '../../recovery/watch/outage.js'
+import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
 import type { CommandRun } from './command-run.js'
 import type { OfflineSince } from './offline-history.js'
@@ -23,7 +24,7 @@ import type { RehearsalState, WhatIfState } from './rehearsal-state.js'
 import type { FinishedRun, RunUnderWay } from './run-progress.js'
 import type { SavedState } from './saved-state.js'
 import type { SavingState } from './saving-state.js'
-import type { AdvisedSteps, StepRun } from './steps-state.js'
+import type { StepRun } from './steps-state.js'
 
 /** Where this console is, as the header says it. */
 export interface Place {
@@ -86,7 +87,7 @@ export interface ConsoleData {
   readonly now: Date
   readonly watched: WatchedCluster
   /** Null: nothing was read yet. */
-  readonly diagnosis: Diagnosis | null
+  readonly outage: Outage | null
   /** Oldest first. */
   readonly notices: readonly Notice[]
   /** When the operator said that the loss of wiped partitions is known; null: not yet. */
@@ -162,10 +163,6 @@ interface SentEntry {
 }
 
 /** What a confirmation calls the cluster; the same text as on the command line. */
-export function confirmedIn({
-  place,
-  diagnosis,
-  watched,
-}: Pick<ConsoleData, 'place' | 'diagnosis' | 'watched'>): string {
-  return confirmedName(place.savedAs, diagnosis?.clusterId ?? watched.snapshot?.clusterId ?? place.name)
+export function confirmedIn({ place, watched }: Pick<ConsoleData, 'place' | 'watched'>): string {
+  return confirmedName(place.savedAs, watched.snapshot?.clusterId ?? place.name)
 }

@@ -1,10 +1,10 @@
 import type { Draft, DraftEntry } from '../../assessment/drafts/draft.js'
-import type { SelectionPlan } from '../../assessment/drafts/selection-plan.js'
-import type { AcknowledgedCode, DecidedPartition, Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { AcknowledgedCode, Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import type { RequestTarget } from '../../election/apply/requests-preview.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { Diagnosis } from '../../recovery/diagnosis/diagnosis.js'
+import type { Outage } from '../../recovery/watch/outage.js'
+import type { SelectionPlan } from '../../recovery/watch/selection-plan.js'
 
 /** Which partitions a plan is for. Named by topic and partition: whatever moves in a list, the plan stays with these. */
 export interface PlanScope {
@@ -22,8 +22,6 @@ export interface SeenPlan {
   readonly planned: PlannedPartition
   /** The choice that it was made with. By identity: another choice is the operator's own doing, and no change. */
   readonly choice: DraftEntry['choice'] | undefined
-  /** The diagnosis' own object, as a short way to see that nothing changed; null: it comes from a file. */
-  readonly decided: DecidedPartition | null
 }
 
 /** A plan as it would be made now. */
@@ -32,9 +30,9 @@ export interface PlanNow {
   /** By partitionName, those that are not as they were seen any more: one line, what. They are not elected until that is taken over. */
   readonly changed: ReadonlyMap<string, string>
   readonly seen: ReadonlyMap<string, SeenPlan>
-  /** Null: it stands as in its file, no diagnosis was laid against it yet. */
+  /** Null: it stands as in its file, and was not compared with the cluster yet. */
   readonly madeFrom: {
-    readonly diagnosis: Pick<Diagnosis, 'partitions' | 'context'>
+    readonly outage: Pick<Outage, 'partitions' | 'planning'>
     readonly draft: Draft | null
   } | null
 }
@@ -62,7 +60,7 @@ export interface OpenedPlan {
   readonly acknowledged: ReadonlyMap<AcknowledgedCode, ReadonlySet<string>>
   /** Who would take the writing requests, or why no one would; null: not asked yet. */
   readonly target: PlanTarget | { readonly problem: string } | null
-  /** Null: nothing was diagnosed yet. */
+  /** Null: the cluster was not read yet. */
   readonly now: PlanNow | null
 }
 

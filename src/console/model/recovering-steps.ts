@@ -42,12 +42,14 @@ export function needText({ step, number }: NumberedStep): string {
   return `${step.kind === 'start' ? `broker ${step.broker}` : (others[step.kind] ?? 'your choice')} (step ${number})`
 }
 
-const stepsOfGroup = new WeakMap<readonly TopicPartition[], { readonly advice: Advice; readonly text: string | null }>()
+const stepsOfGroup = new WeakMap<Advice, WeakMap<readonly TopicPartition[], string | null>>()
 
 /** "step 4", "steps 4 to 7": those that these partitions need. Null: none does. Every frame asks, so it is remembered. */
 export function neededStepsText(advice: Advice, partitions: readonly TopicPartition[]): string | null {
-  const last = stepsOfGroup.get(partitions)
-  if (last?.advice === advice) return last.text
+  const texts = stepsOfGroup.get(advice) ?? new WeakMap<readonly TopicPartition[], string | null>()
+  stepsOfGroup.set(advice, texts)
+  const last = texts.get(partitions)
+  if (last !== undefined) return last
   const numbers = new Set<number>()
   for (const partition of partitions) {
     const need = neededStep(advice, partition)
@@ -55,6 +57,6 @@ export function neededStepsText(advice: Advice, partitions: readonly TopicPartit
   }
   const [first, ...later] = [...numbers].sort((a, b) => a - b)
   const text = first === undefined ? null : later.length === 0 ? `step ${first}` : `steps ${first} to ${later.at(-1)}`
-  stepsOfGroup.set(partitions, { advice, text })
+  texts.set(partitions, text)
   return text
 }

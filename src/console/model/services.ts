@@ -1,4 +1,3 @@
-import type { Assessment } from '../../assessment/assessment.js'
 import type { DraftStorage } from '../../assessment/drafts/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
 import type { Repair, RepairTarget } from '../../assessment/repair/reading.js'
@@ -13,18 +12,16 @@ import type { Performer } from '../../recovery/drive/performing.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
 import type { GuidePorts } from '../../recovery/guide/read-guide.js'
 import type { RunRecords } from '../../recovery/repair/run-records.js'
-import type { LiveDiagnosis } from '../../recovery/use-cases/live-diagnosis.js'
+import type { Watch } from '../../recovery/watch/watch.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
 import type { ReadAccount } from './saved-state.js'
-import type { AdvisedSteps } from './steps-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
 export interface ConsoleServices {
   readonly cluster: Performer['cluster']
   readonly watcher: Watcher
-  readonly live: LiveDiagnosis
-  readonly steps: LiveSteps
+  readonly live: Watch
   /** The incident record, and what else the steps need of this machine. */
   readonly guidePorts: GuidePorts & DeclarePorts
   readonly stepTools: StepTools
@@ -48,21 +45,6 @@ export interface ConsoleServices {
   readonly requestTimeoutMs: number
   /** ms */
   readonly recoveryDurationMs: number
-}
-
-/** The steps of the watched cluster, kept up to date. */
-export interface LiveSteps {
-  current(): AdvisedSteps
-  /** @returns ends the subscription */
-  subscribe(listener: () => void): () => void
-  /** Called often: advises again in the background, if the diagnosis or the record has changed and it has rested. */
-  look(): void
-  /** The cluster may have changed in a way that no diagnosis shows: it is read, and advised from, again. */
-  outdate(): void
-  /** The steps from a reading that begins now, for the check before a write. Rejects if the cluster cannot be read. */
-  readNow(): Promise<Assessment>
-  /** Resolves when it writes to the record no more. A reading in progress is not waited for. */
-  stop(): Promise<void>
 }
 
 /** This machine's folders, and the demo's hosts. */

@@ -1,17 +1,3 @@
-import type { Assessment } from '../../assessment/assessment.js'
-
-/** The steps as they were last advised. */
-export interface AdvisedSteps {
-  /** Null: none were advised yet. */
-  readonly guide: Assessment | null
-  /** False: the cluster or the incident record has changed since, and the steps must not be followed. */
-  readonly isCurrent: boolean
-  /** Why the last attempt to advise failed, one line. Null: it did not. */
-  readonly problem: string | null
-}
-
-export const NO_STEPS: AdvisedSteps = { guide: null, isCurrent: false, problem: null }
-
 /** The step that this console is doing, or did last. */
 export interface StepRun {
   readonly title: string

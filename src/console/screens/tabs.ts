@@ -17,7 +17,7 @@ export const TABS: readonly {
   {
     screen: 'partitions',
     digit: 1,
-    label: ({ diagnosis }) => counted('Partitions', diagnosis?.overview.offline),
+    label: ({ outage }) => counted('Partitions', outage?.partitions.length),
   },
   {
     screen: 'log-dirs',

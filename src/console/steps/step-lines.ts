@@ -2,12 +2,12 @@ import { idleBrokers } from '../../assessment/left-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { disksIn } from '../../incident/disks.js'
 import { brokerList, counted } from '../../lib/text/wording.js'
+import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import { cutEnd } from '../engine/layout/cut.js'
 import { type Line, span } from '../engine/layout/line.js'
 import { wrapSentence } from '../engine/layout/wrap.js'
 import type { Token } from '../engine/terminal/theme.js'
 import type { ConsoleData } from '../model/console-data.js'
-import type { AdvisedSteps } from '../model/steps-state.js'
 
 const LABEL_WIDTH = 9
 

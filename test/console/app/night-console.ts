@@ -22,7 +22,7 @@ import type { ListRows } from '../../../src/console/state/rows.js'
 import { listOf, topView } from '../../../src/console/state/ui-state.js'
 import type { Broker } from '../../../src/kafka/cluster/snapshot.js'
 import { settled, type WatchedNight } from '../../recovery/live/watched-night.js'
-import { memoryPorts, stepsOn } from '../steps-on.js'
+import { memoryPorts } from '../steps-on.js'
 
 const SIZE = { columns: 80, rows: 24 }
 
@@ -47,9 +47,8 @@ export class NightConsole {
     const profile = { readOnly: false, repairCommands } as Connected
     Object.assign(this.ports, { canInspect: (broker: Broker) => inspectCommandOf(profile, broker) !== null })
     this.#night = night
-    const live = night.diagnose({ method, memory: this.ports.memory })
-    const steps = stepsOn({ cluster: night.cluster, watcher: night.watcher, live, ports: this.ports })
-    const readers = { watcher: night.watcher, live, steps }
+    const live = night.watch({ method, ports: this.ports })
+    const readers = { watcher: night.watcher, live }
     const target = { broker: 1, address: '127.0.0.1:9092', forwards: true, alterVersion: 1, electVersion: 2 }
     const runs: Runs = {
       underWay: null,
@@ -71,7 +70,6 @@ export class NightConsole {
       cluster: { ...night.cluster, writingTarget: async () => target },
       watcher: night.watcher,
       live,
-      steps,
       guidePorts: this.ports,
       stepTools: stepToolsFor(profile, {
         salvages: '',
@@ -108,16 +106,18 @@ export class NightConsole {
         readers,
         night.clock.now(),
       ),
-      follow: followed,
+      follow(data) {
+        if (data.draft !== null) live.choose(data.draft)
+        return followed(data)
+      },
       header: headerOf,
     })
     const { control } = this.#console
     const changed = () => control.update((data) => asRead(data, readers))
-    const stops = [night.watcher.subscribe(changed), live.subscribe(changed), steps.subscribe(changed)]
+    const stops = [night.watcher.subscribe(changed), live.subscribe(changed)]
     this.#stop = () => {
       for (const stop of stops) stop()
-      void steps.stop()
-      live.stop()
+      void live.stop()
     }
   }
 

@@ -87,7 +87,7 @@ describe('a question on a wide screen', () => {
 
 describe('a plan with nothing to elect', () => {
   it('does not offer to apply it, and says why to whoever presses the key', async () => {
-    const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down' }).add('orders', 0, { 1: 100, 2: 90, 3: 120 })
+    const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('orders', 0, { 1: 100, 2: 90 })
     const console = new NightConsole(night)
     await console.read()
     await console.press('p')

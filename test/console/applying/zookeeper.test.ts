@@ -31,7 +31,7 @@ describe('a console in ZooKeeper mode', () => {
   it('groups by the ISR, and says that no ELR was told', async () => {
     const console = new NightConsole(night())
     await console.read()
-    const inB = console.data.diagnosis?.groups.find(({ id }) => id === 'B')?.partitions
+    const inB = console.data.outage?.groups.find(({ id }) => id === 'B')?.partitions
     expect(inB).toMatchObject([{ topic: 'orders', partition: 0 }])
     const compared = comparedPartition(console.data, 'orders-0')
     const parts = { name: 'orders-0', compared, place: '', cursor: null, details: false }

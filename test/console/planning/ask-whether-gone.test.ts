@@ -1,25 +1,21 @@
 import { describe, expect, it } from 'vitest'
-import { brokersToWaitFor } from '../../../src/console/screens/plan/draft/ask-whether-gone.js'
+import { awaitedBy } from '../../../src/console/screens/plan/draft/ask-whether-gone.js'
 import { WatchedNight } from '../../recovery/live/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // "gone" is asked of brokers that are away, never of one that is up.
 
 describe('brokers to wait for', () => {
-  it('are those that are away and may hold more, not one that is up with a failed disk or was seen empty', async () => {
+  it('are those that are away and may hold more, not one that is up with a failed disk', async () => {
     const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down' })
       .add('orders', 0, { 1: 100, 2: 90, 3: 120 }, { lastKnownElr: [3] })
       .add('orders', 1, { 1: 100, 2: 120 }, { isr: [2], offlineReplicas: [2] })
     const console = new NightConsole(night)
     await console.read()
-    const { partitions } = console.data.diagnosis!
-    expect(partitions.map(({ group }) => group)).toEqual(['B', 'B'])
-    expect(brokersToWaitFor(partitions, console.data)).toEqual([3])
-    expect(brokersToWaitFor(partitions.slice(1), console.data)).toEqual([])
-    const seen = { topic: 'orders', topicId: null, partition: 0, leaderEpoch: 4, logDir: null, replicas: [], held: [] }
-    const seenEmpty = [{ broker: 3, seenAt: new Date(0), partitions: [seen], elected: [] }]
-    const diagnosis = { ...console.data.diagnosis!, seenEmpty }
-    expect(brokersToWaitFor(partitions, { ...console.data, diagnosis })).toEqual([])
+    const { partitions } = console.data.outage!
+    expect(partitions.map(({ group }) => group)).toEqual(['B', 'A'])
+    expect(awaitedBy(partitions, console.data)).toEqual({ brokers: [3], partitions: 1 })
+    expect(awaitedBy(partitions.slice(1), console.data).brokers).toEqual([])
     await console.press('o')
     await console.press('P')
     expect(console.wanted).toBe('gone 3')

@@ -4,8 +4,8 @@ import { type OpenedPlan, planToElect } from '../../../src/console/model/opened-
 import { planEdit } from '../../../src/console/screens/plan/draft/edit-plan.js'
 import { planNow, takeOverChanges } from '../../../src/console/screens/plan/draft/follow.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
-import { diagnosisOf } from '../../recovery/diagnosed.js'
 import { notRead, planningContext, replicaLog } from '../../recovery/scenario-evidence.js'
+import { outageOf } from '../../recovery/watch/outage-of.js'
 
 // Proves: an opened plan stays with its partitions, elects nothing that is not as it was seen, and an edit is exactly its difference.
 
@@ -49,7 +49,7 @@ const OPENED: OpenedPlan = {
   target: null,
   now: null,
 }
-const BEFORE = diagnosisOf([partition(0, 100, 90), partition(1, 50, 60), partition(2, 5, 5)], CONTEXT)
+const BEFORE = outageOf([partition(0, 100, 90), partition(1, 50, 60), partition(2, 5, 5)], CONTEXT)
 const DRAFT = emptyDraft(BEFORE.clusterId)
 const opened = (): OpenedPlan => ({ ...OPENED, now: planNow(OPENED, BEFORE, DRAFT) })
 const leaders = (plan: OpenedPlan) =>
@@ -66,12 +66,12 @@ describe('an opened plan', () => {
   it('is the same object as long as nothing changed', () => {
     const plan = opened()
     expect(planNow(plan, BEFORE, DRAFT)).toBe(plan.now)
-    expect(planNow(plan, { ...BEFORE, sequence: 99 }, DRAFT)).toBe(plan.now)
+    expect(planNow(plan, { ...BEFORE, confirmedAt: new Date() }, DRAFT)).toBe(plan.now)
   })
 
   it('that is in a file does not elect what the file left to the operator, though it can be elected now, before that is taken over', () => {
     const nobody = { ...partition(0, 0, 0), replicas: [notRead(1, 'down'), notRead(2, 'down'), notRead(3, 'down')] }
-    const left = diagnosisOf([nobody, partition(1, 50, 60)], CONTEXT)
+    const left = outageOf([nobody, partition(1, 50, 60)], CONTEXT)
     const first: OpenedPlan = { ...OPENED, now: planNow(OPENED, left, DRAFT) }
     expect(first.now?.selection.plan.skipped).toMatchObject([{ partition: 0, code: 'noCandidate' }])
     for (const kind of ['opened', 'written'] as const) {
@@ -80,7 +80,7 @@ describe('an opened plan', () => {
       expect(leaders(once)).toEqual([[1, 2]])
       expect(once.now.changed.get('orders-0')).toBe('it needed your decision (no candidate), and can be elected now')
       // It stays so, whatever is read next.
-      const later = diagnosisOf([partition(0, 120, 90), partition(1, 50, 60)], CONTEXT)
+      const later = outageOf([partition(0, 120, 90), partition(1, 50, 60)], CONTEXT)
       const twice = { ...once, now: planNow(once, later, DRAFT) }
       expect(leaders(twice)).toEqual([[1, 2]])
       expect(leaders(takeOverChanges(twice))).toEqual([
@@ -94,7 +94,7 @@ describe('an opened plan', () => {
 
   it('does not elect what changed, says what, and elects it once that is taken over', () => {
     const plan = opened()
-    const later = diagnosisOf([partition(0, 100, 90, 10), partition(1, 50, 60)], CONTEXT)
+    const later = outageOf([partition(0, 100, 90, 10), partition(1, 50, 60)], CONTEXT)
     const followed = { ...plan, now: planNow(plan, later, DRAFT) }
     expect(leaders(followed)).toEqual([[1, 2]])
     expect([...(followed.now?.changed ?? [])]).toEqual([['orders-0', expect.stringContaining('leader epoch was 9')]])
@@ -102,11 +102,11 @@ describe('an opened plan', () => {
       [0, 1],
       [1, 2],
     ])
-    // And it stays so with the next diagnosis.
+    // And it stays so with the next outage.
     const taken = takeOverChanges(followed)
     const again = {
       ...taken,
-      now: planNow(taken, diagnosisOf([partition(0, 100, 90, 10), partition(1, 50, 60)], CONTEXT), DRAFT),
+      now: planNow(taken, outageOf([partition(0, 100, 90, 10), partition(1, 50, 60)], CONTEXT), DRAFT),
     }
     expect(again.now.changed.size).toBe(0)
   })
@@ -122,11 +122,11 @@ describe('an opened plan', () => {
 
   it('compares with what was seen before a partition was away for a moment', () => {
     const plan = opened()
-    const away = { ...plan, now: planNow(plan, diagnosisOf([partition(1, 50, 60)], CONTEXT), DRAFT) }
+    const away = { ...plan, now: planNow(plan, outageOf([partition(1, 50, 60)], CONTEXT), DRAFT) }
     expect(away.now.selection.gone).toEqual([at(0)])
     const back = {
       ...away,
-      now: planNow(away, diagnosisOf([partition(0, 100, 90, 11), partition(1, 50, 60)], CONTEXT), DRAFT),
+      now: planNow(away, outageOf([partition(0, 100, 90, 11), partition(1, 50, 60)], CONTEXT), DRAFT),
     }
     expect([...back.now.changed.keys()]).toEqual(['orders-0'])
   })

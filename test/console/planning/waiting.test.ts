@@ -45,11 +45,9 @@ describe('W', () => {
   it('ends by itself when the broker is back, or when an alarm makes waiting dangerous', async () => {
     const { data } = (await afterW(missing, '10m')).control
     expect(followWaiting(data)).toBe(data)
-    const { diagnosis } = data
-    expect(followWaiting({ ...data, diagnosis: { ...diagnosis!, groups: [] } }).waiting).toBeNull()
-    expect(
-      followWaiting({ ...data, diagnosis: { ...diagnosis!, alarms: dangerous.diagnosis!.alarms } }).waiting,
-    ).toBeNull()
+    const { outage } = data
+    expect(followWaiting({ ...data, outage: { ...outage!, partitions: [] } }).waiting).toBeNull()
+    expect(followWaiting({ ...data, outage: { ...outage!, alarms: dangerous.outage!.alarms } }).waiting).toBeNull()
   })
 
   it('refuses while an alarm makes waiting dangerous, and what is no time', async () => {

@@ -34,7 +34,7 @@ beforeAll(async () => {
   const scenario = { ...rest, topics: best }
   data = await dataOf(scenario)
   simulator = await startSimulator({ ...scenario, catchUpOffsetsPerSecond: 20 })
-  const evidence = data.diagnosis!.partitions.flatMap((one) => one.decided?.evidence ?? [])
+  const evidence = data.outage!.partitions.flatMap((one) => one.evidence ?? [])
   const path = evidence.flatMap(({ replicas }) => replicas).find((log) => log.kind === 'read' && log.broker === 1)
   expect(path).toMatchObject({ logDir: expect.any(String) })
   target.path = path?.kind === 'read' ? (path.logDir ?? '') : ''

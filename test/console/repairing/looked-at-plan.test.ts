@@ -5,13 +5,13 @@ import { NightConsole } from '../app/night-console.js'
 // Proves that a plan which was only looked at changes no question that another one wants answered, whichever alarm it was for.
 
 const groupsOf = ({ data }: NightConsole) =>
-  data.diagnosis?.groups.filter(({ partitions }) => partitions.length > 0).map(({ id }) => id)
+  data.outage?.groups.filter(({ partitions }) => partitions.length > 0).map(({ id }) => id)
 
 it.each([
-  ['emptied', { 1: 0, 2: 50 }, 'A'],
-  ['shorter', { 1: 10, 2: 50 }, 'B'],
-  ['unread', { 1: undefined, 2: 50 }, 'B'],
-] as const)('the plan of an alarm about a log that is %s', async (_, ends, group) => {
+  ['emptied', { 1: 0, 2: 50 }, 'A', 'elect 1 night'],
+  ['shorter', { 1: 10, 2: 50 }, 'A', 'accept betterMissing 1'],
+  ['unread', { 1: undefined, 2: 50 }, 'B', 'accept betterMissing 1'],
+] as const)('the plan of an alarm about a log that is %s', async (_, ends, group, wanted) => {
   const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, ends as Record<number, number>, {
     elr: [1],
     lastKnownElr: [1],
@@ -22,7 +22,7 @@ it.each([
     await settled()
   }
   await read()
-  expect(console.data.diagnosis?.alarms).toMatchObject([{ broker: 1 }])
+  expect(console.data.outage?.alarms).toMatchObject([{ broker: 1 }])
   await console.press('!')
   night.brokers.set(1, 'down')
   night.alter('a-0', { offlineReplicas: [1] })
@@ -32,8 +32,7 @@ it.each([
   await read()
   // Only the log that was seen empty is known to hold nothing.
   await console.press('a')
-  if (group === 'A') expect(console.wanted).toBe('elect 1 night')
-  else expect(console.wanted).toBe('accept betterMissing 1')
+  expect(console.wanted).toBe(wanted)
   await console.press('\x1b')
   await console.press('1')
   await read()

@@ -8,7 +8,7 @@ import { held } from '../../recovery/live/watched-night.js'
 const RUNNING: RestoreState = { kind: 'running', waiting: null }
 
 function opened(restore: RestoreState | null, list: Promise<void>) {
-  let data = { restore, diagnosis: null, watched: { snapshot: null } } as unknown as ConsoleData
+  let data = { restore, outage: null, watched: { snapshot: null } } as unknown as ConsoleData
   const screens: string[] = []
   const control = {
     get data() {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { noticeSentence, noticeWithin } from '../../../src/console/screens/activity/notice-sentence.js'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
-import type { Notice } from '../../../src/recovery/live/notices.js'
+import type { Notice } from '../../../src/recovery/watch/notices.js'
 
 // A row of the Activity view tells what happened, however narrow the screen and long the names: names go first, the verb never.
 

@@ -20,8 +20,7 @@ const scenarios = [
 test.each(withoutSilent(scenarios, 'slow-and-silent'))('%s', async (name, load) => {
   const data = await dataOf(load())
   let empties = 0
-  for (const { decided } of data.diagnosis?.partitions ?? []) {
-    const evidence = decided?.evidence
+  for (const { evidence } of data.outage?.partitions ?? []) {
     if (evidence == null) continue
     const { topic, partition } = evidence.state
     const empty = evidence.replicas.flatMap((log) =>

@@ -94,12 +94,10 @@ describe('the ruler', () => {
 })
 
 describe('what each choice loses', () => {
-  it('is there for every candidate, and for every start, before anything is chosen', () => {
+  it('is there for every candidate before anything is chosen', () => {
     const lines = whatIfLines(sketch(), 2, 100, look.glyphs).map((line) => plainText(line).replace(/ +/g, ' ').trim())
     expect(lines).toContain('> 2 (rank) broker 3: 1,199,870-1,200,230 (361); broker 8: ? 361 + ?')
     expect(lines).toContain('3 (by hand) broker 2: 1,199,870-1,204,330 (4,461); broker 8: ? 4,461 + ?')
-    expect(lines).toContain('IF 8 STARTS old disk 8 may lead by itself; 2, 3 follow ?')
-    expect(lines).toContain('IF 8 STARTS new disk 2 AND 3 MAY BE WIPED: elect before all')
   })
 
   it('marks the one that was chosen by hand, and says the same of Kafka only where something is chosen', () => {

@@ -46,7 +46,7 @@ describe('the first screen of the default night', () => {
 
   it('names for every offline partition the step that recovers it', () => {
     const { guide } = data.steps
-    const needs = new Map(data.diagnosis!.partitions.map((one) => [partitionName(one), neededStep(guide, one)?.step]))
+    const needs = new Map(data.outage!.partitions.map((one) => [partitionName(one), neededStep(guide, one)?.step]))
     expect([...needs].filter(([, step]) => step === undefined)).toEqual([])
     expect(needs.get('ledger-0')?.title).toBe('Elect broker 4 for ledger-0.')
     expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 2 })
@@ -56,7 +56,7 @@ describe('the first screen of the default night', () => {
 
   it('shows the alarm itself, and offers no step, while the steps are outdated', () => {
     const text = shown({ ...data, steps: { ...data.steps, isCurrent: false } }, 80, 24)
-    expect(text).toContain(data.diagnosis!.alarms[0]!.text)
+    expect(text).toContain(data.outage!.alarms[0]!.text)
     expect(text).not.toMatch(/do step|do this step|DANGER: Stop/)
   })
 
@@ -70,10 +70,10 @@ describe('the first screen of the default night', () => {
     const progress = { ...guide.incident.progress, partitions: [lost('ledger')] }
     // An election's report knows of one more than the record.
     const account = accountOf({ ...progress, partitions: [lost('audit'), lost('ledger')] })
-    const diagnosis = data.diagnosis!
+    const outage = data.outage!
     const over: ConsoleData = {
       ...data,
-      diagnosis: { ...diagnosis, alarms: [], overview: { ...diagnosis.overview, offline: 0 } },
+      outage: { ...outage, alarms: [], partitions: [] },
       steps: {
         ...data.steps,
         guide: { ...guide, done: guide.steps, steps: [], incident: { ...guide.incident, progress } },
@@ -97,7 +97,7 @@ describe('the first screen of the default night', () => {
 
 it('shows an alarm whole where no step is urgent', async () => {
   const data = await dataOf(loadNamedScenario('designated'))
-  expect(shown(data, 80, 24)).toContain(data.diagnosis!.alarms[0]!.text)
+  expect(shown(data, 80, 24)).toContain(data.outage!.alarms[0]!.text)
 })
 
 it('opens the selected partition with c, and n and N move the selection round', async () => {

@@ -6,6 +6,7 @@ import { codeExplanation } from '../../../src/console/screens/plan/draft/group-w
 import { planRows } from '../../../src/console/screens/plan/draft/plan-rows.js'
 import { rowDetails } from '../../../src/console/screens/plan/draft/row-details.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
+import { electionOf } from '../../../src/recovery/watch/selection-plan.js'
 import { WatchedNight } from '../../recovery/live/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
@@ -36,13 +37,13 @@ describe('what is left to the operator', () => {
     if (console.wanted !== null) await console.press(`${console.wanted}\r`)
     const { data } = console
     const codes = new Set<string>()
-    for (const partition of data.diagnosis!.partitions) {
-      const { decided } = partition
+    for (const partition of data.outage!.partitions) {
+      const decided = electionOf(partition, undefined, data.outage!)
       if (decided === null || 'designatedLeader' in decided) continue
       codes.add(decided.code)
       for (const where of ['list', 'compare'] as const) {
         const said = partitionNotes(partition, data, where).join(' ')
-        expect(said).toMatch(new RegExp(`^${codeWords(decided.code)}: `, 'i'))
+        expect(said).toMatch(new RegExp(`(^|\\. )${codeWords(decided.code)}: `, 'i'))
         expect(said).toMatch(/Next|wait|Stop|stop|Start|Fix|Look|Compare|start/)
         expect(said).not.toContain('--')
       }
@@ -81,7 +82,7 @@ describe('a leader chosen by hand', () => {
     await open('orders-1')
     await open('2')
     await console.press('c')
-    const partition = console.data.diagnosis!.partitions.find((one) => one.partition === 1)!
+    const partition = console.data.outage!.partitions.find((one) => one.partition === 1)!
     const said = partitionNotes(partition, console.data, 'list').join(' ')
     expect(said).toContain('By hand: broker 2')
     expect(said).toContain('20 offsets are lost (broker 1: 20)')

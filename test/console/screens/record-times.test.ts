@@ -2,7 +2,7 @@ import { beforeAll, expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
-import { readRecordTimes, shownLog } from '../../../src/console/screens/listing/record-times.js'
+import { readRecordTimes } from '../../../src/console/screens/listing/record-times.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
@@ -37,14 +37,14 @@ it('is asked for, read from each broker by one request, and shown beside the off
     },
   } as unknown as Parameters<typeof readRecordTimes>[1]['cluster']
   const wanted = data
-    .diagnosis!.groups.find(({ id }) => id === 'B')!
-    .partitions.map((partition) => ({ state: partition.state, brokers: [shownLog(partition)!.broker] }))
+    .outage!.groups.find(({ id }) => id === 'B')!
+    .partitions.flatMap(({ state, best }) => (best === null ? [] : { state, brokers: [best.broker] }))
 
   await readRecordTimes(control, { cluster }, wanted)
-  expect(asked.map(([broker]) => broker).sort()).toEqual([4, 5])
+  expect(asked.map(([broker]) => broker).sort()).toEqual([4, 5, 6])
   expect(notices.join()).toContain('1 log not read: broker 3 has a failed log directory')
   await readRecordTimes(control, { cluster }, wanted)
-  expect([questions, asked.length]).toEqual([1, 2])
+  expect([questions, asked.length]).toEqual([1, 3])
 
   data = { ...data, listsTimes: true }
   const at = (columns: number) => new DrawnConsole(data, { columns, rows: 24 }).show('group', { group: 'B' })

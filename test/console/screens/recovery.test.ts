@@ -132,7 +132,7 @@ describe('the steps of an alarm', () => {
     const { console, now } = await withAlarm(night)
     expect(cameTrueLines(console.data)).toEqual([])
     await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 5 }).alter('a-1', { leader: 3, leaderEpoch: 5 }))
-    expect(console.data.diagnosis?.alarms).toEqual([])
+    expect(console.data.outage?.alarms).toEqual([])
     const header = () => headerOf(console.view, 80).map(plainText).join(' ').replace(/ +/g, ' ')
     expect(header()).toMatch(/TOO LATE: broker 1 leads a-0 with its empty log/)
     await console.press('3')
@@ -173,26 +173,22 @@ describe('the keys of a step', () => {
     return { console, other: advised === 1 ? 2 : 1 }
   }
 
-  it('Enter plans a leader that was chosen by hand, and elects no other', async () => {
+  it('Enter elects a leader that was chosen by hand, and elects no other', async () => {
     const { console, other } = await atElection()
     for (const key of 'cjc!') await console.press(key)
-    expect(shown(console)).toContain(`You chose broker ${other} for a-0. Enter opens the plan`)
+    expect(shown(console)).toContain('The leader of a-0 was chosen by hand.')
     await console.press('\r')
-    expect([console.screen, console.wanted]).toEqual(['plan', null])
-    await console.press('a')
-    while (console.wanted !== null) await console.press(`${console.wanted}\r`)
-    await settled(() => console.orders.length > 0)
-    expect(console.orders[0]?.plan.partitions).toMatchObject([{ partition: 0, designatedLeader: other }])
+    await expect.poll(() => console.wanted).toMatch(/^elect 2 /)
+    expect(JSON.stringify(console.ui.overlay)).toMatch(new RegExp(`a-0 +broker ${other}`))
+    expect(console.data.steps.guide?.verdicts.all[0]?.leader).toBe(other)
     await console.close()
   })
 
   it('Enter elects no partition that was taken out, until = undoes that', async () => {
     const { console } = await atElection()
     for (const key of 'c-!') await console.press(key)
-    expect(shown(console)).toContain('You took a-0 out of the election')
-    await console.press('\r')
-    expect(console.data.plan?.now?.selection.plan.partitions.map(partitionName)).toEqual(['a-1'])
-    for (const key of '!=') await console.press(key)
+    expect(shown(console)).toContain('Elect broker 1 for a-1')
+    await console.press('=')
     expect(console.hints).toContain('do this step, asks first')
     await console.press('\r')
     await expect.poll(() => console.wanted).toMatch(/^(accept|elect 2) /)
@@ -267,7 +263,7 @@ describe('the steps of an emptied leader', () => {
   it('stop it, start the others, elect, start it last; no start is advised before', async () => {
     const night = leading()
     const { console, now } = await withAlarm(night)
-    expect(console.data.diagnosis?.alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 1 }])
+    expect(console.data.outage?.alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 1 }])
     expect(shown(console)).toMatch(/DANGER.*Broker 1 serves an emptied log of a-0.*> 1 Stop broker 1 now/s)
     expect(shown(console)).not.toMatch(/Start broker.* now /)
     await now(() => {
@@ -295,8 +291,8 @@ describe('the steps of an emptied leader', () => {
       .alter('a-0', { leader: 1, leaderEpoch: 6, isr: [1, 2], elr: [], lastKnownElr: [] }, { 1: 0, 2: 0 })
       .alter('a-1', { leader: 3, leaderEpoch: 6, isr: [3, 1], elr: [], lastKnownElr: [] }, { 1: 50, 3: 50 })
     await console.read()
-    await settled(() => console.data.diagnosis?.alarms.some(({ code }) => code === 'wiped') === true)
-    const [alarm] = console.data.diagnosis!.alarms
+    await settled(() => console.data.outage?.alarms.some(({ code }) => code === 'wiped') === true)
+    const [alarm] = console.data.outage!.alarms
     expect(alarm).toMatchObject({ code: 'wiped', broker: null, partitions: [{ topic: 'a', partition: 0 }] })
     expect(alarm?.text).toMatch(/broker 2 up to 50/)
     await console.press('!')
@@ -304,14 +300,14 @@ describe('the steps of an emptied leader', () => {
     // One key alone gives nothing up.
     await console.press('a')
     await console.press('\x1b')
-    expect(console.data.diagnosis?.alarms).toHaveLength(1)
+    expect(console.data.outage?.alarms).toHaveLength(1)
     await console.press('a')
     await console.press('y\r')
-    await settled(() => console.data.diagnosis?.alarms.length === 0)
-    expect(console.data.diagnosis?.alarms).toEqual([])
+    await settled(() => console.data.outage?.alarms.length === 0)
+    expect(console.data.outage?.alarms).toEqual([])
     await console.read()
     await settled()
-    expect(console.data.diagnosis?.alarms).toEqual([])
+    expect(console.data.outage?.alarms).toEqual([])
     await console.close()
   })
 
@@ -326,7 +322,7 @@ describe('the steps of an emptied leader', () => {
       await console.read()
       await settled()
     }
-    const wiped = () => console.data.diagnosis?.alarms.find(({ code }) => code === 'wiped')?.partitions.length ?? 0
+    const wiped = () => console.data.outage?.alarms.find(({ code }) => code === 'wiped')?.partitions.length ?? 0
     await wipe('a-0', 2)
     expect(wiped()).toBe(1)
     await console.press('!')

@@ -290,7 +290,7 @@ describe('what leads to a repair', () => {
 
   it('an alarm: the directory in which the emptied replicas lie', async () => {
     const data = await dataOf(emptiedLeaderNight())
-    const [alarm] = data.diagnosis!.alarms
+    const [alarm] = data.outage!.alarms
     expect(alarmedDirectory(alarm!, data)).toEqual({ broker: 4, path: '/a' })
     expect(alarmedDirectory({ ...alarm!, broker: null }, data)).toBeNull()
   })

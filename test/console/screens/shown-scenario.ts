@@ -21,11 +21,10 @@ import type { SessionOptions } from '../../../src/kafka/cluster/session.js'
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
 import { connectWithControllers } from '../../../src/kafka/cluster/with-controllers/connect.js'
 import { readServerList } from '../../../src/kafka/config/bootstrap-servers.js'
-import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
-import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import { monotonicTimers } from '../../../src/lib/clock.js'
 import type { Scenario, ScenarioEvent } from '../../../src/simulator/scenario/scenario-schema.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
-import { memoryPorts, stepsOn } from '../steps-on.js'
+import { memoryPorts, watchedUntil, watchOn } from '../steps-on.js'
 
 /**
  * What a console on this scenario knows once every log was read, or is known not to be readable. Nothing goes on running. Its events are left out;
@@ -50,30 +49,9 @@ export async function dataOf(
       ? connectWithControllers(at(simulator.bootstrapServers), at(simulator.bootstrapControllers))
       : connectCluster(at(simulator.bootstrapServers)))
     const watcher = watchCluster(cluster, { refreshMs: 60_000, fullReadMs: 60_000, clock: monotonicTimers })
-    const ports = memoryPorts(memory)
-    const live = diagnoseLive(
-      cluster,
-      watcher,
-      {
-        // Only a silent broker takes that long, and one of a busy machine is not silent.
-        durationMs: 5_000,
-        rereadMs: 60_000,
-        strategy: 'rank',
-        method: 'auto',
-        accepted: new Set(),
-        memory: ports.memory,
-      },
-      systemClock,
-    )
-    const steps = stepsOn({ cluster, watcher, live, ports })
+    const live = watchOn({ cluster, watcher, ports: memoryPorts(memory) })
     try {
-      await new Promise<void>((resolve, reject) => {
-        steps.subscribe(() => {
-          const { isCurrent, problem } = steps.current()
-          if (problem !== null) reject(new Error(problem))
-          if (isCurrent) resolve()
-        })
-      })
+      await watchedUntil(live)
       const place = {
         name: 'prod-eu',
         savedAs: null,
@@ -85,12 +63,11 @@ export async function dataOf(
         lesson: scenario.teaches ?? null,
         repairCommands: null,
       }
-      const readers = { watcher, live, steps }
+      const readers = { watcher, live }
       const now = new Date(watcher.current().snapshot!.readAt.getTime() + 12_000)
       return asRead(firstData(place, readers, now), readers)
     } finally {
-      await steps.stop()
-      live.stop()
+      await live.stop()
       watcher.stop()
       await cluster.close()
     }

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { lossOver } from '../../../src/assessment/drafts/topic-roll-up.js'
+import { checkStarts } from '../../../src/assessment/comparison/starts.js'
 import { type GateHold, gateLines } from '../../../src/assessment/repair/gate.js'
-import { lossCell, lossText } from '../../../src/console/screens/listing/partition-cells.js'
-import { outcomeOfStart } from '../../../src/incident/detectors/if-started.js'
+import { lossCell } from '../../../src/console/screens/listing/partition-cells.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
-import { groupCollector } from '../../../src/recovery/diagnosis/decision-groups.js'
-import { diagnosedPartitions } from '../../recovery/diagnosed.js'
+import { lossText } from '../../../src/lib/text/wording.js'
+import { lossOver } from '../../../src/recovery/watch/outage.js'
 import { notRead, planningContext, replicaLog } from '../../recovery/scenario-evidence.js'
+import { outageOf } from '../../recovery/watch/outage-of.js'
 
 const CONTEXT: PlanningContext = {
   ...planningContext(new Map([1, 2, 3].map((id) => [id, id === 1 ? 'down' : 'up']))),
@@ -48,18 +48,24 @@ it.each([
   ['a log with records beside an unread one', '0 + ?', '0 + ?', [DOWN, log(2, 0, 7)]],
   ['one of two expired logs', '0', '0', [log(2, 7, 7), log(3, 7, 7)]],
 ])('electing %s shows the loss as %s, and its sums as %s', (_, cell, sum, replicas) => {
-  const partition = diagnosedPartitions([offline(replicas)], CONTEXT)[0]!
-  const collector = groupCollector(new Set())
-  collector.add(partition)
+  const { partitions, groups } = outageOf([offline(replicas)], CONTEXT)
+  const partition = partitions[0]!
   expect(lossCell(partition, undefined)).toBe(cell)
-  expect(
-    [lossOver([partition]), collector.groups().find(({ id }) => id === partition.group)!.loss!].map(lossText),
-  ).toEqual([sum, sum])
+  const sums = [lossOver(partitions), groups.find(({ id }) => id === partition.group)!.loss]
+  expect(sums.map((loss) => lossText(loss!, 'cell'))).toEqual([sum, sum])
 })
 
-it('starting the only holder with a new disk loses all, not 0', () => {
+it('Compare forbids starting the only holder with a new disk', () => {
   for (const replicas of [[DOWN], [DOWN, log(2, 0, 0)]]) {
-    expect(outcomeOfStart(offline(replicas), 1, 'new', CONTEXT).lost).toEqual({ kind: 'all', atLeast: 0, open: true })
+    const { assessment, partitions } = outageOf([offline(replicas)], CONTEXT)
+    expect(checkStarts(assessment!, partitions[0]!)).toEqual([
+      { broker: 1, disk: 'old', objections: [] },
+      {
+        broker: 1,
+        disk: 'new',
+        objections: expect.arrayContaining([expect.stringContaining('the only copy of notes-0')]),
+      },
+    ])
   }
 })
 

@@ -24,8 +24,12 @@ describe('unclean elections on, the last leader down', () => {
   it('in the comparison: what happens if the last leader starts', async () => {
     const data = await dataOf(checkScenario(uncleanNight(), 'test'))
     const drawn = new DrawnConsole(data, SIZE)
-    expect(drawn.show('compare', { partition: 'orders-0' }).text).toContain('1 MAY LOSE records to 2')
-    expect(new DrawnConsole(data, SIZE).show('compare', { partition: 'kept-0' }).text).toContain('1 may lead by itself')
+    expect(drawn.show('compare', { partition: 'orders-0' }).text).toMatch(
+      /IF 1 STARTS +old disk +DO NOT: unclean leader election is on/,
+    )
+    expect(new DrawnConsole(data, SIZE).show('compare', { partition: 'kept-0' }).text).toMatch(
+      /IF 3 STARTS +old disk .*the steps do not start it yet/,
+    )
   })
 
   it('that are not known are said before what to start first', async () => {

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
+import { checkStarts } from '../../../src/assessment/comparison/starts.js'
 import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { LED_GROUPS, ledParams } from '../../../src/console/screens/listing/led-lists.js'
-import { lossText } from '../../../src/console/screens/listing/partition-cells.js'
 import { scopeParams } from '../../../src/console/screens/listing/partition-lists.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import { decisionRow } from '../../../src/recovery/diagnosis/decision-row.js'
+import { lossText } from '../../../src/lib/text/wording.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
@@ -15,7 +15,7 @@ import { someOf } from '../../runs.js'
 import { DrawnConsole, dataOf, type Frame } from './shown-scenario.js'
 
 // Every view, drawn for every demo scenario and every case, at three sizes: nothing is wider than the screen, and the numbers are those of the
-// diagnosis.
+// assessment.
 
 const CASES = new URL('../../cases/scenarios/', import.meta.url)
 const scenarios: readonly (readonly [string, () => Scenario])[] = [
@@ -38,7 +38,7 @@ function everyView(data: ConsoleData, columns: number, rows: number): [string, F
     frames.push([name, screen === undefined ? drawn.frame() : drawn.show(screen, params)])
   }
   draw('partitions')
-  for (const { id } of data.diagnosis!.groups) {
+  for (const { id } of data.outage!.groups) {
     draw(`group ${id}`, 'group', scopeParams({ group: id }))
     draw(`topics ${id}`, 'topics', { group: id })
   }
@@ -47,7 +47,7 @@ function everyView(data: ConsoleData, columns: number, rows: number): [string, F
     draw(`led ${group}`, 'led', ledParams({ group }))
     draw(`led topics ${group}`, 'led-topics', ledParams({ group }))
   }
-  for (const partition of data.diagnosis!.partitions.slice(0, 20)) {
+  for (const partition of data.outage!.partitions.slice(0, 20)) {
     const name = partitionName(partition)
     draw(`compare ${name}`, 'compare', { partition: name })
     draw(`details ${name}`, 'compare', { partition: name, details: 'yes' })
@@ -87,49 +87,52 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
   })
 
   it.each(SIZES)('says at %ix%i that it is simulated, how much is offline, and every alarm whole', (columns, rows) => {
-    const { overview, alarms } = data.diagnosis!
+    const { partitions: offline, alarms } = data.outage!
+    const { brokers, partitions } = data.watched.snapshot!
     for (const [name, { text, header }] of framesAt(columns)) {
       expect(text, name).toContain('SIMULATED')
       // The Recovery screen has panels for the alarms and the brokers: first-screen.test.ts.
       if (name === 'recovery') continue
       const spoken = header.join(' ').replace(/\s+/g, ' ')
       for (const alarm of alarms) expect(spoken, name).toContain(alarm.text)
-      const missing = [...overview.brokers.down, ...overview.brokers.fenced]
+      const missing = brokers.filter(({ state }) => state === 'down' || state === 'fenced').map(({ id }) => id)
       if (!name.startsWith('compare') && !name.startsWith('details')) {
         for (const broker of missing) expect(spoken, name).toMatch(new RegExp(`\\b${broker}\\b`))
       }
     }
     const { text } = new DrawnConsole(data, { columns, rows }).frame()
-    if (overview.offline > 0) expect(text).toContain(`${overview.offline} OFFLINE of ${overview.partitions}`)
+    if (offline.length > 0) expect(text).toContain(`${offline.length} OFFLINE of ${partitions.length}`)
     else expect(text).toMatch(/^ (All [\d,]+ partitions have|The only partition has) a leader\. Watching\./m)
     expect(text).toContain('Nothing has been sent.')
   })
 
   it("shows each group's count and loss, and in its list each partition's", () => {
-    const { groups, context, overview } = data.diagnosis!
+    const { groups, partitions: offline } = data.outage!
     const { body } = new DrawnConsole(data, { columns: 120, rows: 40 }).frame()
-    if (overview.offline === 0) return expect(body.join('\n')).not.toContain('GROUPS TO PLAN BY HAND')
+    if (offline.length === 0) return expect(body.join('\n')).not.toContain('GROUPS TO PLAN BY HAND')
     for (const { id, partitions, loss } of groups) {
       const row = body.find((line) => new RegExp(`^[> ]  ${id}  `).test(line))
-      const end = loss === null || partitions.length === 0 ? '' : ` +${literal(lossText(loss))}`
+      const end = loss === null || partitions.length === 0 ? '' : ` +${literal(lossText(loss, 'cell'))}`
       expect(row).toMatch(new RegExp(` ${partitions.length}${end}$`))
       const list = new DrawnConsole(data, { columns: 120, rows: 40 }).show('group', scopeParams({ group: id })).body
       for (const partition of partitions.slice(0, 20)) {
         const shown = list.find((line) => line.slice(3).startsWith(`${partitionName(partition)} `))
-        const { loss: lost, best } = decisionRow(partition, context.internalTopics)
+        const { loss: lost, best } = partition
         expect(shown, partitionName(partition)).toMatch(
-          new RegExp(` ${best === null ? 'none' : best.broker} .*${literal(lost === null ? '-' : lossText(lost))}$`),
+          new RegExp(
+            ` ${best === null ? 'none' : best.broker} .*${literal(lost === null ? '-' : lossText(lost, 'cell'))}$`,
+          ),
         )
       }
     }
   })
 
   it('compares every partition as the comparison has it; what is open is never a bare number', () => {
-    const { partitions, context, brokers } = data.diagnosis!
+    const { partitions, planning, assessment } = data.outage!
     for (const partition of partitions) {
-      const evidence = partition.decided?.evidence
+      const evidence = partition.evidence
       if (evidence == null) continue
-      const comparison = comparePartition(evidence, context, { brokers })
+      const comparison = comparePartition(evidence, planning!, { brokers: data.watched.snapshot!.brokers })
       const { body } = new DrawnConsole(data, { columns: 120, rows: 80 }).show('compare', {
         partition: partitionName(partition),
       })
@@ -142,13 +145,13 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
       for (const { broker, by, loss, unread, empty } of comparison.candidates) {
         const row = body.find((line) => new RegExp(`^ [> ] ${broker}  \\((rank|by hand)\\)`).test(line))
         expect(row).toContain(by === 'rank' ? '(rank)' : '(by hand)')
-        expect(row?.endsWith(` ${lossText({ ...loss, open: loss.known === null })}`)).toBe(true)
+        expect(row?.endsWith(` ${lossText(loss, 'cell')}`)).toBe(true)
         if (unread.length > 0) expect(row).toMatch(empty ? / ALL$/ : /\+ \?$/)
         for (const other of unread) expect(row).toContain(`broker ${other}: ?`)
       }
-      for (const { broker, disk, text } of comparison.ifStarted) {
+      for (const { broker, disk, objections } of checkStarts(assessment!, partition)) {
         expect(body.join('\n')).toContain(`IF ${broker} STARTS  ${disk} disk`)
-        expect(body.join(' ').replace(/\s+/g, ' ')).toContain(text)
+        expect(body.join(' ').replace(/\s+/g, ' ')).toContain(objections.join('; '))
       }
     }
   })

@@ -101,15 +101,6 @@ describe('one partition side by side', () => {
     ])
     expect(compared.kafkaTakes).toEqual({ kind: 'broker', broker: 2, by: 'order' })
     expect([compared.chosen, comparePartition(SKETCH, CONTEXT, { brokers: [], choice: 3 }).chosen]).toEqual([2, 3])
-    expect(
-      compared.ifStarted.map(({ broker, disk, text, lost, harmful }) => [broker, disk, text, lost.kind, harmful]),
-    ).toEqual([
-      [8, 'old', '8 may lead by itself; 2, 3 follow', 'unknown', false],
-      [8, 'new', '2 AND 3 MAY BE WIPED: elect before', 'all', true],
-      [9, 'old', 'stays offline: this does not produce a leader', 'nothing', false],
-      [9, 'new', 'stays offline: 9 will follow the elected leader', 'nothing', false],
-    ])
-    expect(compared.ifStarted[1]?.lost).toEqual({ kind: 'all', atLeast: 1_204_331 + 361, open: true })
   })
 
   it('draws no ruler where nothing parts', () => {
@@ -148,19 +139,6 @@ describe('one partition side by side', () => {
         for (const { broker, decided, loss, unread } of compared.candidates) {
           expect(decided).toEqual(planPartition(evidence, context, { designatedLeader: broker, by: 'hand' }))
           if (unread.length > 0) expect(loss.known).toBeNull()
-        }
-        const missing = replicas.filter((broker) => context.brokers.get(broker) !== 'up')
-        expect(compared.ifStarted.map(({ broker, disk }) => `${broker} ${disk}`)).toEqual(
-          missing.flatMap((broker) => [`${broker} old`, `${broker} new`]),
-        )
-        for (const { harmful, lost, effect } of compared.ifStarted) {
-          if (effect.kind === 'staysOffline') expect(lost.kind).toBe('nothing')
-          if (effect.kind !== 'leads') continue
-          expect(lost.kind).not.toBe('nothing')
-          // A bare number only where every other replica was read.
-          const others = compared.replicas.filter(({ broker }) => broker !== effect.broker)
-          if (others.some(({ rank }) => rank === null)) expect(lost).not.toMatchObject({ open: false })
-          if (harmful) expect(lost).not.toMatchObject({ atLeast: 0, open: false })
         }
       }),
     )

@@ -11,11 +11,12 @@ import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluste
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
 import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
-import { diagnoseLive, type LiveOptions } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import type { WatchSources } from '../../../src/recovery/watch/watch.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { NightConsole } from '../../console/app/night-console.js'
+import { watchOn } from '../../console/steps-on.js'
 import { planRecovery } from '../../read-status.js'
 import { OPTIONS, settled, type WatchedNight } from '../live/watched-night.js'
 
@@ -149,8 +150,7 @@ export async function byConsole(given: Given): Promise<Made> {
     cluster,
     clock: systemClock,
     show: () => void watcher.readNow(),
-    diagnose: (options: Partial<LiveOptions>) =>
-      diagnoseLive(cluster, watcher, { ...OPTIONS, rereadMs: 60_000, ...options }, systemClock),
+    watch: (sources: Partial<WatchSources>) => watchOn({ cluster, watcher, ...sources }),
   } as unknown as WatchedNight
   const console = new NightConsole(night)
   onTestFinished(async () => {
@@ -159,8 +159,7 @@ export async function byConsole(given: Given): Promise<Made> {
   })
   await until(() => {
     last = watcher.current()
-    const { diagnosis } = console.data
-    return last.snapshot !== null && diagnosis?.progress.notRead === 0 && diagnosis.progress.reading === null
+    return last.snapshot !== null && console.data.steps.isCurrent
   })
   await console.press(`:open plan ${file}\r`)
   await until(() => console.data.plan?.now?.madeFrom != null && console.data.plan.target !== null)

@@ -5,19 +5,18 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import {
   acceptCode,
-  checkDraft,
   chooseLeader,
   type Draft,
   emptyDraft,
   forget,
   takeOut,
 } from '../../../src/assessment/drafts/draft.js'
-import { planSelection } from '../../../src/assessment/drafts/selection-plan.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { nodeDraftStorage } from '../../../src/recovery/drafts/node-draft-storage.js'
-import { diagnosisOf } from '../diagnosed.js'
+import { checkDraft, planSelection } from '../../../src/recovery/watch/selection-plan.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
+import { outageOf } from '../watch/outage-of.js'
 
 const CONTEXT = planningContext(
   new Map([
@@ -58,22 +57,38 @@ function chosen(draft: Draft, evidence: PartitionEvidence, broker: number): Draf
   return result.draft
 }
 
+/** The steps would elect the longer logs of the contested partitions. */
+function byRank() {
+  const outage = outageOf(EVIDENCES, CONTEXT)
+  return { ...outage, partitions: outage.partitions.map((one) => ({ ...one, overridesRank: false })) }
+}
+
 const summary = ({ partitions }: { partitions: readonly { partition: number; designatedLeader: number }[] }) =>
   partitions.map(({ partition: number, designatedLeader }) => `${number} -> ${designatedLeader}`)
 
 describe('choices made by hand', () => {
-  it('are planned instead of what rank says; the rest is as diagnosed', () => {
-    const diagnosis = diagnosisOf(EVIDENCES, CONTEXT)
-    const plain = planSelection(diagnosis, [at(0), at(1), at(2)], emptyDraft('here'), MADE)
+  it('are planned instead of what rank says; the rest is as assessed', () => {
+    const outage = byRank()
+    const plain = planSelection(outage, [at(0), at(1), at(2)], emptyDraft('here'), MADE)
     expect(summary(plain.plan)).toEqual(['2 -> 1'])
     expect(plain.plan.skipped.map(({ code }) => code)).toEqual(['contested', 'contested'])
     const draft = takeOut(chosen(emptyDraft('here'), EVIDENCES[0]!, 2), [at(2)])
-    const { plan, takenOut } = planSelection(diagnosis, [at(2), at(1), at(0)], draft, MADE)
+    const { plan, takenOut } = planSelection(outage, [at(2), at(1), at(0)], draft, MADE)
     expect(summary(plan)).toEqual(['0 -> 2'])
     expect(plan).toMatchObject({ planId: 'mine', createdAt: MADE.now, clusterId: 'here', strategy: 'rank' })
     expect(plan.partitions[0]?.byHand).toBe(true)
     expect(takenOut).toEqual([at(2)])
-    expect(summary(planSelection(diagnosis, [at(2)], forget(draft, [at(2)]), MADE).plan)).toEqual(['2 -> 1'])
+    expect(summary(planSelection(outage, [at(2)], forget(draft, [at(2)]), MADE).plan)).toEqual(['2 -> 1'])
+  })
+
+  it('are not needed for a leader that the steps prefer to the first by rank', () => {
+    const allUp = EVIDENCES.map(({ state, replicas, readAt }) => ({
+      state: { ...state, replicas: [1, 2], offlineReplicas: [] },
+      replicas: replicas.slice(0, 2),
+      readAt,
+    }))
+    const { plan } = planSelection(outageOf(allUp, CONTEXT), [at(0), at(2)], emptyDraft('here'), MADE)
+    expect(summary(plan)).toEqual(['0 -> 2', '2 -> 1'])
   })
 
   it('are refused where the broker cannot be elected', () => {
@@ -86,7 +101,7 @@ describe('choices made by hand', () => {
   it('accept one code over a listed set, and no other partition', () => {
     const { draft, accepted, stillLeft } = acceptCode(emptyDraft('here'), 'contested', [EVIDENCES[0]!], CONTEXT)
     expect([accepted, stillLeft]).toEqual([[at(0)], []])
-    const { plan } = planSelection(diagnosisOf(EVIDENCES, CONTEXT), [at(0), at(1)], draft, MADE)
+    const { plan } = planSelection(byRank(), [at(0), at(1)], draft, MADE)
     expect(summary(plan)).toEqual(['0 -> 1'])
     expect(plan.partitions[0]?.warnings[0]).toMatchObject({ code: 'accepted', overruled: 'contested' })
     expect(plan.skipped.map(({ partition: number, code }) => [number, code])).toEqual([[1, 'contested']])
@@ -105,11 +120,11 @@ describe('choices made by hand', () => {
   })
 
   it('do not plan what was not read, changed since, or has a leader', () => {
-    const diagnosis = diagnosisOf(EVIDENCES, CONTEXT)
-    const [zero, one, two] = diagnosis.partitions
-    const partitions = [zero!, { ...one!, decided: null }, { ...two!, outdated: true }]
+    const outage = byRank()
+    const [zero, one, two] = outage.partitions
+    const partitions = [zero!, { ...one!, evidence: null }, { ...two!, outdated: true }]
     const selected = [at(0), at(1), at(2), at(3)]
-    const result = planSelection({ ...diagnosis, partitions }, selected, emptyDraft('here'), MADE)
+    const result = planSelection({ ...outage, partitions }, selected, emptyDraft('here'), MADE)
     expect(result.notRead).toEqual([at(1), at(2)])
     expect(result.gone).toEqual([at(3)])
     expect(result.plan.skipped.map(({ partition: number }) => number)).toEqual([0])
@@ -117,7 +132,7 @@ describe('choices made by hand', () => {
 
   it('carry the time at which their logs were last seen so', () => {
     const confirmedAt = new Date('2026-01-01T03:09:00Z')
-    const { plan } = planSelection(diagnosisOf(EVIDENCES, CONTEXT, { confirmedAt }), [at(2)], emptyDraft('here'), MADE)
+    const { plan } = planSelection(outageOf(EVIDENCES, CONTEXT, { confirmedAt }), [at(2)], emptyDraft('here'), MADE)
     expect(plan.partitions[0]?.evidence.readAt).toEqual(confirmedAt)
   })
 })
@@ -127,7 +142,7 @@ describe('a draft checked anew', () => {
 
   it('says of each choice whether it is as planned, or what changed', () => {
     const statuses = (evidences: readonly PartitionEvidence[]) =>
-      checkDraft(draft, diagnosisOf(evidences, CONTEXT), () => 3).map(({ status }) => status)
+      checkDraft(draft, outageOf(evidences, CONTEXT), () => 3).map(({ status }) => status)
     expect(statuses(EVIDENCES)).toEqual([{ kind: 'asPlanned' }, { kind: 'asPlanned' }, { kind: 'asPlanned' }])
     const led = { ...EVIDENCES[2]!, state: { ...EVIDENCES[2]!.state, leader: 3 } }
     expect(statuses([partition(0, 10, 101), partition(1, 10, 90, 12), led])).toEqual([
@@ -138,10 +153,10 @@ describe('a draft checked anew', () => {
   })
 
   it('is not checked where nothing was read yet, and not as planned on another cluster', () => {
-    const diagnosis = diagnosisOf(EVIDENCES, CONTEXT)
-    const partitions = diagnosis.partitions.map((one) => ({ ...one, decided: null }))
-    expect(checkDraft(draft, { ...diagnosis, partitions })[0]?.status).toEqual({ kind: 'unread' })
-    expect(checkDraft(draft, { ...diagnosis, clusterId: 'there' })[0]?.status.kind).toBe('changed')
+    const outage = byRank()
+    const partitions = outage.partitions.map((one) => ({ ...one, evidence: null }))
+    expect(checkDraft(draft, { ...outage, partitions })[0]?.status).toEqual({ kind: 'unread' })
+    expect(checkDraft(draft, { ...outage, clusterId: 'there' })[0]?.status.kind).toBe('changed')
   })
 })
 
@@ -166,7 +181,7 @@ describe('a draft on disk', () => {
     expect(loaded).toMatchObject({ kind: 'draft', savedAt: MADE.now })
     if (loaded.kind !== 'draft') return
     expect(new Map([...loaded.draft.entries].sort())).toEqual(new Map([...draft.entries].sort()))
-    const checked = checkDraft(loaded.draft, diagnosisOf(EVIDENCES, CONTEXT))
+    const checked = checkDraft(loaded.draft, byRank())
     expect(checked.map(({ partition: number, status }) => [number, status.kind])).toEqual([
       [0, 'asPlanned'],
       [1, 'asPlanned'],

@@ -5,14 +5,13 @@ import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
-import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
-import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import { monotonicTimers } from '../../../src/lib/clock.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { memoryPorts, watchOn } from '../../console/steps-on.js'
 import { memoryStore } from '../../memory-store.js'
 import { readStatus } from '../../read-status.js'
 import { RUNS } from '../../runs.js'
-import { OPTIONS } from './watched-night.js'
 
 // In night-shift the start of broker 1 makes the empty log of broker 6 leader of ledger-0, and wipes brokers 4 and 5.
 
@@ -113,25 +112,25 @@ describe('a broker that returns before any one request of a read', () => {
     }))
 
   it.each([
-    ['has the live diagnosis report the wipe, and no false alarm', true],
-    ['has the live diagnosis report the wipe even if leaders cannot be checked again', false],
+    ['has the watcher report the wipe, and no false alarm', true],
+    ['has the watcher report the wipe even if leaders cannot be checked again', false],
   ])('%s', (_, checked) =>
     forEachRequest(async ({ cluster, memory, race, expectWipeRemembered }, request) => {
       const watcher = watchCluster(cluster, { refreshMs: NEVER_MS, fullReadMs: NEVER_MS, clock: monotonicTimers })
-      const live = diagnoseLive(checked ? cluster : withoutCheck(cluster), watcher, { ...OPTIONS, memory }, systemClock)
+      const live = watchOn({ cluster: checked ? cluster : withoutCheck(cluster), watcher, ports: memoryPorts(memory) })
       try {
         await live.readNow()
         const label = `request ${request}`
         const codes = new Set<string>()
-        live.subscribe(() => codes.add(live.current()?.alarms[0]?.code ?? 'none'))
+        live.subscribe(() => codes.add(live.current().outage?.alarms[0]?.code ?? 'none'))
         if ((await race(request, () => live.readNow())) === null) return false
-        const offline = live.current()?.partitions.map(partitionName)
+        const offline = live.current().outage?.partitions.map(partitionName)
         if (checked && offline?.includes('ledger-0')) expect([...codes], label).not.toContain('none')
         await live.readNow()
-        expect(live.current()?.alarms, label).toMatchObject([{ code: 'wiped', partitions: [LEDGER] }])
+        expect(live.current().outage?.alarms, label).toMatchObject([{ code: 'wiped', partitions: [LEDGER] }])
         expectWipeRemembered(label)
         expect(
-          live.notices().filter(({ kind }) => kind.startsWith('alarm')),
+          live.current().notices.filter(({ kind }) => kind.startsWith('alarm')),
           label,
         ).toMatchObject([
           { kind: 'alarmRaised', code: 'emptyLogMayLead', broker: 6 },
@@ -141,7 +140,7 @@ describe('a broker that returns before any one request of a read', () => {
         ])
         return true
       } finally {
-        live.stop()
+        await live.stop()
         watcher.stop()
       }
     }),

@@ -12,7 +12,8 @@ import {
   type TopicConfig,
 } from '../../../src/kafka/cluster/snapshot.js'
 import type { Watcher } from '../../../src/kafka/cluster/watcher.js'
-import { diagnoseLive, type LiveDiagnosis, type LiveOptions } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import type { Watch, WatchSources } from '../../../src/recovery/watch/watch.js'
+import { watchOn } from '../../console/steps-on.js'
 import { VirtualClock } from '../apply/virtual-clock.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'
 
@@ -22,13 +23,7 @@ export interface NightPartition {
   readonly ends: Readonly<Record<number, number>>
 }
 
-export const OPTIONS: LiveOptions = {
-  durationMs: 5_000,
-  rereadMs: 30_000,
-  strategy: 'rank',
-  method: 'auto',
-  accepted: new Set(),
-}
+export const OPTIONS = { durationMs: 5_000, strategy: 'rank', method: 'auto', accepted: new Set<never>() } as const
 
 /** A sick cluster in memory, seen through a watcher that shows it when the test says so, and what was asked of it. */
 export class WatchedNight {
@@ -159,7 +154,8 @@ export class WatchedNight {
 
   readonly cluster = {
     snapshot: async () => this.snapshot(),
-    pendingMoves: async () => new Map(),
+    pendingMoves: async () =>
+      new Map([...this.reassigning].map((name) => [name, { target: [1, 2], adding: [], removing: [] }])),
     brokerConfig: async () => ({ kind: 'notRead', text: 'the night has no configuration' }) as const,
     topicConfigs: async () => new Map(),
     readReplicaLogs: async (partitions: readonly PartitionState[], options: ReplicaLogOptions) => {
@@ -207,8 +203,10 @@ export class WatchedNight {
     },
   }
 
-  diagnose(options: Partial<LiveOptions> = {}): LiveDiagnosis {
-    return diagnoseLive(this.cluster, this.watcher, { ...OPTIONS, ...options }, this.clock)
+  watch(sources: Partial<WatchSources> = {}): Watch {
+    // Rests never end by themselves: a failed reading would be repeated without pause.
+    const timers = { now: () => this.clock.monotonicMs(), after: () => () => {} }
+    return watchOn({ cluster: this.cluster, watcher: this.watcher, timers, ...sources })
   }
 }
 

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest'
 import { startFindings } from '../../../src/cli/json/start-advice.js'
 import { alarmedBrokers, forbidsStarts } from '../../../src/incident/detectors/alarm.js'
 import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
-import { outcomeOfStart } from '../../../src/incident/detectors/if-started.js'
 import {
   uncleanByController,
   uncleanTopicsLines,
@@ -181,12 +180,6 @@ describe('unclean elections while the last leader is down', () => {
     expect(one).toMatchObject({ broker: 1, bringsBack: false, harms: true })
     // By the list 3 leads once it is up, with less than the last leader.
     expect(three).toMatchObject({ broker: 3, bringsBack: false, before: 1 })
-    expect(outcomeOfStart(evidence, 1, 'old', context)).toMatchObject({
-      harmful: true,
-      overruled: [1],
-      text: '1 MAY LOSE records to 2: unclean elections are on. Switch them off before',
-    })
-    expect(outcomeOfStart(evidence, 3, 'old', context)).toMatchObject({ harmful: true, overruled: [1] })
   })
 
   it('leave the advice as it is once they are off', () => {
@@ -194,10 +187,6 @@ describe('unclean elections while the last leader is down', () => {
     const [three, one] = startFindings(evidence, context)
     expect(one).toMatchObject({ broker: 1, bringsBack: true, harms: false })
     expect(three).toMatchObject({ broker: 3, bringsBack: false, before: null, harms: false })
-    expect(outcomeOfStart(evidence, 1, 'old', context)).toMatchObject({
-      harmful: false,
-      text: '1 may lead by itself; 2 follows',
-    })
   })
 
   it('are unknown where the configuration was not read: of a replica that is up, or that starts', () => {

@@ -1,21 +1,22 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
-import { alarmRefusals } from '../../../src/assessment/plan/election-policy.js'
+import { leadershipOf, NO_PLACEMENT } from '../../../src/assessment/plan/equal-logs.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
-import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
-import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
-import { diagnoseLive } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import { monotonicTimers } from '../../../src/lib/clock.js'
+import type { Outage } from '../../../src/recovery/watch/outage.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { watchedUntil, watchOn } from '../../console/steps-on.js'
 import { planRecovery, readStatus } from '../../read-status.js'
 import { withoutSilent } from '../../runs.js'
 import { scenariosWithBrokers } from '../../simulator/named-scenarios.js'
 import { OPTIONS } from '../live/watched-night.js'
+import { planOfAll } from '../watch/outage-of.js'
 
 // `status`, `plan` and the console read one cluster in their own ways: what they say of it has to be the same.
 
@@ -41,25 +42,15 @@ async function connect(servers: string): Promise<ConnectedCluster> {
   return cluster
 }
 
-async function byConsole(servers: string): Promise<Diagnosis> {
+async function byConsole(servers: string): Promise<Outage> {
   const cluster = await connect(servers)
   const watcher = watchCluster(cluster, { refreshMs: 200, fullReadMs: 500, clock: monotonicTimers })
-  const options = { ...OPTIONS, durationMs: DURATION_MS, rereadMs: 60_000 }
-  const live = diagnoseLive(cluster, watcher, options, systemClock)
+  const live = watchOn({ cluster, watcher, durationMs: DURATION_MS, rereadMs: 60_000 })
   open.push(async () => {
-    live.stop()
+    await live.stop()
     watcher.stop()
   })
-  return new Promise((resolve) => {
-    const look = () => {
-      const now = live.current()
-      if (now === null || now.progress.notRead > 0 || now.progress.reading !== null) return
-      end()
-      resolve(now)
-    }
-    const end = live.subscribe(look)
-    queueMicrotask(look)
-  })
+  return (await watchedUntil(live)).outage!
 }
 
 const planned = ({ partitions, skipped }: Plan) => ({
@@ -117,36 +108,24 @@ const scenarios = [
 ]
 
 describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_name, { events: _, ...scenario }) => {
-  it('is diagnosed alike by status, by plan and by the console', async () => {
+  it('is assessed alike by status, by plan and by the console', async () => {
     const simulator = await startSimulator(scenario)
     open.push(() => simulator.stop())
     const servers = simulator.bootstrapServers
     const options = { ...OPTIONS, durationMs: DURATION_MS }
-    const [diagnosis, plan, status] = await Promise.all([
+    const [outage, plan, status] = await Promise.all([
       byConsole(servers),
       connect(servers).then((cluster) => planRecovery(cluster, { kind: 'allOffline' }, options)),
       connect(servers).then((cluster) => readStatus(cluster, DURATION_MS)),
     ])
-    expect(planned(diagnosis.plan)).toEqual(planned(plan.plan))
+    const spread = { ...leadershipOf(plan.snapshot), placement: NO_PLACEMENT }
+    // `plan` goes by rank, and the console by the steps where those prefer another log.
+    const byRank = { ...outage, partitions: outage.partitions.map((one) => ({ ...one, overridesRank: false })) }
+    expect(planned(planOfAll(byRank, { spread }))).toEqual(planned(plan.plan))
     expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.guide.view.alarms))
-    expect(alarmsOf(diagnosis.alarms)).toEqual(alarmsOf(plan.guide.view.alarms))
-    const { offline, partitions } = diagnosis.overview
-    expect([offline, partitions]).toEqual([status.offline.length, status.snapshot.partitions.length])
-
-    // Each partition is in one group, by what was decided of it; the sums of the groups are those of the plan.
-    const grouped = diagnosis.groups.flatMap(({ partitions }) => partitions.map(partitionName)).sort()
-    expect(grouped).toEqual(status.offline.map(partitionName).sort())
-    const losses = diagnosis.groups.reduce((sum, { loss }) => sum + (loss?.atLeast ?? 0), 0)
-    expect(losses).toBe(plan.plan.partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
-    const codes = diagnosis.groups.flatMap((group) => group.codes.flatMap((one) => Array(one.count).fill(one.code)))
-    const refusal = alarmRefusals(plan.guide.view.alarms)
-    const refused = new Set(plan.plan.partitions.filter((one) => refusal(one) !== null).map(partitionName))
-    expect(codes.sort()).toEqual(
-      [...plan.plan.skipped.map(({ code }) => code), ...[...refused].map(() => 'alarmedLeader')].sort(),
-    )
-    // What an alarm forbids is offered in no group.
-    for (const { id, partitions } of diagnosis.groups) {
-      if (id !== 'D') expect(partitions.filter((one) => refused.has(partitionName(one)))).toEqual([])
-    }
+    expect(alarmsOf(outage.alarms)).toEqual(alarmsOf(plan.guide.view.alarms))
+    const groups = { ready: 'A', waiting: 'B', undecided: 'C', held: 'D' }
+    expect(outage.partitions.map(({ group }) => group)).toEqual(plan.guide.verdicts.all.map(({ kind }) => groups[kind]))
+    expect(outage.partitions.map(partitionName)).toEqual(status.offline.map(partitionName))
   }, 60_000)
 })

@@ -48,7 +48,7 @@ async function save({ data, control }: Context, rows: readonly ActivityRow[], pa
     }))
   if (typed === null || typed.trim() === '') return
   try {
-    await writeNewFile(typed.trim(), activityText(rows, data.diagnosis?.clusterId ?? 'not known'))
+    await writeNewFile(typed.trim(), activityText(rows, data.outage?.clusterId ?? 'not known'))
     control.notice(`Saved: ${typed.trim()}`, 'ok')
   } catch (error) {
     control.notice(errorText(error), 'warning')

@@ -1,7 +1,5 @@
 import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../incident/detectors/replaced-disks.js'
 import { type Broker, controllerRole, type LogDir, SHOWN_WITH_BROKERS } from '../../../kafka/cluster/snapshot.js'
-import { countUp } from '../../../lib/groups.js'
-import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
 
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
@@ -13,7 +11,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import { brokerStepsText, stepNumber } from '../../steps/step-lines.js'
 import { openRow } from '../listing/open-row.js'
 import { scopeParams } from '../listing/partition-lists.js'
-import { controllersText, countsOf } from '../partitions/counts.js'
+import { controllersText, countsOf, offlineCounts } from '../partitions/counts.js'
 import { GROUP_SCREEN } from '../partitions/overview-screen.js'
 import { rackMap } from './rack-map.js'
 
@@ -82,19 +80,6 @@ function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListCol
   return columns.filter(({ left }) => left !== true)
 }
 
-const counted = new WeakMap<Diagnosis['partitions'], ReadonlyMap<number, number>>()
-
-/** For each broker, the number of offline partitions with a replica on it. Worked out once for each diagnosis. */
-function offlineOn(diagnosis: Diagnosis | null): ReadonlyMap<number, number> {
-  if (diagnosis === null) return new Map()
-  const known = counted.get(diagnosis.partitions)
-  if (known !== undefined) return known
-  const counts = new Map<number, number>()
-  for (const { state } of diagnosis.partitions) for (const broker of state.replicas) countUp(counts, broker)
-  counted.set(diagnosis.partitions, counts)
-  return counts
-}
-
 interface BrokerRow {
   readonly broker: Broker
   readonly role: ReturnType<typeof controllerRole>
@@ -115,8 +100,8 @@ interface BrokerRow {
 
 /** Brokers that are not up first, in the order in which to start them; then the others. */
 function brokerRows(data: ConsoleData): readonly BrokerRow[] {
-  const { watched, diagnosis, steps } = data
-  const on = offlineOn(diagnosis)
+  const { watched, outage, steps } = data
+  const on = offlineCounts(outage?.partitions ?? []).byBroker
   const leading = watched.snapshot === null ? new Map<number, number>() : countsOf(watched.snapshot).ledBy
   const replaced = replacedDisks(watched.snapshot ?? {}) ?? []
   const starts = steps.guide?.steps.filter(({ kind }) => kind === 'start') ?? []
@@ -133,7 +118,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
         since: sinceOf(broker, data),
         leading: wholeNumber(leading.get(broker.id) ?? 0),
         dirs: failedDirsOf(watched.snapshot?.logDirs ?? null, broker),
-        on: diagnosis === null ? '?' : wholeNumber(on.get(broker.id) ?? 0),
+        on: outage === null ? '?' : wholeNumber(on.get(broker.id) ?? 0),
 
         start: startOf(broker.id),
         isCurrent: steps.isCurrent,
@@ -174,8 +159,8 @@ export function brokersScreen(): Screen<ConsoleData> {
       { id: 'id', label: 'by id', compare: (a, b) => a.broker.id - b.broker.id },
     ],
     all: ({ data }) => {
-      const { watched, diagnosis, notices, firstReadAt, steps } = data
-      return rows([watched.snapshot, diagnosis, notices, firstReadAt, steps], () => brokerRows(data))
+      const { watched, outage, notices, firstReadAt, steps } = data
+      return rows([watched.snapshot, outage, notices, firstReadAt, steps], () => brokerRows(data))
     },
     columns: columnsFor,
     head: mapLines,
@@ -251,10 +236,10 @@ function detailText({ broker, leading, dirs }: BrokerRow, { steps }: ConsoleData
 }
 
 /** What could not be read, one sentence each. */
-function problemLines({ diagnosis, watched }: ConsoleData, width: number): Line[] {
+function problemLines({ outage, watched }: ConsoleData, width: number): Line[] {
   // Who is down is reported by the rows themselves.
   const problems = (watched.snapshot?.problems ?? []).filter(({ code }) => !SHOWN_WITH_BROKERS.has(code))
-  const told = [...problems.map(({ text }) => text), ...(diagnosis?.problems ?? [])]
+  const told = [...problems.map(({ text }) => text), ...(outage?.problems ?? [])]
   return [...new Set(told)].flatMap((text) =>
     wrapSentence(`Not read: ${text}`, width - 2, '  ').map((line): Line => [' ', span('warning', line)]),
   )

@@ -1,12 +1,11 @@
 import type { ComparedReplica, Comparison, VersusBest } from '../../../assessment/comparison/comparison.js'
-import { isPlanned } from '../../../assessment/plan/plan.js'
+import { seenEmptyAway } from '../../../incident/detectors/seen-empty.js'
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import type { PredictedWinner } from '../../../kafka/replication/predicted-winner.js'
 import { partialEpochsText } from '../../../kafka/replication/truncation.js'
 import { capitalized } from '../../../lib/text/wording.js'
-import { standingOf } from '../../../recovery/diagnosis/decision-row.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import type { Look } from '../../components/look.js'
 import { ruleLine } from '../../components/section.js'
 import { bytesText, clockText, wholeNumber } from '../../engine/layout/amounts.js'
@@ -14,6 +13,7 @@ import { type ColumnSpec, columnWidths, rowSpans, titleSpans } from '../../engin
 import { type Line, type Span, selectedLine, span } from '../../engine/layout/line.js'
 import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
+import { keptStopped } from '../../steps/step-lines.js'
 import { choiceText, sinceText } from '../listing/partition-cells.js'
 import { partitionNotes } from '../listing/partition-notes.js'
 import { recordTimeText } from '../listing/record-times.js'
@@ -21,7 +21,7 @@ import type { Compared } from './compared.js'
 import { ledLines } from './led-lines.js'
 import { pastLines } from './past-lines.js'
 import { rulerLines } from './ruler-lines.js'
-import { whatIfLines } from './what-if-lines.js'
+import { startLines, whatIfLines } from './what-if-lines.js'
 
 export interface CompareParts {
   readonly name: string
@@ -48,9 +48,7 @@ export function compareLines(
     case 'unknown':
       return [
         ...sentenceLines(
-          data.diagnosis === null
-            ? 'Reading.'
-            : `${name} is not in the cluster any more, or is not shown to this user.`,
+          data.outage === null ? 'Reading.' : `${name} is not in the cluster any more, or is not shown to this user.`,
           width,
           'warning',
         ),
@@ -67,7 +65,7 @@ export function compareLines(
 
 function comparisonLines(
   { place, cursor, details }: CompareParts,
-  { comparison, partition }: Extract<Compared, { kind: 'comparison' }>,
+  { comparison, partition, starts }: Extract<Compared, { kind: 'comparison' }>,
   data: ConsoleData,
   width: number,
   look: Look,
@@ -75,7 +73,9 @@ function comparisonLines(
 ): Line[] {
   const rule: Line[] = roomy ? [ruleLine('', width, look.glyphs)] : []
   const { state, config } = comparison
-  const emptied = (data.diagnosis?.seenEmpty ?? []).filter(({ partitions }) =>
+  const { incident, view } = data.outage?.assessment ?? {}
+  const seenEmpty = view === undefined ? [] : seenEmptyAway(incident?.remembered.seenEmpty ?? [], view.snapshot)
+  const emptied = seenEmpty.filter(({ partitions }) =>
     partitions.some((one) => one.topic === state.topic && one.partition === state.partition),
   )
   const ids = (brokers: readonly number[] | null) =>
@@ -92,21 +92,16 @@ function comparisonLines(
   ].filter((fact) => fact !== '')
   const choice = data.draft?.entries.get(partitionName(partition))?.choice
   const byHand = choice?.kind === 'leader' ? choice.planned.designatedLeader : null
-  const leftToYou = choice === undefined && (partition.decided === null || !isPlanned(partition.decided))
-  const explained =
-    choice === undefined && partition.decided !== null && !isPlanned(partition.decided) ? partition.decided.code : null
-  const old: Line[] = partition.outdated
-    ? sentenceLines('The partition has changed, and its logs are being read again.', width, 'warning')
-    : []
+  const leftToYou = choice === undefined && partition.code !== null
+  const explained = choice === undefined ? partition.code : null
   return [
     ...factLines(facts, width),
-    ...old,
     ...rule,
     ...replicaTable(comparison, cursor, width, look, emptied),
     ...pastLines(comparison, width),
     ...emptied.flatMap(({ broker, seenAt }) =>
       sentenceLines(
-        `Broker ${broker} was up with an EMPTY log of this partition at ${clockText(seenAt)}. Elect a leader before broker ${broker} starts.`,
+        `Broker ${broker} was up with an EMPTY log of this partition at ${clockText(seenAt)}.`,
         width,
         'danger',
         '   ',
@@ -121,6 +116,7 @@ function comparisonLines(
     }),
     ...rule,
     ...whatIfLines(comparison, cursor, width, look.glyphs, byHand, explained),
+    ...startLines(starts, keptStopped(data.steps), width),
     ...(comparison.whyFirst === null ? [] : sentenceLines(comparison.whyFirst, width, 'plain', '   ')),
     ...sentenceLines(kafkaText(comparison.kafkaTakes, comparison.chosen, leftToYou), width, 'plain', '   '),
     ...sentenceLines(planText(partition, comparison, data), width, 'title'),
@@ -222,14 +218,8 @@ function stateText({ brokerState, read, rank, empty, ledLast, onDisk }: Compared
 }
 
 function notReadText(read: ComparedReplica['read']): string {
-  switch (standingOf(read)) {
-    case 'offlineLogDir':
-      return 'DISK FAILED'
-    case 'late':
-      return 'late'
-    default:
-      return 'not counted'
-  }
+  const cause = read.kind === 'read' ? null : read.cause
+  return cause === 'offlineLogDir' ? 'DISK FAILED' : cause === 'late' ? 'late' : 'not counted'
 }
 
 function versusText(versus: VersusBest, hasDisk: boolean): string {
@@ -304,14 +294,12 @@ export function kafkaText(takes: PredictedWinner, chosen: number | null, leftToY
 }
 
 /** What was decided by hand, and whether the plan that is open has it. */
-function planText(partition: DiagnosedPartition, { chosen }: Comparison, { draft, plan }: ConsoleData): string {
+function planText(partition: OfflinePartition, { chosen }: Comparison, { draft, plan }: ConsoleData): string {
   const name = partitionName(partition)
   const choice = choiceText(draft?.entries.get(name)?.choice)
   const where = plan !== null && namesIn(plan.scope.partitions).has(name) ? 'is' : 'is not'
   const byRank =
-    chosen === null || partition.decided === null || !isPlanned(partition.decided)
-      ? 'You choose the leader.'
-      : `A plan would elect broker ${chosen}.`
+    chosen === null || partition.code !== null ? 'You choose the leader.' : `A plan would elect broker ${chosen}.`
   return `${choice === null ? byRank : `Decided: ${choice}.`} ${name} ${where} in the open plan.`
 }
 

@@ -263,13 +263,14 @@ function step(context: Context, rowsBelow: RowsBelow, by: 1 | -1): void {
 
 function choose(context: Context, found: Extract<Compared, { kind: 'comparison' }> | null): void {
   const { data, row, control } = context
-  const evidence = found?.partition.decided?.evidence ?? null
-  if (found === null || evidence === null || row === null || data.diagnosis === null || data.draft === null) return
+  const evidence = found?.partition.evidence ?? null
+  if (found === null || evidence === null || row === null || data.outage?.planning == null || data.draft === null)
+    return
   if (found.partition.outdated) {
     control.notice('Wait until the logs are read again: the partition has changed.', 'warning')
     return
   }
-  const chosen = chooseLeader(data.draft, evidence, Number(row), data.diagnosis.context)
+  const chosen = chooseLeader(data.draft, evidence, Number(row), data.outage.planning)
   if (chosen.kind === 'refused') {
     control.notice(chosen.reason, 'warning')
     return

@@ -1,17 +1,24 @@
 import { type Comparison, comparePartition } from '../../../assessment/comparison/comparison.js'
 import { historyOf } from '../../../assessment/comparison/replica-history.js'
-import type { PartitionHistory } from '../../../kafka/cluster/controllers/facts.js'
+import { checkStarts, type StartCheck } from '../../../assessment/comparison/starts.js'
+import { plannedByHand } from '../../../assessment/drafts/draft.js'
+import { mayHold } from '../../../assessment/steps/partition.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import type { PartitionState, TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
+import { lastOf } from '../../app/list-screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
 /** What is known of the partition that is compared. */
 export type Compared =
-  | { readonly kind: 'comparison'; readonly partition: DiagnosedPartition; readonly comparison: Comparison }
+  | {
+      readonly kind: 'comparison'
+      readonly partition: OfflinePartition
+      readonly comparison: Comparison
+      readonly starts: readonly StartCheck[]
+    }
   /** Without a leader, its logs not read yet. */
-  | { readonly kind: 'reading'; readonly partition: DiagnosedPartition }
+  | { readonly kind: 'reading'; readonly partition: OfflinePartition }
   | { readonly kind: 'notOffline'; readonly state: PartitionState }
   /** Not in the cluster, or not shown to this user; or nothing was read yet. */
   | { readonly kind: 'unknown' }
@@ -23,34 +30,30 @@ function parsePartitionName(name: string): TopicPartition | null {
   return dash > 0 && Number.isInteger(partition) ? { topic: name.slice(0, dash), partition } : null
 }
 
-interface Remembered {
-  readonly context: Diagnosis['context']
-  readonly brokers: Diagnosis['brokers']
-  readonly choice: number | null
-  readonly history: PartitionHistory | undefined
-  readonly comparison: Comparison
-}
-const remembered = new WeakMap<DiagnosedPartition, Remembered>()
+const remembered = lastOf<Compared>()
 
-export function comparedPartition({ diagnosis, watched, draft }: ConsoleData, name: string): Compared {
+export function comparedPartition({ outage, watched, draft }: ConsoleData, name: string): Compared {
   const wanted = parsePartitionName(name)
-  if (diagnosis === null || wanted === null) return { kind: 'unknown' }
-  const partition = findPartition(diagnosis.partitions, wanted)
+  if (outage === null || wanted === null) return { kind: 'unknown' }
+  const partition = findPartition(outage.partitions, wanted)
   if (partition === undefined) {
     const state = findPartition(watched.snapshot?.partitions ?? [], wanted)
     return state === undefined ? { kind: 'unknown' } : { kind: 'notOffline', state }
   }
-  const evidence = partition.decided?.evidence ?? null
-  if (evidence === null) return { kind: 'reading', partition }
-  const chosen = draft?.entries.get(name)?.choice
-  const choice = chosen?.kind === 'leader' || chosen?.kind === 'accepted' ? chosen.planned.designatedLeader : null
-  const { context, brokers } = diagnosis
-  const last = remembered.get(partition)
+  const { evidence, overridesRank, best } = partition
+  const { assessment } = outage
+  if (evidence === null || assessment === null) return { kind: 'reading', partition }
+  const byHand = plannedByHand(draft?.entries.get(name)?.choice)?.designatedLeader
+  const choice = byHand ?? (overridesRank ? best?.broker : undefined)
   const history = historyOf(watched.snapshot, partition)
-  if (last?.context === context && last.brokers === brokers && last.choice === choice && last.history === history) {
-    return { kind: 'comparison', partition, comparison: last.comparison }
+  const make = (): Compared[] => {
+    const { view, verdicts } = assessment
+    const lost = (verdicts.of(partition)?.replicas ?? [])
+      .filter((replica) => !mayHold(replica))
+      .map(({ broker }) => broker)
+    const options = { brokers: view.snapshot.brokers, history, lost, ...(choice === undefined ? {} : { choice }) }
+    const comparison = comparePartition(evidence, outage.planning ?? view.planning, options)
+    return [{ kind: 'comparison', partition, comparison, starts: checkStarts(assessment, partition) }]
   }
-  const comparison = comparePartition(evidence, context, { brokers, history, ...(choice === null ? {} : { choice }) })
-  remembered.set(partition, { context, brokers, choice, history, comparison })
-  return { kind: 'comparison', partition, comparison }
+  return remembered([partition, assessment, choice, history], make)[0] ?? { kind: 'unknown' }
 }

@@ -3,7 +3,7 @@ import { diskLog } from '../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../../lib/clock.js'
 import { brokerList, offsetsText } from '../../../lib/text/wording.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import { compareRecords, type SeenReplica } from '../../../salvage/compare/diverging-records.js'
 import { type RecordCells, recordCells } from '../../../salvage/show/record-cells.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
@@ -29,10 +29,9 @@ export type RecordRow =
 export async function askForRecords(
   control: ConsoleControl<ConsoleData>,
   { cluster, requestTimeoutMs }: ConsoleServices,
-  { decided }: DiagnosedPartition,
+  { evidence }: OfflinePartition,
   { differing }: Comparison,
 ): Promise<void> {
-  const evidence = decided?.evidence ?? null
   if (evidence === null || differing.length === 0) {
     const isRead = evidence?.replicas.some(({ kind }) => kind === 'read') === true
     const logs =

@@ -1,18 +1,18 @@
 import type { Candidate, Comparison } from '../../../assessment/comparison/comparison.js'
+import type { StartCheck } from '../../../assessment/comparison/starts.js'
 import { codeWords } from '../../../assessment/plan/code-words.js'
 import { isPlanned } from '../../../assessment/plan/plan.js'
-import type { StartLoss, StartOutcome } from '../../../incident/detectors/if-started.js'
 import { distinctOffsets } from '../../../kafka/replication/loss.js'
 import type { LostRange } from '../../../kafka/replication/ranges.js'
+import { lossText } from '../../../lib/text/wording.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { pad } from '../../engine/layout/cut.js'
 import { type Line, type Span, span } from '../../engine/layout/line.js'
 import { sentenceLines } from '../../engine/layout/sentence.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
-import { lossText } from '../listing/partition-cells.js'
 
 /**
- * What every candidate would lose, and what comes of starting a missing broker: before anything is chosen. `chosen`: by hand. `explained`: the code of a
+ * What every candidate would lose, before anything is chosen. `chosen`: by hand. `explained`: the code of a
  * refusal whose reason stands elsewhere on the screen.
  */
 export function whatIfLines(
@@ -23,24 +23,12 @@ export function whatIfLines(
   chosen: number | null = null,
   explained: string | null = null,
 ): Line[] {
-  const { candidates, ifStarted } = comparison
-  const narrow = width < 76
-  const startTitle = ({ broker, disk }: StartOutcome) =>
-    narrow ? ` IF ${broker} UP ${disk}` : `   IF ${broker} STARTS  ${disk} disk`
-  const leftWidth = Math.max(narrow ? 18 : 25, ...ifStarted.map((outcome) => startTitle(outcome).length + 2))
-  const rights = [
-    ...candidates.map(({ loss }) => lossText({ ...loss, open: loss.known === null })),
-    ...ifStarted.map(({ lost }) => startLossText(lost)),
-  ]
+  const { candidates } = comparison
+  const leftWidth = leftWidthOf(width)
+  const rights = candidates.map(({ loss }) => lossText(loss, 'cell'))
   const rightWidth = Math.max(13, ...rights.map(({ length }) => length))
   const middle = width - leftWidth - rightWidth - 3
-  const row = (
-    before: string,
-    text: string,
-    right: string,
-    token: 'plain' | 'unknown' | 'danger',
-    selected: boolean,
-  ): Line[] =>
+  const row = (before: string, text: string, right: string, token: 'plain' | 'unknown', selected: boolean): Line[] =>
     wrapSentence(text, middle).map((piece, index): Line => {
       const parts: Span[] =
         index === 0
@@ -72,7 +60,7 @@ export function whatIfLines(
       ...row(
         ` ${here ? signs.cursor : ' '} ${candidate.broker}  ${by}`,
         lossesText(candidate, comparison),
-        lossText({ ...candidate.loss, open }),
+        lossText(candidate.loss, 'cell'),
         open || candidate.empty ? 'unknown' : 'plain',
         here,
       ),
@@ -87,10 +75,28 @@ export function whatIfLines(
       lines.push([span('warning', `       at least ${committed} of these were committed`)])
     }
   }
-  for (const outcome of ifStarted) {
-    lines.push(...row(startTitle(outcome), outcome.text, startLossText(outcome.lost), tokenOf(outcome), false))
-  }
   return lines
+}
+
+function leftWidthOf(width: number): number {
+  return width < 76 ? 18 : 26
+}
+
+/** What the partition says against each start. `keptStopped`: the brokers that the steps do not start yet. */
+export function startLines(starts: readonly StartCheck[], keptStopped: readonly number[], width: number): Line[] {
+  return starts.flatMap(({ broker, disk, objections }) => {
+    const title = width < 76 ? ` IF ${broker} UP ${disk}` : `   IF ${broker} STARTS  ${disk} disk`
+    const left = Math.max(leftWidthOf(width), title.length + 2)
+    const later = keptStopped.includes(broker) ? '; the steps do not start it yet' : ''
+    const isForbidden = objections.length > 0
+    const text = isForbidden ? `DO NOT: ${objections.join('; ')}` : `this partition does not forbid it${later}`
+    return wrapSentence(text, width - left - 1).map(
+      (piece, index): Line => [
+        pad(index === 0 ? title : '', left, 'left'),
+        span(isForbidden ? 'danger' : 'plain', piece),
+      ],
+    )
+  })
 }
 
 /** "broker 3: 1,199,870-1,200,230 (361); broker 8: ?" */
@@ -118,22 +124,4 @@ function rangesText(ranges: readonly LostRange[]): string {
     else merged.push({ from, to })
   }
   return merged.map(({ from, to }) => `${wholeNumber(from)}-${wholeNumber(to)}`).join(', ')
-}
-
-function startLossText(lost: StartLoss): string {
-  switch (lost.kind) {
-    case 'nothing':
-      return 'nothing'
-    case 'unknown':
-      return '?'
-    case 'all':
-      return 'all'
-    case 'offsets':
-      return lossText(lost)
-  }
-}
-
-function tokenOf({ harmful, lost }: StartOutcome): 'plain' | 'unknown' | 'danger' {
-  if (harmful || lost.kind === 'all') return 'danger'
-  return lost.kind === 'unknown' || (lost.kind === 'offsets' && lost.open) ? 'unknown' : 'plain'
 }

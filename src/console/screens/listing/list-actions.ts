@@ -1,4 +1,4 @@
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -15,7 +15,7 @@ interface PlannedList<Row> {
   rows(context: Context): Rows<Row>
   /** "group B, topic orders" */
   whole(context: Context): string
-  partitionsOf(row: Row): readonly DiagnosedPartition[]
+  partitionsOf(row: Row): readonly OfflinePartition[]
   /** The plan's title, from how the rows are called and what they hold. */
   title(rows: string, partitions: number): string
   /** What one row is: "this partition", "this topic". */
@@ -112,7 +112,7 @@ function has(data: ConsoleData, ids: readonly string[]): boolean {
   return sizeOf(data, ids) > 0
 }
 
-function sizeOf({ diagnosis }: ConsoleData, ids: readonly string[]): number {
-  const groups = diagnosis?.groups.filter(({ id }) => ids.includes(id)) ?? []
+function sizeOf({ outage }: ConsoleData, ids: readonly string[]): number {
+  const groups = outage?.groups.filter(({ id }) => ids.includes(id)) ?? []
   return groups.reduce((sum, { partitions }) => sum + partitions.length, 0)
 }

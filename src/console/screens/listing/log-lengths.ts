@@ -1,5 +1,5 @@
 import { diskLog } from '../../../kafka/cluster/replica-log.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import { levelCell } from '../../components/levels.js'
 import type { Look } from '../../components/look.js'
 
@@ -15,9 +15,9 @@ export function showsLogLengths(width: number, { profile }: Pick<Look, 'profile'
 }
 
 /** How long each replica's log is, in the order of the assignment; `?`: not read. */
-export function logLengths({ state, decided }: DiagnosedPartition, { glyphs }: Pick<Look, 'glyphs'>): string {
+export function logLengths({ state, evidence }: OfflinePartition, { glyphs }: Pick<Look, 'glyphs'>): string {
   const read = new Map<number, number>()
-  for (const replica of decided?.evidence?.replicas ?? []) {
+  for (const replica of evidence?.replicas ?? []) {
     const log = replica.kind === 'read' ? replica : diskLog(replica)?.log
     if (log !== undefined) read.set(log.broker, log.logEndOffset - log.logStartOffset)
   }

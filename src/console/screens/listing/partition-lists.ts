@@ -1,15 +1,14 @@
 import type { Draft } from '../../../assessment/drafts/draft.js'
-import { rollUpByTopic, type TopicRollUp } from '../../../assessment/drafts/topic-roll-up.js'
-import { byTopicPartition, partitionName } from '../../../kafka/cluster/snapshot.js'
-import type { DiagnosedPartition, GroupId } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
+import { byTopicPartition, groupByTopic, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { lossText, type ShownLoss } from '../../../lib/text/wording.js'
+import { type GroupId, lossOver, type OfflinePartition, type Outage } from '../../../recovery/watch/outage.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import { createScopedRows, type Rows, type SortOrder } from '../../state/rows.js'
 import type { ViewEntry } from '../../state/ui-state.js'
 import { createLedLists, type LedLists } from './led-lists.js'
-import { choiceText, lossText, lostAtLeast, partitionWords } from './partition-cells.js'
+import { choiceText, partitionWords } from './partition-cells.js'
 
 /** Which partitions a list is of. */
 export interface ListScope {
@@ -18,6 +17,13 @@ export interface ListScope {
   readonly topic?: string
   /** Only those with a replica on it. */
   readonly broker?: number
+}
+
+/** A topic's partitions in one list. */
+export interface TopicRollUp {
+  readonly topic: string
+  readonly partitions: readonly OfflinePartition[]
+  readonly loss: ShownLoss | null
 }
 
 /** Marks of partitions are the same in every list of them. */
@@ -43,23 +49,23 @@ export function scopeOf({ params }: ViewEntry): ListScope {
 
 /** The lists of offline partitions, after filter and sort. Remembers the last answer for each scope. */
 export interface PartitionLists {
-  rows(data: ConsoleData, scope: ListScope, list: Pick<ListState, 'filter' | 'sort'>): Rows<DiagnosedPartition>
+  rows(data: ConsoleData, scope: ListScope, list: Pick<ListState, 'filter' | 'sort'>): Rows<OfflinePartition>
   topics(data: ConsoleData, scope: ListScope, list: Pick<ListState, 'filter' | 'sort'>): Rows<TopicRollUp>
   /** Those of all other partitions. */
   readonly led: LedLists
 }
 
-const NONE: readonly DiagnosedPartition[] = []
+const NONE: readonly OfflinePartition[] = []
 
-const SORTS: readonly SortOrder<DiagnosedPartition>[] = [
+const SORTS: readonly SortOrder<OfflinePartition>[] = [
   { id: 'group', label: 'internal first', compare: null },
   { id: 'name', label: 'by name', compare: byTopicPartition },
-  { id: 'lost', label: 'most lost first', compare: (a, b) => lostOf(b) - lostOf(a) },
+  { id: 'lost', label: 'most lost first', compare: (a, b) => (b.loss?.atLeast ?? -1) - (a.loss?.atLeast ?? -1) },
   { id: 'since', label: 'longest offline first', compare: (a, b) => a.since.at.getTime() - b.since.at.getTime() },
 ]
 
 const partitionRows = (draft: Draft | null) =>
-  createScopedRows<ListScope, DiagnosedPartition>({
+  createScopedRows<ListScope, OfflinePartition>({
     key: partitionName,
     wordsKept: true,
     words: (partition) => words(partition, choiceText(draft?.entries.get(partitionName(partition))?.choice)),
@@ -72,7 +78,7 @@ export function createPartitionLists(): PartitionLists {
   const topicRows = createScopedRows<ListScope, TopicRollUp>({
     key: ({ topic }) => topic,
     words: ({ topic, partitions, loss }) =>
-      `${topic} ${wholeNumber(partitions.length)} ${loss === null ? '' : lossText(loss)}`,
+      `${topic} ${wholeNumber(partitions.length)} ${loss === null ? '' : lossText(loss, 'cell')}`,
     sorts: [
       { id: 'group', label: 'internal first', compare: null },
       { id: 'name', label: 'by name', compare: (a, b) => (a.topic < b.topic ? -1 : 1) },
@@ -80,18 +86,18 @@ export function createPartitionLists(): PartitionLists {
       { id: 'lost', label: 'most lost first', compare: (a, b) => (b.loss?.atLeast ?? -1) - (a.loss?.atLeast ?? -1) },
     ],
   })
-  const narrowed = new WeakMap<readonly DiagnosedPartition[], Map<string, readonly DiagnosedPartition[]>>()
-  const rolledUp = new WeakMap<readonly DiagnosedPartition[], readonly TopicRollUp[]>()
+  const narrowed = new WeakMap<readonly OfflinePartition[], Map<string, readonly OfflinePartition[]>>()
+  const rolledUp = new WeakMap<readonly OfflinePartition[], readonly TopicRollUp[]>()
 
-  function partitionsOf(diagnosis: Diagnosis | null, { group, topic, broker }: ListScope) {
+  function partitionsOf(outage: Outage | null, { group, topic, broker }: ListScope) {
     const all =
-      diagnosis === null
+      outage === null
         ? NONE
         : group === 'all'
-          ? diagnosis.partitions
-          : (diagnosis.groups.find(({ id }) => id === group)?.partitions ?? NONE)
+          ? outage.partitions
+          : (outage.groups.find(({ id }) => id === group)?.partitions ?? NONE)
     if (topic === undefined && broker === undefined) return all
-    const found = narrowed.get(all) ?? new Map<string, readonly DiagnosedPartition[]>()
+    const found = narrowed.get(all) ?? new Map<string, readonly OfflinePartition[]>()
     narrowed.set(all, found)
     const key = `${topic} ${broker}`
     const passed =
@@ -112,32 +118,21 @@ export function createPartitionLists(): PartitionLists {
         draft = data.draft
         rowsFor = partitionRows(draft)
       }
-      return rowsFor(scope, partitionsOf(data.diagnosis, scope), list)
+      return rowsFor(scope, partitionsOf(data.outage, scope), list)
     },
     topics(data, scope, list) {
-      const partitions = partitionsOf(data.diagnosis, scope)
-      const group = data.diagnosis?.groups.find(({ id }) => id === scope.group)
-      const loss = scope.group === 'all' ? NO_LOSS : (group?.loss ?? null)
-      const topics = rolledUp.get(partitions) ?? rollUpByTopic({ partitions, loss })
+      const partitions = partitionsOf(data.outage, scope)
+      const topics =
+        rolledUp.get(partitions) ??
+        [...groupByTopic(partitions)].map(([topic, own]) => ({ topic, partitions: own, loss: lossOver(own) }))
       rolledUp.set(partitions, topics)
       return topicRows(scope, topics, list)
     },
   }
 }
 
-const NO_LOSS = { atLeast: 0, open: false }
-
 /** Every word that shows on its row. */
-function words(partition: DiagnosedPartition, choice: string | null): string {
+function words(partition: OfflinePartition, choice: string | null): string {
   const own = partitionWords(partition)
   return choice === null ? own : `${own}  ${choice.toLowerCase()}`
-}
-
-/** Asked again and again while sorting. */
-const known = new WeakMap<DiagnosedPartition, number>()
-
-function lostOf(partition: DiagnosedPartition): number {
-  const lost = known.get(partition) ?? lostAtLeast(partition) ?? -1
-  known.set(partition, lost)
-  return lost
 }

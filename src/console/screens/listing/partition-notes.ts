@@ -1,51 +1,44 @@
-import { plannedByHand } from '../../../assessment/drafts/loss-with-choices.js'
 import { codeWords } from '../../../assessment/plan/code-words.js'
-import type { PlannedPartition } from '../../../assessment/plan/plan.js'
+import type { SkippedPartition } from '../../../assessment/plan/plan.js'
 import { isPlanned } from '../../../assessment/plan/plan.js'
+import { wordedBy } from '../../../assessment/plan-of.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import { diskLogsOf } from '../../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../../kafka/replication/planning-context.js'
 import { capitalized } from '../../../lib/text/wording.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import { plannedInSituation } from '../../../recovery/diagnosis/situation-warnings.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
+import { electionOf } from '../../../recovery/watch/selection-plan.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { neededStep } from '../../model/recovering-steps.js'
+import { stepNumber } from '../../steps/step-lines.js'
 import { codeExplanation, type ToldIn } from '../plan/draft/group-words.js'
 import { choiceText } from './partition-cells.js'
 
-/** Why a partition stands where it stands, what is warned of, and the next step: sentences, the weightiest first. */
-export function partitionNotes(partition: DiagnosedPartition, data: ConsoleData, where: ToldIn): string[] {
-  const need = data.steps.isCurrent ? neededStep(data.steps.guide, partition) : null
-  const step = need === null ? [] : [`Step ${need.number} recovers this partition: ${need.step.title}`]
-  return [...planningNotes(partition, data, where), ...step]
+/** The step that decides a partition, what its election is warned of, and the next key: sentences, the weightiest first. */
+export function partitionNotes(partition: OfflinePartition, data: ConsoleData, where: ToldIn): string[] {
+  const { draft, outage, steps } = data
+  if (partition.evidence === null) return ['Its logs are being read.']
+  const choice = draft?.entries.get(partitionName(partition))?.choice
+  const chosen = choiceText(choice)
+  const step = steps.isCurrent ? steps.guide?.verdicts.of(partition)?.step : null
+  const decided = outage === null ? null : electionOf(partition, choice, outage)
+  const word = outage?.assessment == null ? null : wordedBy(outage.assessment)
+  return [
+    ...(chosen === null ? [] : [sentence(chosen)]),
+    ...(partition.outdated ? ['The partition has changed, and its logs are being read again.'] : []),
+    ...(step == null ? [] : [`Step ${stepNumber(steps, step)} decides this partition: ${step.title}`]),
+    ...(decided === null || word === null
+      ? []
+      : isPlanned(decided)
+        ? word(decided).warnings.map(({ text }) => sentence(text))
+        : skippedNotes(decided, where)),
+  ]
 }
 
-function planningNotes(partition: DiagnosedPartition, { draft, diagnosis }: ConsoleData, where: ToldIn): string[] {
-  const { decided, outdated } = partition
-  const choice = draft?.entries.get(partitionName(partition))?.choice
-  const text = choiceText(choice)
-  const chosen = text === null ? [] : [sentence(text)]
-  if (decided === null) return ['Its logs are being read.']
-  const old = outdated ? ['The partition has changed, and its logs are being read again.'] : []
-  // What is warned of belongs to the leader that it gets.
-  const byHand = plannedByHand(choice)
-  const warnings = (planned: PlannedPartition) =>
-    (diagnosis === null ? planned : plannedInSituation(planned, diagnosis)).warnings.map((one) => sentence(one.text))
-  if (isPlanned(decided)) {
-    return [
-      ...chosen,
-      ...old,
-      `Broker ${decided.designatedLeader} has the best log that ${diskLogsOf(decided.evidence).length === 0 ? 'was read' : 'can be elected'}.`,
-      ...warnings(byHand ?? decided),
-    ]
-  }
-  if (byHand !== null) return [...chosen, ...old, ...warnings(byHand)]
-  const { code, reason } = decided
-  // What no one can overrule says its own next step.
+function skippedNotes({ code, reason }: SkippedPartition, where: ToldIn): string[] {
   const acceptable = ACCEPTABLE_CODES.find((one) => one === code)
-  if (acceptable === undefined) return [...chosen, ...old, `${capitalized(codeWords(code))}: ${reason}.`]
+  // What no one can overrule says its own next step.
+  if (acceptable === undefined) return [`${capitalized(codeWords(code))}: ${reason}.`]
   const { what, next } = codeExplanation(acceptable, where)
-  return [...chosen, ...old, `${capitalized(codeWords(code))}: ${what}`, sentence(reason), next]
+  return [`${capitalized(codeWords(code))}: ${what}`, sentence(reason), next]
 }
 
 function sentence(text: string): string {

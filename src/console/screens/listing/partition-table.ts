@@ -1,7 +1,7 @@
 import type { Draft } from '../../../assessment/drafts/draft.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import type { DiagnosedPartition, GroupId } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
+import type { GroupId, OfflinePartition } from '../../../recovery/watch/outage.js'
 import { listLines } from '../../components/list.js'
 import type { Look } from '../../components/look.js'
 import { bytesText } from '../../engine/layout/amounts.js'
@@ -12,10 +12,10 @@ import type { ListState } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
 import { logLengths, showsLogLengths } from './log-lengths.js'
 import { choiceText, lossCell, partitionCells } from './partition-cells.js'
-import { recordTimeText, shownLog } from './record-times.js'
+import { recordTimeText } from './record-times.js'
 
 export interface PartitionTable {
-  readonly rows: Rows<DiagnosedPartition>
+  readonly rows: Rows<OfflinePartition>
   readonly list: ListState
   readonly group: GroupId | 'all'
   readonly draft: Draft | null
@@ -33,7 +33,7 @@ export interface PartitionTable {
 
 /** A column with what it shows of a partition. */
 interface Column extends ColumnSpec {
-  cell(partition: DiagnosedPartition): Span
+  cell(partition: OfflinePartition): Span
 }
 
 /** A list of partitions with its titles. */
@@ -44,7 +44,7 @@ export function partitionTable(table: PartitionTable, look: Look): Line[] {
   const shown = rows.rows.slice(list.window.top, list.window.top + height)
   const columns = columnsFor(table, shown, look)
   const widths = columnWidths(columns, width - 3)
-  const row = (partition: DiagnosedPartition) =>
+  const row = (partition: OfflinePartition) =>
     rowSpans(
       columns,
       widths,
@@ -60,13 +60,13 @@ export function partitionTable(table: PartitionTable, look: Look): Line[] {
 /** Numbers are never cut: those columns are as wide as what is in sight needs. */
 function columnsFor(
   { group, draft, times, title, width }: PartitionTable,
-  shown: readonly DiagnosedPartition[],
+  shown: readonly OfflinePartition[],
   look: Look,
 ): Column[] {
-  const widest = (least: number, of: (partition: DiagnosedPartition) => { readonly length: number }) =>
+  const widest = (least: number, of: (partition: OfflinePartition) => { readonly length: number }) =>
     Math.max(least, ...shown.map((partition) => of(partition).length))
-  const choiceOf = (one: DiagnosedPartition) => draft?.entries.get(partitionName(one))?.choice
-  const whyOf = (one: DiagnosedPartition): Span => {
+  const choiceOf = (one: OfflinePartition) => draft?.entries.get(partitionName(one))?.choice
+  const whyOf = (one: OfflinePartition): Span => {
     const choice = choiceText(choiceOf(one))
     return choice === null ? span('warning', partitionCells(one).why) : span('marked', choice)
   }
@@ -116,7 +116,7 @@ function columnsFor(
     { title: 'offline since', min: 13, want: 13, drop: 5, cell: (one) => partitionCells(one).since },
     { title: 'replicas', min: replicas, want: replicas, drop: 2, cell: (one) => partitionCells(one).replicas },
     ...(showsLogLengths(width, look)
-      ? [{ title: 'logs', min: 4, want: logs, drop: 6, cell: (one: DiagnosedPartition) => logLengths(one, look) }]
+      ? [{ title: 'logs', min: 4, want: logs, drop: 6, cell: (one: OfflinePartition) => logLengths(one, look) }]
       : []),
     bestRead,
     logEnd,
@@ -134,7 +134,7 @@ function recordColumns(times: ConsoleData['recordTimes']): Column[] {
       align: 'right',
       drop: 4,
       cell: (one) => {
-        const log = shownLog(one)
+        const log = one.best
         return log === null ? '-' : log.sizeBytes === null ? '?' : bytesText(log.sizeBytes)
       },
     },
@@ -144,7 +144,7 @@ function recordColumns(times: ConsoleData['recordTimes']): Column[] {
       want: 16,
       align: 'right',
       cell: (one) => {
-        const log = shownLog(one)
+        const log = one.best
         return log === null ? '-' : recordTimeText(times.get(recordTimeKey(one, log.broker)))
       },
     },

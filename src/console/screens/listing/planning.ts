@@ -1,5 +1,4 @@
-import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
+import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 
 import type { ConsoleControl } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -7,7 +6,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, type ListState } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
-import { askWhetherGone, brokersToWaitFor, goneText } from '../plan/draft/ask-whether-gone.js'
+import { askWhetherGone, awaitedBy, goneText } from '../plan/draft/ask-whether-gone.js'
 import { openPlan } from '../plan/draft/open-plan.js'
 
 type Control = ConsoleControl<ConsoleData>
@@ -71,11 +70,12 @@ export async function planPartitions(
   control: Control,
   services: ConsoleServices,
   title: string,
-  partitions: readonly DiagnosedPartition[],
+  partitions: readonly TopicPartition[],
 ): Promise<void> {
   const byRank = partitions.filter((one) => control.data.draft?.entries.has(partitionName(one)) !== true)
-  const brokers = brokersToWaitFor(byRank, control.data)
-  if (brokers.length > 0 && !(await askWhetherGone(control, byRank, brokers))) return
+  const awaited = awaitedBy(byRank, control.data)
+  const { brokers } = awaited
+  if (brokers.length > 0 && !(await askWhetherGone(control, awaited))) return
   const gone = brokers.length === 0 ? '' : `; ${goneText(brokers)}`
   openPlan(control, services, { title: `${title}${gone}`, partitions: partitions.map(named), gone: brokers })
 }
@@ -86,14 +86,14 @@ export async function planGroups(
   services: ConsoleServices,
   ids: readonly ('A' | 'B')[],
 ): Promise<void> {
-  const { diagnosis } = control.data
-  const groups = diagnosis?.groups.filter(({ id }) => ids.some((wanted) => wanted === id)) ?? []
+  const { outage } = control.data
+  const groups = outage?.groups.filter(({ id }) => ids.some((wanted) => wanted === id)) ?? []
   const partitions = groups.flatMap((group) => group.partitions)
   if (partitions.length === 0) return
   const title = ids.length > 1 ? 'the ready and waiting partitions' : 'the ready partitions'
   await planPartitions(control, services, title, partitions)
 }
 
-function named({ topic, partition }: DiagnosedPartition) {
+function named({ topic, partition }: TopicPartition) {
   return { topic, partition }
 }

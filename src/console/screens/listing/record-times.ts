@@ -1,7 +1,5 @@
 import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
 import { brokerList, counted } from '../../../lib/text/wording.js'
-import { bestRead } from '../../../recovery/diagnosis/decision-groups.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import {
   lastRecordTimes,
   type RecordTimeRead,
@@ -61,11 +59,6 @@ export async function readRecordTimes(
   if (answer === null) return
   add(await lastRecordTimes(cluster, toRead))
   sayRefused()
-}
-
-/** The log that the list shows the end of; null: none was read. */
-export function shownLog({ decided }: DiagnosedPartition) {
-  return decided === null ? null : (bestRead(decided) ?? null)
 }
 
 /** "2026-12-17 03:07", with `seconds` 03:07:09; local time. `?`: unknown, or not read yet. */

@@ -1,14 +1,13 @@
-import { systemTopic } from '../../../kafka/cluster/system-topics.js'
+import { isInternal, systemTopic } from '../../../kafka/cluster/system-topics.js'
 import { unservedText } from '../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../lib/text/wording.js'
-import { alarmsSentence } from '../../../recovery/diagnosis/overview.js'
 import { recentLossLine } from '../../../views/account-parts.js'
 import type { AppView } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import type { Line } from '../../engine/layout/line.js'
 import { clauseWithin, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { countsOf } from './counts.js'
+import { alarmsSentence, countsOf, offlineCounts, reachabilityIn } from './counts.js'
 import { everyLeader } from './health-lines.js'
 import type { Level } from './overview-level.js'
 import { partitionsBar } from './partitions-bar.js'
@@ -18,25 +17,28 @@ type View = AppView<ConsoleData>
 
 /** How bad it is: what is offline, what was not read. */
 export function aboutLines({ data, body, look }: View, { rules, terse, lesson }: Level): Line[] {
-  const { diagnosis } = data
-  if (diagnosis === null) return []
-  const { overview, progress, problems } = diagnosis
-  const { offline, partitions, offlineTopics, internal, failedLogDirs } = overview
-  const { ledByUnreachable, notOnListener } = overview.reachability
-  const alarms = alarmsSentence(overview)
+  const { outage } = data
+  const { snapshot } = data.watched
+  if (outage === null || snapshot === null) return []
+  const [offline, partitions] = [outage.partitions.length, snapshot.partitions.length]
+  const { byTopic } = offlineCounts(outage.partitions)
+  const internal = [...byTopic].filter(([topic]) => isInternal(topic, snapshot.internalTopics))
+  const failedLogDirs = snapshot.logDirs?.filter(({ state }) => state === 'offline').length ?? 0
+  const reachability = reachabilityIn(snapshot)
+  const { ledByUnreachable, notOnListener } = reachability
+  const alarms = alarmsSentence(outage)
   const counts =
     offline === 0
-      ? everyLeader(overview)
-      : `${wholeNumber(offline)} OFFLINE of ${wholeNumber(partitions)}, in ${wholeNumber(offlineTopics)} ${offlineTopics === 1 ? 'topic' : 'topics'}.`
-  const unserved = unservedText(overview.reachability)
+      ? everyLeader(snapshot)
+      : `${wholeNumber(offline)} OFFLINE of ${wholeNumber(partitions)}, in ${counted(byTopic.size, 'topic')}.`
+  const unserved = unservedText(reachability)
   const served = offline + ledByUnreachable.length === 0 && unserved === null
   const lost = data.steps.guide === null ? null : recentLossLine(data.steps.guide)
   const lines = [
     ...(lost === null ? [] : sentenceLines(lost, body.columns, 'offline')),
     ...sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'title'),
   ]
-  const { snapshot } = data.watched
-  if (rules && snapshot !== null && offline > 0 && ledByUnreachable.length === 0) {
+  if (rules && offline > 0 && ledByUnreachable.length === 0) {
     const { ledUnderMinIsr } = countsOf(snapshot)
     lines.push(partitionsBar({ offline, under: ledUnderMinIsr, all: partitions }, look))
   }
@@ -61,10 +63,10 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
     )
   }
   if (internal.length > 0) {
-    const topics = internal.map(({ topic, offline: number }) => `${topic} ${wholeNumber(number)}`).join(', ')
+    const topics = internal.map(([topic, number]) => `${topic} ${wholeNumber(number)}`).join(', ')
     lines.push(
       ...sentenceLines(
-        `Internal: ${topics} (affects ${dependentsOf(internal.map(({ topic }) => topic))}).`,
+        `Internal: ${topics} (affects ${dependentsOf(internal.map(([topic]) => topic))}).`,
         body.columns,
         'warning',
       ),
@@ -77,8 +79,8 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
     const dirs = failedLogDirs === 1 ? '1 log directory has' : `${wholeNumber(failedLogDirs)} log directories have`
     lines.push(...sentenceLines(`${dirs} FAILED: see [2].`, body.columns, 'warning'))
   }
-  lines.push(...readingBarLines(progress, body.columns, look.glyphs))
-  const [problem, ...others] = problems
+  lines.push(...readingBarLines(outage, body.columns, look.glyphs))
+  const [problem, ...others] = outage.problems
   if (problem !== undefined) {
     const more = others.length === 0 ? '' : ` (${others.length} more: see [3])`
     lines.push(...sentenceLines(`Not read: ${problem}${more}`, body.columns, 'warning'))

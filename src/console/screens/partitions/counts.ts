@@ -1,13 +1,76 @@
-import type { ClusterSnapshot, Quorum } from '../../../kafka/cluster/snapshot.js'
+import type { Broker, ClusterSnapshot, Quorum } from '../../../kafka/cluster/snapshot.js'
 import { type ReplicationCounts, replicationCounts } from '../../../kafka/replication/in-sync.js'
+import { type Reachability, reachabilityOf } from '../../../kafka/replication/reachability.js'
+import { countUp } from '../../../lib/groups.js'
+import { brokerList, counted } from '../../../lib/text/wording.js'
+import type { OfflinePartition, Outage } from '../../../recovery/watch/outage.js'
 
-/** Once for each snapshot: frames come more often. */
-const counted = new WeakMap<ClusterSnapshot, ReplicationCounts>()
+/** Works a figure out once for each snapshot or list: frames come more often. */
+export function onceFor<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>()
+  return (key) => {
+    const value = known.get(key) ?? make(key)
+    known.set(key, value)
+    return value
+  }
+}
 
-export function countsOf(snapshot: ClusterSnapshot): ReplicationCounts {
-  const counts = counted.get(snapshot) ?? replicationCounts(snapshot)
-  counted.set(snapshot, counts)
-  return counts
+export const countsOf = onceFor<ClusterSnapshot, ReplicationCounts>(replicationCounts)
+export const reachabilityIn = onceFor<ClusterSnapshot, Reachability>(reachabilityOf)
+
+/** The number of offline partitions of each topic, and of those with a replica on each broker. */
+export const offlineCounts = onceFor((partitions: readonly OfflinePartition[]) => {
+  const byTopic = new Map<string, number>()
+  const byBroker = new Map<number, number>()
+  for (const { topic, state } of partitions) {
+    countUp(byTopic, topic)
+    for (const broker of state.replicas) countUp(byBroker, broker)
+  }
+  return { byTopic, byBroker }
+})
+
+/** Brokers that are not up, by their state in capitals. */
+export function missingBrokers(brokers: readonly Broker[]): { readonly state: string; readonly ids: number[] }[] {
+  return ['unreachable', 'down', 'fenced']
+    .map((wanted) => ({
+      state: wanted.toUpperCase(),
+      ids: brokers.filter(({ state }) => state === wanted).map(({ id }) => id),
+    }))
+    .filter(({ ids }) => ids.length > 0)
+}
+
+/** The brokers of which a log was not read, ascending. away: down or fenced. disk: a directory has failed. */
+const unreadBrokers = onceFor((partitions: readonly OfflinePartition[]) => {
+  const found = { away: new Set<number>(), disk: new Set<number>(), late: new Set<number>() }
+  for (const { evidence } of partitions) {
+    for (const replica of evidence?.replicas ?? []) {
+      if (replica.kind === 'read') continue
+      const { broker, cause } = replica
+      found[cause === 'down' || cause === 'fenced' ? 'away' : cause === 'offlineLogDir' ? 'disk' : 'late'].add(broker)
+    }
+  }
+  const only = (brokers: Set<number>, ...graver: Set<number>[]): number[] =>
+    [...brokers].filter((id) => !graver.some((others) => others.has(id))).sort((a, b) => a - b)
+  return { away: only(found.away), disk: only(found.disk, found.away), late: only(found.late, found.away, found.disk) }
+})
+
+/** "No alarms. Not checked: brokers 7 and 8, one disk of broker 9. Late or refused: broker 4." Never a bare "none". */
+export function alarmsSentence({ alarms, notRead, outdated, partitions, assessment }: Outage): string {
+  const { away, disk, late } = unreadBrokers(partitions)
+  const unchecked = [
+    ...(away.length === 0 ? [] : [brokerList(away)]),
+    ...(disk.length === 0 ? [] : [`${disk.length === 1 ? 'one disk' : 'disks'} of ${brokerList(disk)}`]),
+  ]
+  return [
+    assessment === null
+      ? 'Alarms are not known yet.'
+      : alarms.length === 0
+        ? 'No alarms.'
+        : `${counted(alarms.length, 'alarm')}.`,
+    ...(notRead + outdated === 0 ? [] : [`Still reading ${counted(notRead + outdated, 'partition')}.`]),
+    ...(unchecked.length === 0 ? [] : [`Not checked: ${unchecked.join(', ')}.`]),
+    ...(late.length === 0 ? [] : [`Late or refused: ${brokerList(late)}.`]),
+  ].join(' ')
 }
 
 /** "3 voters (1 2 3), active 1"; "not reported". With ZooKeeper there is one controller, a broker. */

@@ -1,10 +1,6 @@
-import type { Draft } from '../../../assessment/drafts/draft.js'
-import { lossWithChoices } from '../../../assessment/drafts/loss-with-choices.js'
-import { lossOver } from '../../../assessment/drafts/topic-roll-up.js'
 import { alarmSubject } from '../../../incident/detectors/alarm.js'
-import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import type { LossSum } from '../../../recovery/diagnosis/decision-groups.js'
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
+import { lossText } from '../../../lib/text/wording.js'
+import { lossOver, type OfflinePartition } from '../../../recovery/watch/outage.js'
 import type { AppView } from '../../app/screen.js'
 import { ruleLine } from '../../components/section.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -15,9 +11,9 @@ import type { ConsoleData } from '../../model/console-data.js'
 import { neededStepsText } from '../../model/recovering-steps.js'
 import { cursorOf } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
-import { lossText } from '../listing/partition-cells.js'
 import type { PartitionLists } from '../listing/partition-lists.js'
-import { groupLabel, groupLetter } from '../plan/draft/group-words.js'
+import { GROUP_WORDS } from '../plan/draft/group-words.js'
+import { onceFor } from './counts.js'
 import type { Level } from './overview-level.js'
 import { type OverviewRow, passing, passingLed } from './overview-rows.js'
 
@@ -95,15 +91,7 @@ export function groupBlock(view: View, rows: Rows<OverviewRow>, lists: Partition
 }
 
 /** Once for each answer of a filter: a hundred thousand rows may pass it. */
-const losses = new WeakMap<object, { readonly draft: Draft | null; readonly loss: LossSum }>()
-
-function lossOfRows(rows: Rows<DiagnosedPartition>, draft: Draft | null): LossSum {
-  const known = losses.get(rows)
-  if (known?.draft === draft) return known.loss
-  const loss = lossOver(rows.rows, (one) => draft?.entries.get(partitionName(one))?.choice)
-  losses.set(rows, { draft, loss })
-  return loss
-}
+const lossOfRows = onceFor((rows: Rows<OfflinePartition>) => ({ loss: lossOver(rows.rows) }))
 
 interface RowCells {
   readonly letter: string
@@ -145,15 +133,15 @@ function groupCells({ group }: Extract<OverviewRow, { kind: 'group' }>, view: Vi
   const filtered = list.filter.trim() !== ''
   const rows = filtered ? passing(lists, data, group.id, list) : null
   const total = group.partitions.length
-  const withChoices = data.diagnosis === null ? group.loss : lossWithChoices(group, data.diagnosis, data.draft)
-  const loss = withChoices === null || total === 0 ? null : rows === null ? withChoices : lossOfRows(rows, data.draft)
+  const { loss } = rows === null ? group : lossOfRows(rows)
+  const { label } = GROUP_WORDS[group.id]
   const { guide, isCurrent } = data.steps
   const steps = guide === null || !isCurrent ? null : neededStepsText(guide, group.partitions)
   return {
-    letter: groupLetter(group.id),
+    letter: group.id === 'reading' ? '-' : group.id,
     label: (length) =>
-      `${groupLabel(group, length)}${steps === null ? '' : ` (${length === 'long' ? 'see ' : ''}${steps})`}`,
+      `${length === 'shortest' ? label.split(':')[0] : label}${steps === null ? '' : ` (${length === 'long' ? 'see ' : ''}${steps})`}`,
     count: rows === null ? wholeNumber(total) : `${wholeNumber(rows.length)} of ${wholeNumber(total)}`,
-    loss: loss === null ? '' : lossText(loss),
+    loss: loss === null ? '' : lossText(loss, 'cell'),
   }
 }

@@ -1,5 +1,5 @@
-import type { DiagnosedPartition } from '../../../recovery/diagnosis/diagnosed-partition.js'
 import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
+import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { listPosition } from '../../components/list.js'
@@ -17,8 +17,8 @@ import { openRow } from '../listing/open-row.js'
 import { type ListScope, type PartitionLists, scopeOf } from '../listing/partition-lists.js'
 import { partitionNotes } from '../listing/partition-notes.js'
 import { partitionTable } from '../listing/partition-table.js'
-import { readRecordTimes, shownLog } from '../listing/record-times.js'
-import { groupExplanation, groupName } from '../plan/draft/group-words.js'
+import { readRecordTimes } from '../listing/record-times.js'
+import { GROUP_WORDS, groupName } from '../plan/draft/group-words.js'
 import { GROUP_SCREEN, scopeParamsOfTopics, TOPICS_SCREEN } from './overview-screen.js'
 
 type Context = ActionContext<ConsoleData>
@@ -71,11 +71,11 @@ export function groupScreen(services: ConsoleServices, lists: PartitionLists): S
 async function showTimes(
   { control, data, list }: Context,
   services: ConsoleServices,
-  { rows }: Rows<DiagnosedPartition>,
+  { rows }: Rows<OfflinePartition>,
 ): Promise<void> {
   const { top, height } = list.window
   const wanted = rows.slice(top, top + height).flatMap((partition) => {
-    const broker = shownLog(partition)?.broker
+    const broker = partition.best?.broker
     const known = broker === undefined || data.recordTimes.has(recordTimeKey(partition, broker))
     return known ? [] : [{ state: partition.state, brokers: [broker] }]
   })
@@ -93,7 +93,7 @@ function scopeName({ group, topic, broker }: ListScope): string {
   ].join(', ')
 }
 
-function groupLines(view: AppView<ConsoleData>, rows: Rows<DiagnosedPartition>): Line[] {
+function groupLines(view: AppView<ConsoleData>, rows: Rows<OfflinePartition>): Line[] {
   const { data, body: size, list, look } = view
   const scope = scopeOf(view.view)
   const width = size.columns
@@ -101,7 +101,7 @@ function groupLines(view: AppView<ConsoleData>, rows: Rows<DiagnosedPartition>):
   const roomy = size.rows >= ROOMY || rows.total + EXPLAINED <= size.rows
   const head: Line[] = [
     ...headingLines(scopeName(scope), listPosition(rows, list, look.glyphs), width),
-    ...(roomy ? sentenceLines(groupExplanation(scope.group), width, 'muted') : []),
+    ...(roomy ? sentenceLines(GROUP_WORDS[scope.group].explanation, width, 'muted') : []),
   ]
   const { key, index } = cursorOf(list, rows)
   const under = key === null ? undefined : rows.rows[index]

@@ -1,6 +1,5 @@
 import { type ClusterSnapshot, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { counted } from '../../../lib/text/wording.js'
-import type { Overview } from '../../../recovery/diagnosis/overview.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { pad } from '../../engine/layout/cut.js'
 import { type Line, span } from '../../engine/layout/line.js'
@@ -8,7 +7,7 @@ import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { Token } from '../../engine/terminal/theme.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { noticeSentence } from '../activity/notice-sentence.js'
-import { controllersText, countsOf } from './counts.js'
+import { controllersText, countsOf, missingBrokers, reachabilityIn } from './counts.js'
 
 interface Fact {
   readonly name: string
@@ -20,18 +19,18 @@ interface Fact {
 const NAMES = 16
 
 /** How a cluster stands that has a leader for every partition: what is watched, and whether anything else is wrong. */
-export function healthLines({ watched, diagnosis, notices }: ConsoleData, width: number): Line[] {
+export function healthLines({ watched, notices }: ConsoleData, width: number): Line[] {
   const { snapshot } = watched
-  if (snapshot === null || diagnosis === null) return []
+  if (snapshot === null) return []
   const last = notices.at(-1)
   const facts: readonly Fact[] = [
-    brokersFact(diagnosis.overview.brokers),
+    brokersFact(snapshot),
     {
       name: 'Controllers',
       text: controllersText(snapshot),
       token: snapshot.quorum?.leader === null ? 'danger' : 'plain',
     },
-    replicasFact(snapshot, diagnosis.overview.reachability.viewIsOld !== null),
+    replicasFact(snapshot, reachabilityIn(snapshot).viewIsOld !== null),
     logDirsFact(snapshot),
     {
       name: 'Last change',
@@ -47,7 +46,9 @@ export function healthLines({ watched, diagnosis, notices }: ConsoleData, width:
 }
 
 /** The good news, with its number. Leaders that cannot serve, or do not answer, are left out of it. */
-export function everyLeader({ partitions, reachability }: Overview): string {
+export function everyLeader(snapshot: ClusterSnapshot): string {
+  const partitions = snapshot.partitions.length
+  const reachability = reachabilityIn(snapshot)
   const unanswered = new Set([...reachability.unserved, ...reachability.ledByUnreachable].map(partitionName)).size
   if (partitions === 0) return 'The cluster shows no partitions. Watching.'
   if (unanswered > 0) {
@@ -58,13 +59,10 @@ export function everyLeader({ partitions, reachability }: Overview): string {
     : `All ${wholeNumber(partitions)} partitions have a leader. Watching.`
 }
 
-function brokersFact({ up, down, fenced, unreachable }: Overview['brokers']): Fact {
-  const all = up.length + down.length + fenced.length + unreachable.length
-  const missing = [
-    ...(unreachable.length > 0 ? [`UNREACHABLE ${unreachable.join(' ')}`] : []),
-    ...(down.length > 0 ? [`DOWN ${down.join(' ')}`] : []),
-    ...(fenced.length > 0 ? [`FENCED ${fenced.join(' ')}`] : []),
-  ]
+function brokersFact({ brokers }: ClusterSnapshot): Fact {
+  const all = brokers.length
+  const up = brokers.filter(({ state }) => state === 'up')
+  const missing = missingBrokers(brokers).map(({ state, ids }) => `${state} ${ids.join(' ')}`)
   if (missing.length === 0) return { name: 'Brokers', text: `all ${wholeNumber(all)} up`, token: 'ok' }
   const text = `${wholeNumber(up.length)} of ${wholeNumber(all)} up, ${missing.join(', ')}: see [3]`
   return { name: 'Brokers', text, token: 'offline' }

@@ -39,9 +39,9 @@ const HEALTHY: Level = { rules: true, shortGroups: false, laterSteps: 2, terse: 
 /** How bad it is, what to do now, what can be done, and the partitions of the chosen group. */
 export function overviewLines(view: View, rows: Rows<OverviewRow>, lists: PartitionLists): Line[] {
   const { data, body } = view
-  if (data.diagnosis === null) return readingLines(view)
+  if (data.outage === null) return readingLines(view)
   const foot = footLines(view)
-  if (data.diagnosis.overview.offline === 0 && rows.rows.every(({ kind }) => kind === 'led')) {
+  if (data.outage.partitions.length === 0 && rows.rows.every(({ kind }) => kind === 'led')) {
     return healthy(view, rows, lists, foot)
   }
   let above: Line[] = []
@@ -135,7 +135,7 @@ function ledTable({ data, body, look }: View, found: Rows<PartitionState>, room:
 }
 
 function footLines({ data, body }: View): Line[] {
-  const explained = data.diagnosis?.overview.offline === 0 ? '' : '+ ?: plus what unread replicas hold. '
+  const explained = data.outage?.partitions.length === 0 ? '' : '+ ?: plus what unread replicas hold. '
   return sentenceLines(`${explained}${sentSoFar(data)}`, body.columns, 'muted').slice(0, 1)
 }
 

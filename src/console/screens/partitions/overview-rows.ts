@@ -1,19 +1,18 @@
 import type { Alarm } from '../../../incident/detectors/alarm.js'
 import type { ClusterSnapshot, PartitionState } from '../../../kafka/cluster/snapshot.js'
-import type { DecisionGroup } from '../../../recovery/diagnosis/decision-groups.js'
-import type { DiagnosedPartition, GroupId } from '../../../recovery/diagnosis/diagnosed-partition.js'
-import type { Diagnosis } from '../../../recovery/diagnosis/diagnosis.js'
+import type { Group, GroupId, OfflinePartition } from '../../../recovery/watch/outage.js'
+import { lastOf } from '../../app/list-screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { cursorOf, type ListState } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
 import type { LedGroup } from '../listing/led-lists.js'
 import type { ListScope, PartitionLists } from '../listing/partition-lists.js'
-import { countsOf } from './counts.js'
+import { countsOf, onceFor } from './counts.js'
 
 /** A row of the Partitions screen that the cursor may stand on. */
 export type OverviewRow =
   | { readonly kind: 'alarm'; readonly alarm: Alarm }
-  | { readonly kind: 'group'; readonly group: DecisionGroup }
+  | { readonly kind: 'group'; readonly group: Group }
   /** Partitions that have a leader, and how many. */
   | { readonly kind: 'led'; readonly group: LedGroup; readonly partitions: number }
 
@@ -34,14 +33,16 @@ export function isPlannable(key: string): boolean {
  * says how many of each group pass, and looks through all other partitions, too.
  */
 export function overviewRows(): (data: ConsoleData, list: Pick<ListState, 'filter'>) => Rows<OverviewRow> {
-  let last: { readonly parts: readonly unknown[]; readonly rows: Rows<OverviewRow> } | null = null
-  return ({ diagnosis, watched: { snapshot } }, { filter }) => {
+  const remembered = lastOf<OverviewRow>()
+  const listOf = onceFor(listed)
+  return ({ outage, watched: { snapshot } }, { filter }) => {
     const isFiltered = filter.trim() !== ''
-    const parts = [diagnosis, snapshot, isFiltered]
-    if (last === null || last.parts.some((part, index) => part !== parts[index])) {
-      last = { parts, rows: rowsOf(diagnosis, ledRows(diagnosis === null ? null : snapshot, isFiltered)) }
-    }
-    return last.rows
+    const make = (): OverviewRow[] => [
+      ...(outage?.alarms ?? []).map((alarm) => ({ kind: 'alarm', alarm }) as const),
+      ...(outage?.partitions.length ? outage.groups : []).map((group) => ({ kind: 'group', group }) as const),
+      ...ledRows(outage === null ? null : snapshot, isFiltered),
+    ]
+    return listOf(remembered([outage, snapshot, isFiltered], make))
   }
 }
 
@@ -55,15 +56,7 @@ function ledRows(snapshot: ClusterSnapshot | null, isFiltered: boolean): Overvie
   ]
 }
 
-function rowsOf(diagnosis: Diagnosis | null, led: readonly OverviewRow[]): Rows<OverviewRow> {
-  const rows: readonly OverviewRow[] = [
-    ...(diagnosis?.alarms ?? []).map((alarm) => ({ kind: 'alarm' as const, alarm })),
-    ...(diagnosis === null || diagnosis.overview.offline === 0 ? [] : diagnosis.groups).map((group) => ({
-      kind: 'group' as const,
-      group,
-    })),
-    ...led,
-  ]
+function listed(rows: readonly OverviewRow[]): Rows<OverviewRow> {
   return {
     rows,
     length: rows.length,
@@ -99,7 +92,7 @@ export function passing(
   data: ConsoleData,
   group: GroupId,
   { filter }: Pick<ListState, 'filter'>,
-): Rows<DiagnosedPartition> {
+): Rows<OfflinePartition> {
   const scope: ListScope = { group }
   return lists.rows(data, scope, { filter, sort: null })
 }

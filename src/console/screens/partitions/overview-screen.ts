@@ -1,4 +1,4 @@
-import type { DiagnosedPartition, GroupId } from '../../../recovery/diagnosis/diagnosed-partition.js'
+import type { GroupId, OfflinePartition } from '../../../recovery/watch/outage.js'
 import { noMatchText } from '../../app/no-match.js'
 import type { ActionContext, ConsoleControl, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
@@ -41,7 +41,7 @@ export function overviewScreen(services: ConsoleServices, lists: PartitionLists)
       // Asked for with each frame: nothing is gone through without a filter.
       if (list.filter.trim() === '') return { length: all, total: all }
       const found = [
-        ...(data.diagnosis?.groups ?? []).map(({ id }) => passing(lists, data, id, list)),
+        ...(data.outage?.groups ?? []).map(({ id }) => passing(lists, data, id, list)),
         ...LED_GROUPS.map((group) => passingLed(lists, data, group, list)),
       ]
       const sum = (of: (one: (typeof found)[number]) => number) => found.reduce((all, one) => all + of(one), 0)
@@ -119,7 +119,7 @@ export function overviewScreen(services: ConsoleServices, lists: PartitionLists)
         keys: ['o'],
         label: 'all offline partitions in one list',
         scope: OVERVIEW_SCREEN,
-        enabled: ({ data }) => data.diagnosis?.overview.offline !== 0 || 'nothing is offline',
+        enabled: ({ data }) => data.outage?.partitions.length !== 0 || 'nothing is offline',
         run: (context) => {
           const none = noMatchText(context)
           if (none === null) openGroup(context.control, 'all', context.list.filter)
@@ -137,9 +137,9 @@ function openLed({ control, list }: Context, group: LedGroup): void {
 }
 
 /** Why no group is under the cursor; false: nothing was read yet, and the key has no meaning. */
-function whyNoGroup({ data: { diagnosis } }: Context): false | string {
-  if (diagnosis === null) return false
-  return diagnosis.overview.offline === 0 ? 'nothing is offline' : 'move to a group first'
+function whyNoGroup({ data: { outage } }: Context): false | string {
+  if (outage === null) return false
+  return outage.partitions.length === 0 ? 'nothing is offline' : 'move to a group first'
 }
 
 /** The group as a list of its own, with the filter that was set here. */
@@ -156,7 +156,7 @@ export function scopeParamsOfTopics(group: GroupId | 'all'): Readonly<Record<str
 async function planned(
   { control }: Context,
   services: ConsoleServices,
-  selection: Selection<DiagnosedPartition> | null,
+  selection: Selection<OfflinePartition> | null,
 ): Promise<void> {
   if (selection === null) return
   if (selection.kind === 'refused') control.notice(selection.reason, 'warning')
@@ -164,7 +164,7 @@ async function planned(
 }
 
 /** "plan all 9"; nothing where there is nothing to plan. */
-function countedHint(verb: string, selection: Selection<DiagnosedPartition> | null): string {
+function countedHint(verb: string, selection: Selection<OfflinePartition> | null): string {
   return selection === null || selection.kind === 'refused' ? '' : `${verb} all ${wholeNumber(selection.rows.length)}`
 }
 
@@ -173,7 +173,7 @@ function groupSelection(
   { data, list }: Context,
   lists: PartitionLists,
   row: OverviewRow | null,
-): Selection<DiagnosedPartition> | null {
+): Selection<OfflinePartition> | null {
   if (row?.kind !== 'group') return null
   return wholeOf(passing(lists, data, row.group.id, list), list, groupName(row.group.id))
 }
@@ -183,9 +183,9 @@ function overviewSelection(
   context: Context,
   lists: PartitionLists,
   row: OverviewRow | null,
-): Selection<DiagnosedPartition> | null {
+): Selection<OfflinePartition> | null {
   const { data, list } = context
-  const marked = data.diagnosis?.groups.filter(({ id }) => list.marks.has(id)) ?? []
+  const marked = data.outage?.groups.filter(({ id }) => list.marks.has(id)) ?? []
   if (marked.length === 0 && list.marks.size > 0) {
     const many = wholeNumber(list.marks.size)
     const reason = `${many} marked, and no group among them. Mark what you mean, or press u to remove all marks.`

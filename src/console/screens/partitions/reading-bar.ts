@@ -1,4 +1,4 @@
-import type { DiagnosisProgress } from '../../../recovery/diagnosis/diagnosis.js'
+import type { Outage } from '../../../recovery/watch/outage.js'
 import { barParts } from '../../components/progress-bar.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
 import { type Line, lineWidth, span } from '../../engine/layout/line.js'
@@ -13,7 +13,7 @@ const BAR = 20
  * are not asked, so they are not among them.
  */
 export function readingBarLines(
-  { reading, notRead, outdated }: DiagnosisProgress,
+  { reading, notRead, outdated }: Pick<Outage, 'reading' | 'notRead' | 'outdated'>,
   width: number,
   glyphs: Glyphs,
 ): Line[] {

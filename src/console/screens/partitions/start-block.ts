@@ -8,7 +8,7 @@ import type { Level } from './overview-level.js'
 /** What to do now, and as many of the later steps as the level has room for. */
 export function startBlock({ data, body, look }: AppView<ConsoleData>, { rules, laterSteps, terse }: Level): Line[] {
   // An alarm in the header gives the reason already.
-  const hasAlarm = (data.diagnosis?.alarms.length ?? 0) > 0
+  const hasAlarm = (data.outage?.alarms.length ?? 0) > 0
   const room = {
     width: body.columns,
     ellipsis: look.glyphs.ellipsis,

@@ -1,4 +1,4 @@
-import type { TopicRollUp } from '../../../assessment/drafts/topic-roll-up.js'
+import { lossText } from '../../../lib/text/wording.js'
 import { type ListColumn, rowsScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -7,8 +7,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { groupPlanActions, listPlanActions } from '../listing/list-actions.js'
 import { openRow } from '../listing/open-row.js'
-import { lossText } from '../listing/partition-cells.js'
-import { type PartitionLists, scopeOf, scopeParams } from '../listing/partition-lists.js'
+import { type PartitionLists, scopeOf, scopeParams, type TopicRollUp } from '../listing/partition-lists.js'
 import { groupName } from '../plan/draft/group-words.js'
 import { partitionsText } from '../plan/draft/plan-words.js'
 import { countsOf } from './counts.js'
@@ -32,7 +31,7 @@ const columnsFor = (underMinIsr: ReadonlyMap<string, number>): readonly ListColu
     min: 18,
     want: 20,
     align: 'right',
-    cell: ({ loss }) => (loss === null ? '-' : span(loss.open ? 'unknown' : 'plain', lossText(loss))),
+    cell: ({ loss }) => (loss === null ? '-' : span(loss.known === null ? 'unknown' : 'plain', lossText(loss, 'cell'))),
   },
 ]
 

@@ -1,6 +1,10 @@
-import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  groupByTopic,
+  type PartitionState,
+  type TopicPartition,
+} from '../../../kafka/cluster/snapshot.js'
 import { brokerList } from '../../../lib/text/wording.js'
-import { type AfterElection, afterElection } from '../../../recovery/diagnosis/after-election.js'
 import type { AppView } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -52,4 +56,40 @@ function stateAfter({ report }: FinishedRun, partitions: readonly PartitionState
   const after = afterElection(elected, { partitions })
   known.set(report, { of: partitions, after })
   return after
+}
+
+/** How far partitions that were elected are back to what they were. */
+interface AfterElection {
+  /** Of those that were elected, partitions that are still there. */
+  readonly partitions: number
+  /** Their replicas, without the leaders. */
+  readonly followers: number
+  /** Followers that have cut what the leader lacks, and have copied the rest: they are in the ISR. */
+  readonly inSync: number
+  /** Partitions that the first replica of their assignment leads. */
+  readonly preferred: number
+  /** Brokers that hold a follower which is not in sync, ascending. */
+  readonly missingOn: readonly number[]
+}
+
+/** In one pass over the cluster: there may be 100,000 of 200,000 partitions. */
+export function afterElection(
+  elected: readonly TopicPartition[],
+  { partitions }: Pick<ClusterSnapshot, 'partitions'>,
+): AfterElection {
+  const wanted = new Map([...groupByTopic(elected)].map(([topic, of]) => [topic, new Set(of.map((p) => p.partition))]))
+  const missingOn = new Set<number>()
+  let [found, followers, inSync, preferred] = [0, 0, 0, 0]
+  for (const { topic, partition, leader, replicas, isr } of partitions) {
+    if (wanted.get(topic)?.has(partition) !== true) continue
+    found += 1
+    if (leader === replicas[0]) preferred += 1
+    for (const broker of replicas) {
+      if (broker === leader) continue
+      followers += 1
+      if (isr.includes(broker)) inSync += 1
+      else missingOn.add(broker)
+    }
+  }
+  return { partitions: found, followers, inSync, preferred, missingOn: [...missingOn].sort((a, b) => a - b) }
 }

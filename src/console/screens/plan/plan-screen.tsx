@@ -16,7 +16,7 @@ import { type OpenedPlan, planToElect } from '../../model/opened-plan.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { createRows, type Rows } from '../../state/rows.js'
 import { PLAN_SCREEN } from './draft/open-plan.js'
-import { isPartitionKey, type PlanRow, planRows, planRowWords } from './draft/plan-rows.js'
+import { chooserText, isPartitionKey, type PlanRow, planRows, planRowWords } from './draft/plan-rows.js'
 import { codesText, evidenceTime, lossOf, lostText } from './draft/plan-words.js'
 import { rowDetails } from './draft/row-details.js'
 import { savingFact } from './draft/salvage-words.js'
@@ -98,7 +98,7 @@ export function planScreens(services: ConsoleServices): Screen<ConsoleData>[] {
       width,
       requestTimeoutMs: services.requestTimeoutMs,
       leaderOf: (partition) => findPartition(data.watched.snapshot?.partitions ?? [], partition)?.leader ?? null,
-      internalTopics: data.diagnosis?.context.internalTopics ?? new Set(),
+      internalTopics: data.watched.snapshot?.internalTopics ?? new Set(),
       sent,
     })
     last = { plan, width, sent, rows }
@@ -143,11 +143,11 @@ function nothingPlanned({ body }: AppView<ConsoleData>): ReactElement {
 }
 
 function headLines({ data, body, look }: AppView<ConsoleData>): Line[] {
-  const { plan, now: time, diagnosis } = data
+  const { plan, now: time, outage } = data
   if (plan?.now == null) return []
   const toElect = planToElect(plan.now)
   const { partitions, skipped } = toElect
-  const oldest = evidenceTime(toElect, diagnosis)
+  const oldest = evidenceTime(toElect, outage)
   const age = oldest === null ? '' : `logs read ${ageText(time.getTime() - oldest.getTime())}`
   const title = `${plan.file?.kind === 'opened' ? `Plan ${plan.file.path}: ` : 'Plan for '}${plan.scope.title}`
   const { notRead, gone } = plan.now.selection
@@ -177,7 +177,11 @@ function notesCell(row: PlanRow, width: number): Span {
       const { planned, changed } = row
       if (changed !== null) return span('danger', whole(`CHANGED: ${changed}`, 'CHANGED', width))
       const codes = planned.warnings.flatMap(({ code }) => (code === 'loss' ? [] : codeWords(code)))
-      const says = [...(leadsEmpty(planned) ? ['EMPTY log'] : []), ...(planned.byHand ? ['by hand'] : []), ...codes]
+      const says = [
+        ...(leadsEmpty(planned) ? ['EMPTY log'] : []),
+        ...(planned.byHand ? [chooserText(row)] : []),
+        ...codes,
+      ]
       return says.length === 0 ? span('muted', 'as planned') : span('warning', asManyAsFit(says, width))
     }
     case 'left':

@@ -1,7 +1,10 @@
 import type { Alarm } from '../../../incident/detectors/alarm.js'
+import { seenEmptyAway } from '../../../incident/detectors/seen-empty.js'
+import { acknowledgeWiped } from '../../../incident/incident-stores.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, someNames, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../lib/text/error-text.js'
+import { lastOf } from '../../app/list-screen.js'
 import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -15,17 +18,19 @@ import { openRepair } from '../repair/repair-state.js'
 type Context = ActionContext<ConsoleData>
 
 /** The alarm that the keys are about. Null: there is none, or it leaves nothing offline. */
-export function openedAlarm({ alarmOpened, diagnosis }: ConsoleData): Alarm | null {
-  return withAlarmsOf(alarmOpened ?? diagnosis?.alarms[0] ?? null, diagnosis)
+export function openedAlarm({ alarmOpened, outage }: ConsoleData): Alarm | null {
+  return withAlarmsOf(alarmOpened ?? outage?.alarms[0] ?? null, outage)
 }
 
 /** An alarm with every offline partition that any alarm has named for its broker. Null: there is none. */
-export function withAlarmsOf(alarm: Alarm | null, diagnosis: ConsoleData['diagnosis']): Alarm | null {
-  if (alarm?.broker == null || diagnosis === null) return null
+export function withAlarmsOf(alarm: Alarm | null, outage: ConsoleData['outage']): Alarm | null {
+  if (alarm?.broker == null || outage?.assessment == null) return null
+  const { incident, view } = outage.assessment
+  const seenEmpty = seenEmptyAway(incident.remembered.seenEmpty, view.snapshot)
   // An alarm ends when its broker stops, which is when its partitions can be elected.
-  const parts = [alarm, ...diagnosis.alarms, ...diagnosis.seenEmpty].filter(({ broker }) => broker === alarm.broker)
+  const parts = [alarm, ...outage.alarms, ...seenEmpty].filter(({ broker }) => broker === alarm.broker)
   const named = parts.flatMap(({ partitions }): readonly TopicPartition[] => partitions)
-  const offline = named.filter((one) => findPartition(diagnosis.partitions, one) !== undefined)
+  const offline = named.filter((one) => findPartition(outage.partitions, one) !== undefined)
   const partitions = [...new Map(offline.map((one) => [partitionName(one), one])).values()].sort(byTopicPartition)
   return partitions.length === 0 ? null : { ...alarm, partitions }
 }
@@ -80,23 +85,18 @@ export function alarmActions(services: ConsoleServices): Action<Context>[] {
 }
 
 /** Every frame asks which keys work, and an alarm can name many partitions. */
-function remembering<T>(of: (data: ConsoleData) => T): (data: ConsoleData) => T {
-  let last: (Pick<ConsoleData, 'alarmOpened' | 'diagnosis'> & { readonly value: T }) | null = null
-  return (data) => {
-    const { alarmOpened, diagnosis } = data
-    if (last === null || last.alarmOpened !== alarmOpened || last.diagnosis !== diagnosis) {
-      last = { alarmOpened, diagnosis, value: of(data) }
-    }
-    return last.value
-  }
+function remembering<T>(of: (data: ConsoleData) => T | null): (data: ConsoleData) => T | null {
+  const last = lastOf<T | null>()
+  return (data) => last([data.alarmOpened, data.outage], () => [of(data)])[0] ?? null
 }
 
-function wipedIn({ diagnosis }: ConsoleData): readonly TopicPartition[] {
-  return diagnosis?.alarms.find(({ code }) => code === 'wiped')?.partitions ?? []
+function wipedIn({ outage }: ConsoleData): readonly TopicPartition[] {
+  return outage?.alarms.find(({ code }) => code === 'wiped')?.partitions ?? []
 }
 
 /** Asks first: afterwards nothing says any more what may still be saved. Kept on this machine alone; nothing is sent. */
-async function acknowledge({ control, data }: Context, { live }: ConsoleServices): Promise<void> {
+async function acknowledge({ control, data }: Context, { live, guidePorts }: ConsoleServices): Promise<void> {
+  if (data.outage === null) return
   const asked = new Set(wipedIn(data).map(partitionName))
   const answer = await control.ask({
     label: 'Type y if what can be saved of them is saved, anything else to keep the alarm:',
@@ -108,8 +108,9 @@ async function acknowledge({ control, data }: Context, { live }: ConsoleServices
   if (more.length > 0) {
     return control.notice(`Not acknowledged: ${someNames(more)} lost records, too, since you were asked.`, 'danger')
   }
-  await live.acknowledgeWiped().then(
+  await acknowledgeWiped(guidePorts.memory, data.outage.clusterId).then(
     () => {
+      live.outdate()
       control.update((data) => ({ ...data, wipedKnownAt: new Date() }))
       control.notice('Acknowledged: these partitions are reported no more.', 'ok')
     },

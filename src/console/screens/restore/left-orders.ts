@@ -12,7 +12,7 @@ export async function findLeftOrders(
   try {
     const found = await findRestorable(journals.storage, journals.processes)
     control.update((data) => {
-      const clusterId = data.diagnosis?.clusterId ?? data.watched.snapshot?.clusterId
+      const clusterId = data.watched.snapshot?.clusterId
       return clusterId === undefined ? data : { ...data, unfinished: unfinishedOn(found, clusterId) }
     })
   } catch (error) {

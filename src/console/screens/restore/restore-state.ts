@@ -92,14 +92,14 @@ export async function confirmRestore(control: Control, services: ConsoleServices
 }
 
 function optionsFor({ data }: Control, { requestTimeoutMs, readOnly }: ConsoleServices): RestoreOptions | null {
-  const { diagnosis } = data
-  if (diagnosis === null) return null
+  const { snapshot } = data.watched
+  if (snapshot === null) return null
   return {
-    clusterId: diagnosis.clusterId,
+    clusterId: snapshot.clusterId,
     readOnly,
     requestTimeoutMs,
     ...RESTORE_DEFAULTS,
-    topicConfigs: diagnosis.context.topicConfigs,
+    topicConfigs: snapshot.topicConfigs,
   }
 }
 

@@ -1,30 +1,37 @@
-import { betterMissingBrokers } from '../../../../assessment/plan/better-missing.js'
-import { lostLogs } from '../../../../assessment/plan/election-policy.js'
-import { partitionName } from '../../../../kafka/cluster/snapshot.js'
-import type { DiagnosedPartition } from '../../../../recovery/diagnosis/diagnosed-partition.js'
+import { mayHold } from '../../../../assessment/steps/partition.js'
+import { hasRole, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
+import { brokerList } from '../../../../lib/text/wording.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
-import type { Sentence } from '../../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 
+export interface Awaited {
+  /** Ascending. */
+  readonly brokers: readonly number[]
+  /** How many partitions wait for them. */
+  readonly partitions: number
+}
+
 /**
- * Brokers that are down and that the partitions of group B among these should wait for, ascending; not those whose logs of them were seen empty. One that is up (with a failed disk) is not gone: what it may hold is acknowledged before the election, as `betterMissing`.
+ * The missing brokers whose records an election of the waiting ones among these partitions would pass over. One that is
+ * up with a failed disk is not missing: what it may hold is acknowledged before the election, as `betterMissing`.
  */
-export function brokersToWaitFor(
-  partitions: readonly DiagnosedPartition[],
-  { diagnosis }: Pick<ConsoleData, 'diagnosis'>,
-): number[] {
-  const up = new Set((diagnosis?.brokers ?? []).flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
-  const lost = lostLogs(diagnosis?.seenEmpty ?? [])
+export function awaitedBy(partitions: readonly TopicPartition[], { outage }: Pick<ConsoleData, 'outage'>): Awaited {
+  const { verdicts, view } = outage?.assessment ?? {}
   const brokers = new Set<number>()
-  for (const one of partitions) {
-    const { decided, group } = one
-    if (group !== 'B' || decided === null) continue
-    for (const broker of betterMissingBrokers(decided)) {
-      if (!up.has(broker) && lost.get(broker)?.has(partitionName(one)) !== true) brokers.add(broker)
-    }
+  let waiting = 0
+  for (const partition of partitions) {
+    const verdict = verdicts?.of(partition)
+    if (verdict?.kind !== 'waiting') continue
+    const awaited = verdict.replicas.filter((replica) => {
+      const { broker } = replica
+      const isMissing = view?.planning.brokers.get(broker) !== 'up'
+      return isMissing && mayHold(replica) && (broker === verdict.waitsFor || hasRole(broker, verdict.state))
+    })
+    for (const { broker } of awaited) brokers.add(broker)
+    if (awaited.length > 0) waiting += 1
   }
-  return [...brokers].sort((a, b) => a - b)
+  return { brokers: [...brokers].sort((a, b) => a - b), partitions: waiting }
 }
 
 /** "gone 7 8": typed by the operator, that these brokers are not coming back. */
@@ -32,27 +39,14 @@ export function goneText(brokers: readonly number[]): string {
   return `gone ${brokers.join(' ')}`
 }
 
-/** Asks the operator to type that the brokers that these should wait for are not coming back. @returns whether it was typed */
+/** Asks the operator to type that the awaited brokers are not coming back. @returns whether it was typed */
 export async function askWhetherGone(
   control: ConsoleControl<ConsoleData>,
-  partitions: readonly DiagnosedPartition[],
-  brokers: readonly number[],
+  { brokers, partitions }: Awaited,
 ): Promise<boolean> {
   const expected = goneText(brokers)
-  const waiting = partitions.filter(
-    ({ group, decided }) =>
-      group === 'B' && decided !== null && betterMissingBrokers(decided).some((broker) => brokers.includes(broker)),
-  ).length
-  const typed = await control.ask({
-    label: `Type "${expected}" to plan anyway, if ${brokers.length === 1 ? 'it is' : 'they are'} not coming back:`,
-    body: [waitingText(waiting, brokers)],
-    expected,
-  })
-  return typed !== null
-}
-
-function waitingText(waiting: number, brokers: readonly number[]): Sentence {
   const one = brokers.length === 1
-  const sentence = `${wholeNumber(waiting)} of these partitions should wait: ${one ? 'broker' : 'brokers'} ${brokers.join(', ')} led last or ${one ? 'is' : 'are'} in ISR or ELR, and probably ${one ? 'holds' : 'hold'} more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are lost.`
-  return { sentence }
+  const sentence = `${wholeNumber(partitions)} of these partitions should wait: ${brokerList(brokers)} may hold more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are lost.`
+  const label = `Type "${expected}" to plan anyway, if ${one ? 'it is' : 'they are'} not coming back:`
+  return (await control.ask({ label, body: [{ sentence }], expected })) !== null
 }

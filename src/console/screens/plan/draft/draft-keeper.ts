@@ -1,8 +1,8 @@
-import type { DraftStorage } from '../../../../assessment/drafts/draft.js'
-import { checkDraft, type Draft } from '../../../../assessment/drafts/draft.js'
+import type { Draft, DraftStorage } from '../../../../assessment/drafts/draft.js'
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../../lib/text/error-text.js'
+import { checkDraft } from '../../../../recovery/watch/selection-plan.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { changeDraft } from './change-draft.js'
@@ -70,11 +70,11 @@ export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
 
 /** Takes up the choices of an earlier console, as far as they still hold; what became of the others is reported. */
 export function takeUpEarlier(control: Control): void {
-  const { earlierDraft, diagnosis, watched } = control.data
-  if (earlierDraft === null || diagnosis === null) return
+  const { earlierDraft, outage, watched } = control.data
+  if (earlierDraft === null || outage === null) return
   const checked = checkDraft(
     earlierDraft.draft,
-    diagnosis,
+    outage,
     (partition) => findPartition(watched.snapshot?.partitions ?? [], partition)?.leader ?? null,
   )
   const unread = checked.filter(({ status }) => status.kind === 'unread')

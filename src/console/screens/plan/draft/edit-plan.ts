@@ -6,7 +6,6 @@ import { chooseLeader, type Draft, takeOut } from '../../../../assessment/drafts
 import type { Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
 import { type NamedPartition, parsePartitionFile } from '../../../../election/files/partition-file.js'
 import { designatedLeadersText } from '../../../../election/files/plan-json.js'
-import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../../kafka/replication/planning-context.js'
 import { readRegularFile } from '../../../../lib/files/input-file.js'
@@ -16,7 +15,7 @@ import { type Line, span } from '../../../engine/layout/line.js'
 import type { Sentence } from '../../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { planToElect } from '../../../model/opened-plan.js'
-import { askWhetherGone, brokersToWaitFor } from './ask-whether-gone.js'
+import { askWhetherGone, awaitedBy } from './ask-whether-gone.js'
 import { changeDraft } from './change-draft.js'
 import { changePlan } from './open-plan.js'
 import { lostText, partitionsText } from './plan-words.js'
@@ -148,9 +147,9 @@ async function offerDifference(
   before: Plan,
   edited: readonly NamedPartition[],
 ): Promise<void> {
-  const { draft, diagnosis, plan } = control.data
-  if (draft === null || diagnosis === null || plan?.planId !== planId) return
-  const edit = planEdit(before, edited, draft, diagnosis.context)
+  const { draft, outage, plan } = control.data
+  if (draft === null || outage?.planning == null || plan?.planId !== planId) return
+  const edit = planEdit(before, edited, draft, outage.planning)
   const changes = edit.leaders.length + edit.takenOut.length
   if (edit.refused.length > 0) {
     await control.ask({
@@ -181,13 +180,16 @@ async function offerDifference(
 
 /** Leaders chosen here were not compared one by one: where one should wait for a broker, that broker must not be coming back. */
 async function goneWhereNeeded(control: Control, planId: string, { leaders }: PlanEdit): Promise<boolean> {
-  const { plan, diagnosis } = control.data
-  if (plan?.planId !== planId || diagnosis === null) return false
-  const partitions = leaders.flatMap(({ to }) => findPartition(diagnosis.partitions, to) ?? [])
+  const { plan } = control.data
+  if (plan?.planId !== planId) return false
   const known = new Set(plan.scope.gone)
-  const brokers = brokersToWaitFor(partitions, control.data)
+  const awaited = awaitedBy(
+    leaders.map(({ to }) => to),
+    control.data,
+  )
+  const { brokers } = awaited
   if (brokers.every((broker) => known.has(broker))) return true
-  if (!(await askWhetherGone(control, partitions, brokers))) return false
+  if (!(await askWhetherGone(control, awaited))) return false
   changePlan(control, planId, (opened) => ({
     ...opened,
     scope: { ...opened.scope, gone: [...new Set([...known, ...brokers])].sort((a, b) => a - b) },

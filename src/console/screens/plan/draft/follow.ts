@@ -1,20 +1,19 @@
 import { type Draft, emptyDraft } from '../../../../assessment/drafts/draft.js'
-import { planSelection } from '../../../../assessment/drafts/selection-plan.js'
 import { codeWords } from '../../../../assessment/plan/code-words.js'
 import { leadershipOf, NO_PLACEMENT } from '../../../../assessment/plan/equal-logs.js'
-import type { DecidedPartition, PlannedPartition } from '../../../../assessment/plan/plan.js'
+import type { PlannedPartition } from '../../../../assessment/plan/plan.js'
 import { changedSince } from '../../../../assessment/plan/stale.js'
-import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { byTopicPartition, type ClusterSnapshot, partitionName } from '../../../../kafka/cluster/snapshot.js'
-import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
+import type { PlanningContext } from '../../../../kafka/replication/planning-context.js'
+import { type Plannable, planSelection } from '../../../../recovery/watch/selection-plan.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { OpenedPlan, PlanFile, PlanNow, SeenPlan } from '../../../model/opened-plan.js'
 
-/** The data with its plan brought up to date with diagnosis and draft; the same object where nothing changed for it. Pure. */
+/** The data with its plan brought up to date with the outage and the draft; the same object where nothing changed for it. Pure. */
 export function followPlan(data: ConsoleData): ConsoleData {
-  const { plan, diagnosis, draft, watched } = data
-  if (plan === null || diagnosis === null) return data
-  const now = planNow(plan, diagnosis, draft, watched.snapshot)
+  const { plan, outage, draft, watched } = data
+  if (plan === null || outage === null) return data
+  const now = planNow(plan, outage, draft, watched.snapshot)
   return now === plan.now ? data : { ...data, plan: { ...plan, now } }
 }
 
@@ -28,14 +27,14 @@ export function renewPlan(data: ConsoleData): ConsoleData {
 /** The plan as it would be made now, with what changed since it was seen. */
 export function planNow(
   plan: OpenedPlan,
-  diagnosis: Diagnosis,
+  outage: Plannable,
   draft: Draft | null,
   snapshot: ClusterSnapshot | null = null,
 ): PlanNow {
-  if (plan.now !== null && isOf(plan.now, diagnosis, draft)) return plan.now
-  const choices = withFileChoices(draft ?? emptyDraft(diagnosis.clusterId), plan)
+  if (plan.now !== null && isOf(plan.now, outage, draft)) return plan.now
+  const choices = withFileChoices(draft ?? emptyDraft(outage.clusterId), plan)
   const last = plan.now?.madeFrom == null ? null : plan.now
-  const selection = planSelection(diagnosis, plan.scope.partitions, choices, {
+  const selection = planSelection(outage, plan.scope.partitions, choices, {
     planId: plan.planId,
     now: plan.openedAt,
     before: last?.selection ?? null,
@@ -70,7 +69,6 @@ export function planNow(
     }
     const name = partitionName(one)
     const choice = choices.entries.get(name)?.choice
-    const decided = findPartition(diagnosis.partitions, one)?.decided ?? null
     const was = before.get(name)
     const code = was === undefined && choice === undefined ? left.get(name) : undefined
     if (code !== undefined) {
@@ -78,15 +76,18 @@ export function planNow(
       continue
     }
     if (was === undefined || was.choice !== choice) {
-      see(name, { planned: one, choice, decided })
+      see(name, { planned: one, choice })
       continue
     }
-    const what = whatChanged(was, one, decided, diagnosis)
-    // Nothing that matters: the way is short again next time.
-    if (what === null) see(name, { ...was, decided })
-    else changed.set(name, what)
+    const what = outage.planning === null ? null : whatChanged(was, one, outage.planning)
+    if (what !== null) changed.set(name, what)
   }
-  return { selection, changed, seen: seen ?? before, madeFrom: { diagnosis, draft } }
+  return {
+    selection,
+    changed,
+    seen: seen ?? before,
+    madeFrom: { outage: { partitions: outage.partitions, planning: outage.planning }, draft },
+  }
 }
 
 /**
@@ -119,7 +120,7 @@ export function takeOverChanges(plan: OpenedPlan): OpenedPlan {
   for (const planned of now.selection.plan.partitions) {
     const name = partitionName(planned)
     const last = seen.get(name)
-    if (now.changed.has(name)) seen.set(name, { choice: last?.choice, planned, decided: null })
+    if (now.changed.has(name)) seen.set(name, { choice: last?.choice, planned })
   }
   const acknowledged = new Map(
     [...plan.acknowledged].map(([code, names]) => [code, new Set([...names].filter((name) => !now.changed.has(name)))]),
@@ -143,25 +144,19 @@ function withFileChoices(draft: Draft, { fileChoices }: OpenedPlan): Draft {
   return { ...draft, entries: new Map([...fileChoices, ...draft.entries]) }
 }
 
-function isOf({ madeFrom }: PlanNow, diagnosis: Diagnosis, draft: Draft | null): boolean {
+function isOf({ madeFrom }: PlanNow, outage: Plannable, draft: Draft | null): boolean {
   if (madeFrom === null) return false
-  const { diagnosis: before } = madeFrom
+  const { outage: before } = madeFrom
   return (
     madeFrom.draft === draft &&
-    before.partitions === diagnosis.partitions &&
+    before.partitions === outage.partitions &&
     // Not when the logs were found as they were: that is only a time, and a plan may have 100,000 partitions (`evidenceTime` shows it).
-    before.context === diagnosis.context
+    before.planning === outage.planning
   )
 }
 
-function whatChanged(
-  last: SeenPlan,
-  planned: PlannedPartition,
-  decided: DecidedPartition | null,
-  { context }: Diagnosis,
-): string | null {
-  const what =
-    last.decided !== null && last.decided === decided ? null : changedSince(last.planned, planned.evidence, context)
+function whatChanged(last: SeenPlan, planned: PlannedPartition, planning: PlanningContext): string | null {
+  const what = changedSince(last.planned, planned.evidence, planning)
   if (what !== null) return what
   if (last.planned.designatedLeader !== planned.designatedLeader) {
     return `the designated leader was ${last.planned.designatedLeader}, and is ${planned.designatedLeader}`

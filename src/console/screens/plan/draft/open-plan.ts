@@ -11,8 +11,8 @@ import { newList } from '../../../state/list-state.js'
 export const PLAN_SCREEN = 'plan'
 
 /**
- * Opens the Plan screen, the dry run, for a selection of partitions: as diagnosed, with the draft laid over. The plan stays with these
- * partitions and follows every new diagnosis. While a recovery runs its own plan stays.
+ * Opens the Plan screen, the dry run, for a selection of partitions: as assessed, with the draft laid over. The plan stays with these
+ * partitions and follows every new assessment. While a recovery runs its own plan stays.
  */
 export function openPlan(control: ConsoleControl<ConsoleData>, services: ConsoleServices, scope: PlanScope): void {
   showPlan(control, services, {

@@ -7,7 +7,7 @@ import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
 import { readRegularFile } from '../../../../lib/files/input-file.js'
 import { errorText } from '../../../../lib/text/error-text.js'
-import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
+import type { Outage } from '../../../../recovery/watch/outage.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { leadersIn, type OpenedPlan, type PlanNow, type SeenPlan } from '../../../model/opened-plan.js'
@@ -27,17 +27,17 @@ export async function openSavedPlan(
   const absolute = absolutePath(path)
   try {
     const file = await parseElectFile(await readRegularFile(absolute), absolute)
-    const { diagnosis } = control.data
-    if (diagnosis === null) {
+    const { outage } = control.data
+    if (outage === null) {
       control.notice('The cluster has not been read yet: open the plan again in a moment.', 'warning')
       return
     }
-    if (file.kind === 'plan' && file.plan.clusterId !== diagnosis.clusterId) {
-      const text = `the plan is of cluster ${file.plan.clusterId}, this is ${diagnosis.clusterId}: connect to that one, or make a new plan here`
+    if (file.kind === 'plan' && file.plan.clusterId !== outage.clusterId) {
+      const text = `the plan is of cluster ${file.plan.clusterId}, this is ${outage.clusterId}: connect to that one, or make a new plan here`
       control.notice(text, 'danger')
       return
     }
-    const { plan, refused } = openedFrom(file, absolute, control.data.draft, diagnosis)
+    const { plan, refused } = openedFrom(file, absolute, control.data.draft, outage)
     showPlan(control, services, plan)
     const [first] = refused
     if (first !== undefined)
@@ -51,7 +51,7 @@ function openedFrom(
   file: ElectFile,
   path: string,
   draft: Draft | null,
-  diagnosis: Diagnosis,
+  outage: Outage,
 ): { readonly plan: OpenedPlan; readonly refused: readonly string[] } {
   const scopeOf = (partitions: readonly TopicPartition[]) => ({
     title: partitionsText(partitions.length),
@@ -64,7 +64,7 @@ function openedFrom(
     target: null,
   } as const
   if (file.kind === 'plain') {
-    const { choices, refused } = plainChoices(file.partitions, diagnosis)
+    const { choices, refused } = plainChoices(file.partitions, outage)
     const scope = scopeOf(file.partitions)
     return { plan: { ...opened, planId: randomUUID(), scope, fileChoices: choices, now: null }, refused }
   }
@@ -75,7 +75,7 @@ function openedFrom(
     const name = partitionName(planned)
     if (choiceOf(planned, plan.strategy)?.by === 'hand') fileChoices.set(name, leaderChoice(planned))
     const choice = draft?.entries.get(name)?.choice ?? fileChoices.get(name)?.choice
-    seen.set(name, { planned, choice, decided: null })
+    seen.set(name, { planned, choice })
   }
   const scope = scopeOf([...plan.partitions, ...plan.skipped].sort(byTopicPartition))
   const now = nothingMadeYet(plan, seen)
@@ -85,20 +85,20 @@ function openedFrom(
 /** The leaders of KIP-1275's plain file, chosen by hand on what was read here; one that cannot be chosen is not elected at all. */
 function plainChoices(
   named: readonly (TopicPartition & { readonly designatedLeader: number })[],
-  diagnosis: Diagnosis,
+  outage: Outage,
 ): { readonly choices: ReadonlyMap<string, DraftEntry>; readonly refused: readonly string[] } {
   const choices = new Map<string, DraftEntry>()
   const refused: string[] = []
   for (const { topic, partition, designatedLeader } of named) {
     const name = partitionName({ topic, partition })
-    const found = findPartition(diagnosis.partitions, { topic, partition })
+    const found = findPartition(outage.partitions, { topic, partition })
     // Not offline: the plan says so by itself.
     if (found === undefined) continue
-    const evidence = found.decided?.evidence ?? null
+    const { evidence } = found
     const chosen =
-      evidence === null
+      evidence === null || outage.planning === null
         ? ({ kind: 'refused', reason: 'its logs are not read yet' } as const)
-        : chooseLeader(emptyDraft(diagnosis.clusterId), evidence, designatedLeader, diagnosis.context)
+        : chooseLeader(emptyDraft(outage.clusterId), evidence, designatedLeader, outage.planning)
     const entry = chosen.kind === 'draft' ? chosen.draft.entries.get(name) : undefined
     if (chosen.kind === 'refused') refused.push(`${name}: ${chosen.reason}`)
     choices.set(name, entry ?? { topic, partition, choice: { kind: 'takenOut' } })
@@ -106,7 +106,7 @@ function plainChoices(
   return { choices, refused }
 }
 
-/** Its rows are what is compared with; the plan itself is made from the next diagnosis. */
+/** Its rows are what is compared with; the plan itself is made from the next assessment. */
 function nothingMadeYet(plan: Plan, seen: ReadonlyMap<string, SeenPlan>): PlanNow {
   return {
     selection: { plan, takenOut: [], notRead: [], gone: [] },

@@ -4,8 +4,8 @@ import { totalLossLines } from '../../../../assessment/plan/loss-summary.js'
 import type { PlannedPartition, SkippedPartition } from '../../../../assessment/plan/plan.js'
 import { type PreviewedRequest, previewRequests, requestLines } from '../../../../election/apply/requests-preview.js'
 import { type PartitionLeader, partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { isInternal } from '../../../../kafka/cluster/system-topics.js'
 import { ACCEPTABLE_CODES, type AcceptableCode } from '../../../../kafka/replication/planning-context.js'
-import { isInternal } from '../../../../recovery/diagnosis/decision-groups.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
 import { type Line, plainText, span } from '../../../engine/layout/line.js'
 import { wrapSentence } from '../../../engine/layout/wrap.js'
@@ -19,6 +19,8 @@ export type PlanRow =
       readonly key: string
       readonly planned: PlannedPartition
       readonly changed: string | null
+      /** The steps prefer its leader to the first by rank. */
+      readonly isByStep: boolean
     }
   | {
       readonly kind: 'left'
@@ -51,7 +53,8 @@ export function planRows(plan: OpenedPlan, now: PlanNow, options: PlanRowsOption
   const { selection, changed } = now
   const elect = worstFirst(selection.plan.partitions).map((planned): PlanRow => {
     const key = partitionName(planned)
-    return { kind: 'elect', key, planned, changed: changed.get(key) ?? null }
+    const isByStep = planned.byHand && now.seen.get(key)?.choice === undefined
+    return { kind: 'elect', key, planned, changed: changed.get(key) ?? null, isByStep }
   })
   return [
     // What is not elected as it was seen stands on top; the rest as on the command line.
@@ -87,7 +90,7 @@ export function planRowWords(row: PlanRow): string {
       const { planned, changed } = row
       const warnings = planned.warnings.map(({ code }) => `${code} ${codeWords(code)}`).join(' ')
       const replicas = planned.ranking.map(({ broker, eligible }) => `${broker}${eligible ? '+' : 'x'}`).join(' ')
-      return `${row.key} ${planned.designatedLeader} ${planned.method} ${replicas} ${lostText(planned.loss)} ${warnings} ${changed === null ? 'as planned' : `changed: ${changed}`}${planned.byHand ? ' by hand' : ''}`
+      return `${row.key} ${planned.designatedLeader} ${planned.method} ${replicas} ${lostText(planned.loss)} ${warnings} ${changed === null ? 'as planned' : `changed: ${changed}`}${planned.byHand ? ` ${chooserText(row)}` : ''}`
     }
     case 'left':
       return `${row.key} your decision ${row.skipped.code} ${codeWords(row.skipped.code)} ${row.skipped.reason}`
@@ -96,6 +99,11 @@ export function planRowWords(row: PlanRow): string {
     case 'text':
       return plainText(row.line)
   }
+}
+
+/** Who named a leader that rank did not. */
+export function chooserText({ isByStep }: { readonly isByStep: boolean }): string {
+  return isByStep ? 'by the steps' : 'by hand'
 }
 
 function hasChanged(row: PlanRow): boolean {

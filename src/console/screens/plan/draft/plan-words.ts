@@ -1,7 +1,7 @@
 import { codeWords } from '../../../../assessment/plan/code-words.js'
 import type { Plan, SkippedPartition } from '../../../../assessment/plan/plan.js'
 import { countUp } from '../../../../lib/groups.js'
-import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
+import type { Outage } from '../../../../recovery/watch/outage.js'
 import { wholeNumber } from '../../../engine/layout/amounts.js'
 
 export { summedLoss as lossOf } from '../../../../assessment/plan/loss-summary.js'
@@ -25,10 +25,10 @@ export function codesText(skipped: readonly Pick<SkippedPartition, 'code'>[]): s
 /** When all logs that the plan rests on were last seen as it has them; null: it plans nothing. */
 export function evidenceTime(
   { partitions }: Pick<Plan, 'partitions'>,
-  diagnosis: Pick<Diagnosis, 'confirmedAt'> | null,
+  outage: Pick<Outage, 'confirmedAt'> | null,
 ): Date | null {
   let oldest: Date | null = null
   for (const { evidence } of partitions) if (oldest === null || evidence.readAt < oldest) oldest = evidence.readAt
-  const confirmedAt = diagnosis?.confirmedAt ?? null
+  const confirmedAt = outage?.confirmedAt ?? null
   return oldest !== null && confirmedAt !== null && confirmedAt > oldest ? confirmedAt : oldest
 }

@@ -1,26 +1,21 @@
 import { DURATION_FORM, durationFrom } from '../../../../lib/text/duration.js'
 import { brokerList, capitalized } from '../../../../lib/text/wording.js'
-import type { Diagnosis } from '../../../../recovery/diagnosis/diagnosis.js'
 import { DANGEROUS_TO_WAIT, isDangerousToWait } from '../../../../recovery/use-cases/wait-for-better.js'
+import type { Outage } from '../../../../recovery/watch/outage.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { clockText, durationText } from '../../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
-import { brokersToWaitFor } from './ask-whether-gone.js'
+import { type Awaited, awaitedBy } from './ask-whether-gone.js'
 import { partitionsText } from './plan-words.js'
 
-const known = new WeakMap<Diagnosis, readonly number[]>()
-
-function partitionsThatWait({ groups }: Diagnosis) {
-  return groups.flatMap(({ id, partitions }) => (id === 'B' ? partitions : []))
-}
+const known = new WeakMap<Outage, Awaited>()
 
 /** Missing brokers that partitions of group B wait for. */
-function awaitedBrokers(data: ConsoleData): readonly number[] {
-  const { diagnosis } = data
-  if (diagnosis === null) return []
-  const brokers = known.get(diagnosis) ?? brokersToWaitFor(partitionsThatWait(diagnosis), data)
-  known.set(diagnosis, brokers)
-  return brokers
+function awaitedIn({ outage }: ConsoleData): Awaited {
+  if (outage === null) return { brokers: [], partitions: 0 }
+  const awaited = known.get(outage) ?? awaitedBy(outage.partitions, { outage })
+  known.set(outage, awaited)
+  return awaited
 }
 
 /** Begins a countdown, or ends the one there is. Elects nothing: what returns is elected by Kafka, the rest is for the operator to plan. */
@@ -30,9 +25,9 @@ export async function waitOrStop(control: ConsoleControl<ConsoleData>, given: st
     control.update((now) => ({ ...now, waiting: null }), 'now')
     return control.notice('Countdown stopped. Nothing was elected.', 'muted')
   }
-  const brokers = awaitedBrokers(data)
+  const brokers = awaitedIn(data).brokers
   if (brokers.length === 0) return control.notice('No partition waits for a missing broker.', 'muted')
-  if (isDangerousToWait(data.diagnosis?.alarms ?? []))
+  if (isDangerousToWait(data.outage?.alarms ?? []))
     return control.notice(`${capitalized(DANGEROUS_TO_WAIT)}.`, 'danger')
   const text =
     given ??
@@ -47,18 +42,18 @@ export async function waitOrStop(control: ConsoleControl<ConsoleData>, given: st
 
 /** The data without a countdown that has no reason any more: all those brokers are back, or an alarm makes waiting dangerous. */
 export function followWaiting(data: ConsoleData): ConsoleData {
-  const { waiting, diagnosis } = data
-  if (waiting === null || diagnosis === null) return data
-  const stillMissing = awaitedBrokers(data).some((broker) => waiting.brokers.includes(broker))
-  return stillMissing && !isDangerousToWait(diagnosis.alarms) ? data : { ...data, waiting: null }
+  const { waiting, outage } = data
+  if (waiting === null || outage === null) return data
+  const stillMissing = awaitedIn(data).brokers.some((broker) => waiting.brokers.includes(broker))
+  return stillMissing && !isDangerousToWait(outage.alarms) ? data : { ...data, waiting: null }
 }
 
 /** For the header: how long is still waited, for which brokers and why; null: no countdown. `spoken`: without what changes every second. */
 export function waitingText(data: ConsoleData, spoken: boolean): string | null {
-  const { waiting, diagnosis, now } = data
-  if (waiting === null || diagnosis === null) return null
-  const brokers = awaitedBrokers(data).filter((broker) => waiting.brokers.includes(broker))
-  const partitions = partitionsText(partitionsThatWait(diagnosis).length)
+  const { waiting, outage, now } = data
+  if (waiting === null || outage === null) return null
+  const brokers = awaitedIn(data).brokers.filter((broker) => waiting.brokers.includes(broker))
+  const partitions = partitionsText(awaitedIn(data).partitions)
   const left = waiting.until.getTime() - now.getTime()
   if (left <= 0) {
     const waited = durationText(waiting.until.getTime() - waiting.startedAt.getTime())

@@ -94,7 +94,7 @@ export function electionOnScreen(
     terms: termsIn(guide, opened, plan),
     saving: isSaved ? { folder: salvageFolderFor(saving, plan, services.salvagesFolder, new Date()) } : null,
     recoveryDurationMs: services.recoveryDurationMs,
-    read: () => services.steps.readNow(),
+    read: () => services.live.assessNow(),
   }
   const refusal = refusalOf(readOnly, election)
   if (refusal?.reason === 'unfinishedJournal') return refuse(`${refusal.text}; R shows what would be restored`)

@@ -55,7 +55,7 @@ export function BrokersPanel({ view: { data, look }, width, height }: PanelPlace
 
 function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
   const failed = groupBy(failedDirRows(data), ({ dir }) => dir.broker)
-  const alarmed = alarmedBrokers(data.diagnosis?.alarms ?? [])
+  const alarmed = alarmedBrokers(data.outage?.alarms ?? [])
   return (data.watched.snapshot?.brokers ?? []).map((broker): BrokerStanding => {
     const paths = failed.get(broker.id)?.map(({ dir }) => dir.path)
     const { state } = broker

@@ -4,7 +4,6 @@ import type { Step } from '../../../../assessment/steps/step.js'
 import type { Alarm } from '../../../../incident/detectors/alarm.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
-import { alarmsSentence } from '../../../../recovery/diagnosis/overview.js'
 import { recentLossLine } from '../../../../views/account-parts.js'
 import type { AppView } from '../../../app/screen.js'
 import { Meter } from '../../../components/meter.js'
@@ -17,6 +16,7 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
+import { alarmsSentence, reachabilityIn } from '../../partitions/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
 import { headline, NEXT } from './step-rows.js'
 
@@ -65,7 +65,7 @@ export function nowOf(view: AppView<ConsoleData>, width: number): Now {
   const { data, look } = view
   const { guide, isCurrent } = data.steps
   const running = data.stepRun?.state === 'running' ? data.stepRun : null
-  const alarms = data.diagnosis?.alarms ?? []
+  const alarms = data.outage?.alarms ?? []
   const [next] = guide?.steps ?? []
   const urgent = isCurrent ? guide?.steps.find(({ isUrgent }) => isUrgent) : undefined
   const dangers = [
@@ -113,10 +113,11 @@ function underWay({ title, text, lines }: StepRun): Standing {
 }
 
 function standing(data: ConsoleData): Standing {
-  const { steps, diagnosis } = data
+  const { steps, outage } = data
   const { guide, problem } = steps
   const notCurrent = notCurrentText(steps)
-  if (diagnosis === null) {
+  const { snapshot } = data.watched
+  if (outage === null || snapshot === null) {
     return { heading: 'Reading the cluster', tone: 'muted', texts: [['muted', 'What is offline is not known yet.']] }
   }
   if (notCurrent !== null || guide === null) {
@@ -125,17 +126,18 @@ function standing(data: ConsoleData): Standing {
   }
   const [next] = guide.steps
   if (next === undefined) {
-    const { offline, reachability } = diagnosis.overview
+    const offline = outage.partitions.length
+    const reachability = reachabilityIn(snapshot)
     const unanswered = reachability.ledByUnreachable.length + reachability.unserved.length
     const account = guide.done.length > 0 ? shownAccount(data) : null
     const isWell = offline + unanswered === 0
     const state =
-      offline === 0 ? everyLeader(diagnosis.overview) : `No step recovers the ${counted(offline, 'offline partition')}.`
+      offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`
     return {
       heading: isWell ? (guide.done.length > 0 ? 'Recovered' : 'Nothing to recover') : 'No step can help',
       tone: isWell ? 'ok' : 'warning',
       texts: [
-        [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(diagnosis.overview)}`],
+        [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
         ['offline', unservedText(reachability) ?? ''],
         ...(account === null ? [] : verdictTexts(account)).map((text): Text => ['plain', text]),
         ['plain', leftBrokersText(guide) ?? ''],

@@ -25,10 +25,10 @@ export function OfflinePanel({ view, width, height }: PanelPlace): ReactElement 
   const { glyphs } = look
   const columns = panelColumns(width)
   const rows = offlineRows(data)
-  if (data.diagnosis === null || rows.length === 0) {
+  if (data.outage === null || rows.length === 0) {
     return <Panel title="Cluster" lines={healthLines(data, columns)} width={width} height={height} />
   }
-  const { offline, partitions } = data.diagnosis.overview
+  const [offline, partitions] = [data.outage.partitions.length, data.watched.snapshot?.partitions.length ?? 0]
   const widths = columnWidths(COLUMNS, columns - 2)
   const titles: Line[] = panelRows(height) > 3 ? [['  ', ...titleSpans(COLUMNS, widths, glyphs.ellipsis)]] : []
   const room = panelRows(height) - titles.length

@@ -1,6 +1,6 @@
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
-import type { DiagnosedPartition } from '../../../../recovery/diagnosis/diagnosed-partition.js'
+import type { OfflinePartition } from '../../../../recovery/watch/outage.js'
 import { lastOf } from '../../../app/list-screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { type NumberedStep, neededStep } from '../../../model/recovering-steps.js'
@@ -11,7 +11,7 @@ import { listOf, type UiState, type ViewEntry } from '../../../state/ui-state.js
 /** The offline partitions of one topic that need the same step. */
 export interface OfflineRow {
   /** The first of them, which stands for the row. */
-  readonly partition: DiagnosedPartition
+  readonly partition: OfflinePartition
   readonly count: number
   readonly need: NumberedStep | null
   readonly isAtRisk: boolean
@@ -24,8 +24,8 @@ const remembered = lastOf<OfflineRow>()
 
 /** Those at risk first, then in the order of their steps. */
 export function offlineRows(data: ConsoleData): Rows<OfflineRow> {
-  const { diagnosis, steps } = data
-  const rows = remembered([diagnosis?.partitions, diagnosis?.alarms, steps.guide], () => rowsOf(data))
+  const { outage, steps } = data
+  const rows = remembered([outage?.partitions, outage?.alarms, steps.guide], () => rowsOf(data))
   const keyAt = (index: number): string => {
     const row = rows[index]
     return row === undefined ? '' : partitionName(row.partition)
@@ -33,15 +33,15 @@ export function offlineRows(data: ConsoleData): Rows<OfflineRow> {
   return { rows, length: rows.length, total: rows.length, sort: null, sorts: [], markable: false, keyAt }
 }
 
-function rowsOf({ diagnosis, steps }: ConsoleData): OfflineRow[] {
-  if (diagnosis === null) return []
+function rowsOf({ outage, steps }: ConsoleData): OfflineRow[] {
+  if (outage === null) return []
   const atRisk = new Set(
-    diagnosis.alarms.flatMap(({ partitions }) => partitions.map((named) => findPartition(diagnosis.partitions, named))),
+    outage.alarms.flatMap(({ partitions }) => partitions.map((named) => findPartition(outage.partitions, named))),
   )
   const rows: { -readonly [Key in keyof OfflineRow]: OfflineRow[Key] }[] = []
   // The partitions come by topic, so only the rows from this index on can be of the same one.
   let firstOfTopic = 0
-  for (const partition of diagnosis.partitions) {
+  for (const partition of outage.partitions) {
     if (rows[firstOfTopic]?.partition.topic !== partition.topic) firstOfTopic = rows.length
     const need = neededStep(steps.guide, partition)
     const isAtRisk = atRisk.has(partition)

@@ -8,6 +8,7 @@ import { PANEL_EDGES, Panel, panelColumns } from '../../../components/panel.js'
 import { type Line, span } from '../../../engine/layout/line.js'
 import { clauseWithin } from '../../../engine/layout/sentence.js'
 import { shownAccount } from '../../account/follow-account.js'
+import { countsOf } from '../../partitions/counts.js'
 import { sentSoFar } from '../../plan/run/sent-so-far.js'
 import type { PanelPlace } from './panel-place.js'
 
@@ -16,8 +17,7 @@ export const PROGRESS_HEIGHT = 2 + PANEL_EDGES
 /** How much is online, and what the incident has cost so far. */
 export function ProgressPanel({ view: { data, look }, width, height }: PanelPlace): ReactElement {
   const columns = panelColumns(width)
-  const { offline = 0, partitions = 0 } = data.diagnosis?.overview ?? {}
-  const online = partitions - offline
+  const { partitions = 0, led: online = 0 } = data.watched.snapshot === null ? {} : countsOf(data.watched.snapshot)
   const { lesson } = data.place
   const note = lesson === null ? sentSoFar(data) : clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis)
   return (
@@ -25,7 +25,7 @@ export function ProgressPanel({ view: { data, look }, width, height }: PanelPlac
       <Meter
         label="Online "
         share={partitions === 0 ? 0 : online / partitions}
-        text={data.diagnosis === null ? '?' : `${count(online)} of ${counted(partitions, 'partition')}`}
+        text={data.outage === null ? '?' : `${count(online)} of ${counted(partitions, 'partition')}`}
         width={columns}
       />
       <Lines lines={[totalsLine(shownAccount(data)?.totals)]} width={columns} />

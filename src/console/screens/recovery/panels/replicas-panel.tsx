@@ -1,16 +1,14 @@
 import type { ReactElement } from 'react'
-import type { DecidedPartition } from '../../../../assessment/plan/plan.js'
 import type { ReplicaRead } from '../../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { count } from '../../../../lib/text/wording.js'
-import { bestRead } from '../../../../recovery/diagnosis/decision-groups.js'
-import { standingOf } from '../../../../recovery/diagnosis/decision-row.js'
+import type { OfflinePartition } from '../../../../recovery/watch/outage.js'
 import type { Look } from '../../../components/look.js'
 import { Panel, panelColumns } from '../../../components/panel.js'
 import { barParts } from '../../../components/progress-bar.js'
 import { pad } from '../../../engine/layout/cut.js'
 import { type Line, span } from '../../../engine/layout/line.js'
-import { STANDING_WORDS } from '../../listing/partition-cells.js'
+import { replicaWords } from '../../listing/partition-cells.js'
 import { selectedOffline } from './offline-rows.js'
 import type { PanelPlace } from './panel-place.js'
 
@@ -18,9 +16,9 @@ import type { PanelPlace } from './panel-place.js'
 export function ReplicasPanel({ view, width, height }: PanelPlace): ReactElement | null {
   const row = selectedOffline(view)
   if (row === null) return null
-  const { decided } = row.partition
-  const lines =
-    decided === null ? [[span('muted', 'Reading the logs.')]] : replicaLines(decided, panelColumns(width), view.look)
+  const { partition } = row
+  const pick = view.data.outage?.assessment?.verdicts.of(partition)?.plan?.kafkaWouldElect ?? null
+  const lines = replicaLines(partition, pick, panelColumns(width), view.look)
   return (
     <Panel
       title={`Replicas of ${partitionName(row.partition)}`}
@@ -32,9 +30,16 @@ export function ReplicasPanel({ view, width, height }: PanelPlace): ReactElement
   )
 }
 
-function replicaLines(decided: DecidedPartition, width: number, { glyphs, profile }: Look): Line[] {
-  const replicas = decided.evidence?.replicas ?? []
-  const best = bestRead(decided)?.broker
+/** `pick`: the broker that Kafka would elect. */
+function replicaLines(
+  partition: OfflinePartition,
+  pick: number | null,
+  width: number,
+  { glyphs, profile }: Look,
+): Line[] {
+  if (partition.evidence === null) return [[span('muted', 'Reading the logs.')]]
+  const { replicas } = partition.evidence
+  const best = partition.best?.broker
   const furthest = Math.max(1, ...replicas.map((replica) => (replica.kind === 'read' ? replica.logEndOffset : 0)))
   const nameOf = ({ broker }: ReplicaRead): string => `broker ${broker} `
   const names = Math.max(0, ...replicas.map((replica) => nameOf(replica).length))
@@ -42,14 +47,13 @@ function replicaLines(decided: DecidedPartition, width: number, { glyphs, profil
   const room = Math.max(1, width - names - numbers)
   const bars = replicas.map((replica): Line => {
     const name = pad(nameOf(replica), names, 'left')
-    const standing = standingOf(replica)
-    if (replica.kind !== 'read') return [name, span('unknown', `? ${STANDING_WORDS[standing]}`)]
+    const standing = replicaWords(replica)
+    if (replica.kind !== 'read') return [name, span('unknown', `? ${standing}`)]
     const end = pad(count(replica.logEndOffset), numbers, 'right')
     if (standing === 'empty') return [name, span('offline', pad('empty', room, 'left') + end)]
     const bar = profile.screenReader ? 'ends at' : barParts(replica.logEndOffset / furthest, room, glyphs, 1).done
     return [name, span(replica.broker === best ? 'ok' : 'muted', pad(bar, room, 'left')), end]
   })
-  const pick = decided.kafkaWouldElect
   return [
     ...bars,
     [span('muted', 'Best copy read  '), best === undefined ? 'none' : span('ok', `broker ${best}`)],

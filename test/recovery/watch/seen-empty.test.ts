@@ -1,13 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { emptyDraft } from '../../../src/assessment/drafts/draft.js'
-import { planSelection } from '../../../src/assessment/drafts/selection-plan.js'
+import { whyText } from '../../../src/console/screens/listing/partition-cells.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import type { LiveDiagnosis } from '../../../src/recovery/use-cases/live-diagnosis.js'
+import { seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
+import type { Outage } from '../../../src/recovery/watch/outage.js'
+import type { Watch } from '../../../src/recovery/watch/watch.js'
+import { memoryPorts } from '../../console/steps-on.js'
 import { memoryStore } from '../../memory-store.js'
-import { settled, WatchedNight } from './watched-night.js'
+import { settled, WatchedNight } from '../live/watched-night.js'
+import { planOfAll } from './outage-of.js'
 
-// A broker that was emptied and then stopped, as its alarm says, carries its warning on: in the groups, the start advice and the plan, in the
+// A broker that was emptied and then stopped, as its alarm says, carries its warning on: in the groups and the plan, in the
 // console that saw it, in one that is opened later, and as long as nothing was elected. The command line does the same (test/cli/safety.long.test.ts).
 
 /** 1 led last and came up with an empty log of a-0; b-0 has its leader away with 1, whose log of it no one saw empty. */
@@ -22,46 +24,43 @@ function stop(night: WatchedNight) {
   night.alter('a-0', { offlineReplicas: [1, 9] })
 }
 
-async function shown(night: WatchedNight, live: LiveDiagnosis) {
+async function shown(night: WatchedNight, live: Watch) {
   night.show(true)
-  await settled(() => live.current()?.progress.notRead === 0)
+  await settled(() => live.current().outage?.notRead === 0)
   await settled()
-  return live.current()!
+  return live.current().outage!
 }
 
-const groupOf = (diagnosis: NonNullable<ReturnType<LiveDiagnosis['current']>>, name: string) =>
-  diagnosis.groups.find(({ partitions }) => partitions.some((one) => partitionName(one) === name))?.id
-const planOf = (diagnosis: NonNullable<ReturnType<LiveDiagnosis['current']>>) =>
-  planSelection(diagnosis, diagnosis.partitions, emptyDraft(diagnosis.clusterId), { planId: 'p', now: new Date(0) })
-    .plan
+const seenEmptyIn = ({ assessment }: Outage) =>
+  seenEmptyAway(assessment!.incident.remembered.seenEmpty, assessment!.view.snapshot)
 
 describe.each([
   ['keeps what it saw', false],
   ['reads what an earlier run saw', true],
-])('a live diagnosis %s', (_, another) => {
+])('a watcher %s', (_, another) => {
   it('warns of a broker that was emptied, after it was stopped', async () => {
     const night = emptied()
     const memory = memoryStore(NOTHING_REMEMBERED)
-    let live = night.diagnose({ memory })
+    let live = night.watch({ ports: memoryPorts(memory) })
     const standing = await shown(night, live)
     expect(standing.alarms.map(({ code, broker }) => [code, broker])).toEqual([['emptyLogMayLead', 1]])
-    expect(standing).toMatchObject({ seenEmpty: [] })
+    expect(seenEmptyIn(standing)).toEqual([])
     if (another) {
-      live.stop()
-      live = night.diagnose({ memory })
+      await live.stop()
+      live = night.watch({ ports: memoryPorts(memory) })
     }
     stop(night)
     const after = await shown(night, live)
     expect(after.alarms).toEqual([])
-    expect(after.seenEmpty).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
-    // Its old log is gone: nothing waits for it; b-0 waits for 9 as before.
-    expect([groupOf(after, 'a-0'), groupOf(after, 'b-0')]).toEqual(['A', 'B'])
-    const warnings = planOf(after).partitions.flatMap((one) =>
+    expect(seenEmptyIn(after)).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
+    // Its old log is gone: nothing waits for it.
+    expect(after.partitions.map(whyText)).toEqual(['wait for broker 9', 'wait for broker 9'])
+    const warnings = planOfAll(after).partitions.flatMap((one) =>
       one.warnings.map(({ code, text }) => [one.topic, code, text]),
     )
     expect(warnings).toContainEqual(['a', 'seenEmpty', expect.stringContaining('was seen with an EMPTY log before')])
     expect(warnings).toContainEqual(['b', 'betterMissing', expect.stringContaining('probably hold')])
-    live.stop()
+    await live.stop()
   })
 
   it('forgets it once a leader was elected, or its old log is back', async () => {
@@ -77,21 +76,21 @@ describe.each([
     ] as const) {
       const night = emptied()
       const memory = memoryStore(NOTHING_REMEMBERED)
-      let live = night.diagnose({ memory })
+      let live = night.watch({ ports: memoryPorts(memory) })
       await shown(night, live)
       stop(night)
       await shown(night, live)
       expect(memory.kept.seenEmpty).toHaveLength(1)
       if (another) {
-        live.stop()
-        live = night.diagnose({ memory })
+        await live.stop()
+        live = night.watch({ ports: memoryPorts(memory) })
       }
       end(night)
       const after = await shown(night, live)
-      expect(after.seenEmpty).toEqual([])
+      expect(seenEmptyIn(after)).toEqual([])
       // What was elected is no danger any more: kept for the repair of its disk.
       expect(memory.kept.seenEmpty).toEqual(isElected ? [expect.objectContaining({ partitions: [] })] : [])
-      live.stop()
+      await live.stop()
     }
   })
 })
@@ -99,11 +98,11 @@ describe.each([
 describe('a plan under an alarm', () => {
   it('warns of a leader that the alarm says to stop', async () => {
     const night = emptied().add('c', 0, { 1: 70, 2: 20 })
-    const live = night.diagnose()
-    const diagnosis = await shown(night, live)
-    const planned = planOf(diagnosis).partitions.find(({ topic }) => topic === 'c')
+    const live = night.watch()
+    const outage = await shown(night, live)
+    const planned = planOfAll(outage).partitions.find(({ topic }) => topic === 'c')
     expect(planned?.designatedLeader).toBe(1)
     expect(planned?.warnings.map(({ code }) => code)).toContain('alarmedLeader')
-    live.stop()
+    await live.stop()
   })
 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { afterElection } from '../../../src/console/screens/plan/after-lines.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
-import { afterElection } from '../../../src/recovery/diagnosis/after-election.js'
 
 const state = (topic: string, partition: number, leader: number | null, isr: readonly number[]): PartitionState => ({
   topic,

@@ -1,5 +1,13 @@
 import type { AlarmCode } from '../../incident/detectors/alarm.js'
-import type { Broker, BrokerState, LogDir, PartitionLeader, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type {
+  Broker,
+  BrokerState,
+  ClusterSnapshot,
+  LogDir,
+  PartitionLeader,
+  TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 
 /** Something that was noticed while watching, for the Activity view. Texts from the cluster are not escaped. */
 export type Notice = { readonly at: Date } & (
@@ -69,22 +77,22 @@ export function logDirNotices(known: Map<string, 'failed' | 'good'>, now: readon
   return notices
 }
 
-/** One notice for each leader, and for each whether it came by itself. */
-export function leaderNotices(
-  gotLeader: readonly (TopicPartition & { readonly leader: Exclude<PartitionLeader, null> })[],
-  byItself: (partition: TopicPartition) => boolean,
-  at: Date,
+/** What became of partitions that are offline no more: one notice for each leader, and for whether it came by itself. */
+export function leftNotices(
+  left: readonly TopicPartition[],
+  { partitions, readAt: at }: ClusterSnapshot,
+  isElecting: (partition: TopicPartition) => boolean,
 ): Notice[] {
-  const found = new Map<
-    string,
-    { leader: Exclude<PartitionLeader, null>; byItself: boolean; partitions: TopicPartition[] }
-  >()
-  for (const { topic, partition, leader } of gotLeader) {
-    const alone = byItself({ topic, partition })
-    const key = `${leader} ${alone}`
-    const entry = found.get(key) ?? { leader, byItself: alone, partitions: [] }
-    found.set(key, entry)
-    entry.partitions.push({ topic, partition })
+  const notices = new Map<string, Notice & { readonly partitions: TopicPartition[] }>()
+  for (const partition of left) {
+    const leader = findPartition(partitions, partition)?.leader ?? null
+    const byItself = leader === null || !isElecting(partition)
+    const key = `${leader} ${byItself}`
+    const what =
+      leader === null ? ({ kind: 'vanished' } as const) : ({ kind: 'leadersCameBack', leader, byItself } as const)
+    const notice = notices.get(key) ?? { at, ...what, partitions: [] }
+    notices.set(key, notice)
+    notice.partitions.push(partition)
   }
-  return [...found.values()].map((entry): Notice => ({ at, kind: 'leadersCameBack', ...entry }))
+  return [...notices.values()]
 }

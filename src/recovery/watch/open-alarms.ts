@@ -1,20 +1,18 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { readLog } from '../../incident/detectors/held-logs.js'
 import { unavailable } from '../../incident/detectors/led-to-read.js'
+import type { Reading } from '../../incident/reading.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   byTopicPartition,
-  type ClusterSnapshot,
   hasRole,
   isCountedOn,
   type PartitionState,
+  partitionName,
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
-import { clusterContext } from '../../kafka/replication/planning-context.js'
-import { eachInSlices, type Slices } from '../../lib/slices.js'
-import type { DiagnosedPartition } from '../diagnosis/diagnosed-partition.js'
-import type { Diagnosis } from '../diagnosis/diagnosis.js'
+import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { Notice } from './notices.js'
 
 interface OpenAlarm {
@@ -24,35 +22,29 @@ interface OpenAlarm {
 }
 
 /**
- * Follows alarms until evidence shows them resolved or come true. A diagnosis without the alarm is no such evidence:
+ * Follows alarms until evidence shows them resolved or come true. A reading without the alarm is no such evidence:
  * it may lack a log, or have logs that were cut before the metadata named the new leader.
  */
 export class OpenAlarms {
-  /** By code and broker. Null: there was no diagnosis yet. */
-  #open: ReadonlyMap<string, OpenAlarm> | null = null
+  /** By code and broker. */
+  #open: ReadonlyMap<string, OpenAlarm> = new Map()
 
   /** @returns the alarms that came true, were raised or ended since the last call */
-  async update(
-    { alarms, partitions }: Pick<Diagnosis, 'alarms' | 'partitions'>,
-    snapshot: ClusterSnapshot,
-    slices: Slices,
-  ): Promise<Notice[]> {
+  async update({ alarms, logs, snapshot, planning: { brokers } }: Reading): Promise<Notice[]> {
     const before = this.#open
     const open = new Map<string, OpenAlarm>()
     for (const alarm of alarms) {
       const endangered: PartitionEvidence[] = []
       // The cost of an unread log becoming leader is unknown, so that alarm cannot come true.
       const named = alarm.broker === null || alarm.code === 'unreadLogMayLead' ? [] : alarm.partitions
-      await eachInSlices(named, slices, 256, (partition) => {
-        const evidence = findPartition(partitions, partition)?.decided?.evidence
-        if (evidence) endangered.push(evidence)
+      await eachInSlices(named, sharedSlices, 256, (partition) => {
+        const evidence = logs.get(partitionName(partition))
+        if (evidence?.state.leader === null) endangered.push(evidence)
       })
       open.set(`${alarm.code} ${alarm.broker}`, { alarm, endangered })
     }
     this.#open = open
-    if (before === null) return []
 
-    const { brokers } = clusterContext(snapshot)
     const at = snapshot.readAt
     const cameTrue: Notice[] = []
     for (const [key, { alarm, endangered }] of before) {
@@ -61,13 +53,13 @@ export class OpenAlarms {
       const active = alarms.filter((other) => other.broker === broker && other.code !== 'unreadLogMayLead')
       const entry = open.get(key) ?? { alarm, endangered: [] }
       const lost: PartitionState[] = []
-      await eachInSlices(endangered, slices, 256, (evidence) => {
+      await eachInSlices(endangered, sharedSlices, 256, (evidence) => {
         const state = findPartition(snapshot.partitions, evidence.state)
         if (state === undefined || !sameTopic(evidence.state, state.topicId)) return
         if (state.leader === broker) lost.push(state)
         // A stopped broker may return with another disk: the memory of emptied logs follows it from here.
         if (!isCountedOn(brokers.get(broker)) || active.some((other) => findPartition(other.partitions, state))) return
-        if (isUnresolved(broker, evidence, findPartition(partitions, state))) entry.endangered.push(evidence)
+        if (isUnresolved(broker, evidence, state, logs.get(partitionName(state)))) entry.endangered.push(evidence)
       })
       if (entry.endangered.length > 0) open.set(key, entry)
       if (lost.length === 0) continue
@@ -77,20 +69,24 @@ export class OpenAlarms {
     }
     return [
       ...cameTrue,
-      ...onlyIn(open, before).map((alarm): Notice => ({ at, kind: 'alarmRaised', ...alarm })),
       ...onlyIn(before, open).map((alarm): Notice => ({ at, kind: 'alarmEnded', ...alarm })),
+      ...onlyIn(open, before).map((alarm): Notice => ({ at, kind: 'alarmRaised', ...alarm })),
     ]
   }
 }
 
 /** Whether the broker may still become leader, and a log that showed the danger is now unread or shorter. */
-function isUnresolved(broker: number, alarming: PartitionEvidence, now: DiagnosedPartition | undefined): boolean {
-  if (now === undefined) return false
-  const { state, decided } = now
+function isUnresolved(
+  broker: number,
+  alarming: PartitionEvidence,
+  state: PartitionState,
+  now: PartitionEvidence | undefined,
+): boolean {
+  if (state.leader !== null) return false
   if (state.isr.length === 0 && state.lastKnownElr === null) return true
   if (!hasRole(broker, state)) return false
   return alarming.replicas.some((earlier) => {
-    const log = readLog(earlier.broker, decided?.evidence ?? undefined)
+    const log = readLog(earlier.broker, now)
     return earlier.kind === 'read' && (log === null || log.logEndOffset < earlier.logEndOffset)
   })
 }

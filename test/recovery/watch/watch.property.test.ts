@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { makePlan } from '../../../src/assessment/plan/make-plan.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
+import { summaryOf } from '../../../src/recovery/watch/outage.js'
+import type { Watched } from '../../../src/recovery/watch/watch.js'
 import { runs } from '../../runs.js'
-import { settled, WatchedNight } from './watched-night.js'
+import { WatchedNight } from '../live/watched-night.js'
 
 type Happening = (night: WatchedNight) => void
 
@@ -60,64 +60,49 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
 )
 const turns = fc.array(fc.tuple(happening, fc.nat(3)), { maxLength: 25 })
 
-/** What must hold of every diagnosis that is ever published. */
-function checkItself(diagnosis: Diagnosis): void {
-  const { partitions, groups, plan, overview, progress } = diagnosis
+/** What must hold of all that is ever published. */
+function checkItself({ outage, steps }: Watched): void {
+  const { partitions = [], groups = [] } = outage ?? {}
   expect(partitions.filter(({ state }) => state.leader !== null)).toEqual([])
   const grouped = groups.flatMap((group) => group.partitions)
   expect(grouped.map(partitionName).sort()).toEqual(partitions.map(partitionName).sort())
-  expect(new Set(grouped).size).toBe(partitions.length)
   for (const group of groups) for (const one of group.partitions) expect(one.group).toBe(group.id)
-  expect(plan.partitions.length + plan.skipped.length + progress.notRead).toBe(partitions.length)
-  expect(overview.offline).toBe(partitions.length)
-  const planned = plan.partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0)
-  expect(groups.reduce((sum, { loss }) => sum + (loss?.atLeast ?? 0), 0)).toBe(planned)
-  const openA = plan.partitions.some(({ loss }) => loss.known === null)
-  expect(groups.some(({ loss }) => loss?.open)).toBe(openA)
+  expect(steps.problem).toBeNull()
 }
 
 describe('whatever happens', () => {
-  it('every diagnosis is right in itself, and the last one is as if made from nothing', async () => {
+  it('all that is shown is right in itself, and the last is as if made from nothing', async () => {
     await fc.assert(
       fc.asyncProperty(turns, async (happenings) => {
         const night = new WatchedNight({ 1: 'up', 2: 'up', 9: 'down' }).add('a', 0, { 1: 100, 2: 90, 9: 100 })
-        const live = night.diagnose()
-        live.subscribe(() => checkItself(live.current()!))
+        const live = night.watch()
+        const published: Watched[] = []
+        live.subscribe(() => published.push(live.current()))
         night.show()
         for (const [happen, pause] of happenings) {
           happen(night)
           for (let turn = 0; turn < pause; turn += 1) await new Promise((resolve) => setImmediate(resolve))
         }
         await live.readNow()
-        await settled(() => live.current()?.progress.reading === null)
-        live.stop()
+        await live.stop()
+        for (const watched of published) checkItself(watched)
 
-        const diagnosis = live.current()!
-        const snapshot = night.snapshot()
-        const offline = snapshot.partitions.filter(({ leader }) => leader === null)
-        const evidences = offline.map((state) => night.evidenceOf(state))
-        const { context } = diagnosis
-        expect([...context.brokers]).toEqual(snapshot.brokers.map(({ id, state }) => [id, state]))
-        for (const key of offline.map(partitionName)) {
-          expect(context.reassigning.has(key), key).toBe(night.reassigning.has(key))
-        }
-        const { planId, createdAt } = diagnosis.plan
-        const fresh = makePlan({
-          clusterId: 'night',
-          evidences,
-          skippedAlready: [],
-          context,
-          now: createdAt,
-          planId,
-        })
-        expect(JSON.parse(timeless(diagnosis.plan))).toEqual(JSON.parse(timeless(fresh)))
-        expect(night.mostReadsUnderWay).toBeLessThanOrEqual(1)
+        const { outage, steps } = live.current()
+        expect([steps.isCurrent, outage?.notRead, outage?.outdated]).toEqual([true, 0, 0])
+        const offline = night.snapshot().partitions.filter(({ leader }) => leader === null)
+        const { partitions } = outage!
+        expect(timeless(partitions.map(({ evidence }) => evidence))).toEqual(
+          timeless(offline.map((state) => night.evidenceOf(state))),
+        )
+        const { verdicts, view } = steps.guide!
+        const fresh = verdicts.all.map((one) => summaryOf(one, view.logs.get(partitionName(one.state))!, view.planning))
+        expect(partitions).toMatchObject(fresh)
       }),
       { numRuns: runs(150) },
     )
   })
 })
 
-function timeless(plan: Diagnosis['plan']): string {
-  return JSON.stringify(plan, (key, value: unknown) => (key === 'readAt' ? undefined : value))
+function timeless(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value, (key, part: unknown) => (key === 'readAt' ? undefined : part)))
 }

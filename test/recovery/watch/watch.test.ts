@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Diagnosis } from '../../../src/recovery/diagnosis/diagnosis.js'
-import { evidenceReadAt } from '../../../src/recovery/diagnosis/diagnosis.js'
-import type { LiveDiagnosis } from '../../../src/recovery/use-cases/live-diagnosis.js'
-import { held, settled, WatchedNight } from './watched-night.js'
+import type { Outage } from '../../../src/recovery/watch/outage.js'
+import type { Watch } from '../../../src/recovery/watch/watch.js'
+import { watchedUntil } from '../../console/steps-on.js'
+import { held, settled, WatchedNight } from '../live/watched-night.js'
+import { planOfAll } from './outage-of.js'
 
 /** 9 is down; a-0 can be elected, a-1 waits for 9, which led last; Kafka would elect the empty log of b-0 on 4; c-0 has a leader. */
 function night() {
@@ -13,56 +14,55 @@ function night() {
     .add('c', 0, { 1: 10, 2: 10 }, { leader: 2, isr: [1, 2] })
 }
 
-function inGroups({ groups }: Diagnosis): Record<string, string[]> {
+function inGroups({ groups }: Outage): Record<string, string[]> {
   return Object.fromEntries(
     groups.map(({ id, partitions }) => [id, partitions.map(({ topic, partition }) => `${topic}-${partition}`)]),
   )
 }
 
-async function diagnosed(cluster: WatchedNight): Promise<LiveDiagnosis> {
-  const live = cluster.diagnose()
+async function watched(cluster: WatchedNight): Promise<Watch> {
+  const live = cluster.watch()
   cluster.show()
-  await settled(() => live.current()?.progress.notRead === 0)
+  await watchedUntil(live)
   await settled()
   return live
 }
 
-describe('a live diagnosis', () => {
+describe('a watcher', () => {
   it('shows what is offline at once, and decides when the logs are there', async () => {
     const cluster = night()
     const { promise, release } = held()
     cluster.hold = promise
-    const live = cluster.diagnose()
-    expect(live.current()).toBeNull()
+    const live = cluster.watch()
+    expect(live.current().outage).toBeNull()
     cluster.show()
     await settled()
-    expect(inGroups(live.current()!)).toEqual({ A: [], B: [], C: [], D: [], reading: ['a-0', 'a-1', 'b-0'] })
-    expect(live.current()).toMatchObject({
-      overview: { offline: 3, partitions: 4, offlineTopics: 2, toBeRead: 3 },
-      progress: { notRead: 3, reading: { partitions: 3, brokers: { answered: 1, failed: 0, asked: 2 } } },
-      evidenceReadAt: null,
+    expect(inGroups(live.current().outage!)).toEqual({ A: [], B: [], C: [], D: [], reading: ['a-0', 'a-1', 'b-0'] })
+    expect(live.current().outage).toMatchObject({
+      notRead: 3,
+      reading: { partitions: 3, brokers: { answered: 1, failed: 0, asked: 2 } },
     })
     release()
     await settled()
-    expect(inGroups(live.current()!)).toEqual({ A: ['a-0'], B: ['a-1'], C: [], D: ['b-0'] })
-    expect(live.current()).toMatchObject({ overview: { toBeRead: 0 }, progress: { notRead: 0, reading: null } })
-    expect(live.current()?.plan.partitions.map(({ designatedLeader }) => designatedLeader)).toEqual([1, 1])
-    live.stop()
+    expect(inGroups(live.current().outage!)).toEqual({ A: ['a-0'], B: ['a-1'], C: [], D: ['b-0'] })
+    expect(live.current().outage).toMatchObject({ notRead: 0, reading: null })
+    expect(planOfAll(live.current().outage!).partitions.map(({ designatedLeader }) => designatedLeader)).toEqual([1, 1])
+    await live.stop()
   })
 
   it('publishes nothing, and reads no log, when a snapshot shows nothing new', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
-    const before = live.current()
+    const live = await watched(cluster)
+    const before = live.current().outage
     let told = 0
     live.subscribe(() => (told += 1))
     for (let i = 0; i < 5; i += 1) {
       cluster.show()
       await settled()
     }
-    expect(live.current()).toBe(before)
+    expect(live.current().outage).toBe(before)
     expect([told, cluster.logReads.length]).toEqual([0, 1])
-    live.stop()
+    await live.stop()
   })
 
   it.each([
@@ -74,35 +74,35 @@ describe('a live diagnosis', () => {
     ['assignment', { replicas: [2, 1] }],
   ])('reads the logs again of a partition whose %s changed, and of no other', async (_, state) => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     cluster.alter('a-0', state).show()
     await settled()
     expect(cluster.logReads.slice(1)).toEqual([['a-0']])
-    expect(live.current()?.partitions[0]?.state).toMatchObject(state)
-    expect(live.current()?.partitions[0]?.decided?.evidence?.state).toMatchObject(state)
-    live.stop()
+    expect(live.current().outage?.partitions[0]?.state).toMatchObject(state)
+    expect(live.current().outage?.partitions[0]?.evidence?.state).toMatchObject(state)
+    await live.stop()
   })
 
   it('reads again what is on a broker that came or went, and tells of it', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     cluster.brokers.set(9, 'up')
     cluster.show(true)
     await settled()
     expect(cluster.logReads[1]).toEqual(['a-1'])
-    expect(live.notices()).toContainEqual({
+    expect(live.current().notices).toContainEqual({
       at: expect.any(Date),
       kind: 'broker',
       broker: 9,
       from: 'down',
       to: 'up',
     })
-    live.stop()
+    await live.stop()
   })
 
   it('drops a partition that got a leader at once, also while logs are being read, and says whose', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     const { promise, release } = held()
     cluster.hold = promise
     cluster.alter('b-0', { leaderEpoch: 9 }).show()
@@ -110,13 +110,8 @@ describe('a live diagnosis', () => {
     const end = live.electing([{ topic: 'a', partition: 1 }])
     cluster.alter('a-0', { leader: 2 }).alter('a-1', { leader: 1 }).alter('b-0', { leader: 2 }).show()
     await settled()
-    expect(live.current()?.partitions).toEqual([])
-    expect(live.current()?.changes.gotLeader.map(({ topic, leader }) => `${topic} ${leader}`)).toEqual([
-      'a 2',
-      'a 1',
-      'b 2',
-    ])
-    expect(live.notices().filter(({ kind }) => kind === 'leadersCameBack')).toMatchObject([
+    expect(live.current().outage?.partitions).toEqual([])
+    expect(live.current().notices.filter(({ kind }) => kind === 'leadersCameBack')).toMatchObject([
       {
         leader: 2,
         byItself: true,
@@ -130,172 +125,170 @@ describe('a live diagnosis', () => {
     end()
     release()
     await settled()
-    expect(live.current()?.partitions).toEqual([])
-    live.stop()
+    expect(live.current().outage?.partitions).toEqual([])
+    await live.stop()
   })
 
   it('raises no alarm about partitions that this program is electing, and raises it after', async () => {
     const cluster = night().alter('b-0', { isr: [], elr: [], lastKnownElr: [] })
-    const live = await diagnosed(cluster)
-    expect(live.current()?.alarms).toEqual([])
+    const live = await watched(cluster)
+    expect(live.current().outage?.alarms).toEqual([])
     const end = live.electing([{ topic: 'b', partition: 0 }])
     // As it shows in the middle of an election: the emptied broker 4 has a role.
     cluster.alter('b-0', { isr: [4] }).show()
     await settled()
-    expect(live.current()?.partitions.find(({ topic }) => topic === 'b')?.state.isr).toEqual([4])
-    expect(live.current()?.alarms).toEqual([])
-    expect(live.notices().filter(({ kind }) => kind === 'alarmRaised')).toEqual([])
+    expect(live.current().outage?.partitions.find(({ topic }) => topic === 'b')?.state.isr).toEqual([4])
+    expect(live.current().outage?.alarms).toEqual([])
+    expect(live.current().notices.filter(({ kind }) => kind === 'alarmRaised')).toEqual([])
     end()
     await settled()
-    expect(live.current()?.alarms).toMatchObject([{ code: 'emptyLogMayLead', broker: 4 }])
-    live.stop()
+    expect(live.current().outage?.alarms).toMatchObject([{ code: 'emptyLogMayLead', broker: 4 }])
+    await live.stop()
   })
 
   it('never has two log reads under way; what changes meanwhile is read after', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     const { promise, release } = held()
     cluster.hold = promise
     cluster.alter('a-0', { leaderEpoch: 5 }).show()
     await settled()
     cluster.alter('a-0', { leaderEpoch: 6 }).add('a', 2, { 1: 5, 2: 5 }).show()
     await settled()
-    expect(live.current()?.progress).toMatchObject({ notRead: 1, outdated: 1 })
+    expect(live.current().outage).toMatchObject({ notRead: 1, outdated: 1 })
     release()
     await settled()
     expect(cluster.logReads.slice(1)).toEqual([['a-0'], ['a-0', 'a-2']])
     expect(cluster.mostReadsUnderWay).toBe(1)
-    expect(live.current()?.progress).toMatchObject({ notRead: 0, outdated: 0 })
-    expect(live.current()?.partitions[0]?.decided?.evidence?.state.leaderEpoch).toBe(6)
-    live.stop()
+    expect(live.current().outage).toMatchObject({ notRead: 0, outdated: 0 })
+    expect(live.current().outage?.partitions[0]?.evidence?.state.leaderEpoch).toBe(6)
+    await live.stop()
   })
 
   it('knows since when each has been offline: before the first read, or since it was seen so', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     const opened = cluster.clock.now()
     cluster.alter('c-0', { leader: null }).show()
     await settled()
-    expect(live.current()?.partitions.map(({ topic, since }) => [topic, since])).toEqual([
+    expect(live.current().outage?.partitions.map(({ topic, since }) => [topic, since])).toEqual([
       ['a', { kind: 'before', at: opened }],
       ['a', { kind: 'before', at: opened }],
       ['b', { kind: 'before', at: opened }],
       ['c', { kind: 'at', at: cluster.clock.now() }],
     ])
-    expect(live.notices().at(-1)).toMatchObject({ kind: 'wentOffline', partitions: [{ topic: 'c', partition: 0 }] })
-    expect(live.current()?.changes.appeared).toEqual([])
-    live.stop()
+    expect(live.current().notices.at(-1)).toMatchObject({
+      kind: 'wentOffline',
+      partitions: [{ topic: 'c', partition: 0 }],
+    })
+    await live.stop()
   })
 
   it('reads all logs again with a full read, not too often, and is not changed by finding them as they were', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
-    const before = live.current()!
+    const live = await watched(cluster)
+    const before = live.current().outage!
     cluster.show(true)
     await settled()
     expect(cluster.logReads.length).toBe(1)
     cluster.clock.pass(30_000)
     cluster.show(true)
     await settled()
-    const now = live.current()!
+    const now = live.current().outage!
     expect(cluster.logReads[1]).toEqual(['a-0', 'a-1', 'b-0'])
-    expect([now.partitions, now.groups, now.plan, now.overview]).toEqual([
-      before.partitions,
-      before.groups,
-      before.plan,
-      before.overview,
-    ])
     expect(now.groups).toBe(before.groups)
-    expect(now.evidenceReadAt).toEqual({ oldest: cluster.clock.now(), newest: cluster.clock.now() })
-    expect(evidenceReadAt(now.partitions[0]!, now)).toEqual(cluster.clock.now())
-    live.stop()
+    expect(now.assessment?.view.logs.get('a-0')).toBe(before.assessment?.view.logs.get('a-0'))
+    expect(now.confirmedAt).toEqual(cluster.clock.now())
+    expect(planOfAll(now).partitions[0]?.evidence.readAt).toEqual(cluster.clock.now())
+    await live.stop()
   })
 
   it('finds what changed in a log by itself', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     cluster.alter('a-0', {}, { 1: 100, 2: 140 })
     cluster.clock.pass(30_000)
     cluster.show(true)
     await settled()
-    expect(live.current()?.plan.partitions[0]?.designatedLeader).toBe(2)
-    live.stop()
+    expect(planOfAll(live.current().outage!).partitions[0]?.designatedLeader).toBe(2)
+    await live.stop()
   })
 
   it('says what could not be read, and asks again only after the next look at the cluster', async () => {
     const cluster = night()
     cluster.failLogs = 'out of order'
-    const live = cluster.diagnose()
+    const live = cluster.watch()
     cluster.show()
     await settled()
-    expect(live.current()?.problems).toEqual(['replica logs: out of order'])
-    expect(cluster.logReads.length).toBe(1)
+    expect(live.current().outage?.problems).toEqual(['replica logs: out of order'])
+    expect(live.current().steps).toMatchObject({ isCurrent: false, problem: 'out of order' })
+    // The schedule has asked once, and so has the assessment.
+    expect(cluster.logReads.length).toBe(2)
     cluster.failLogs = null
     cluster.failCapabilities = 'not allowed'
     cluster.show()
     await settled()
-    expect(live.current()?.problems).toEqual([])
-    expect(live.current()?.progress.notRead).toBe(0)
-    live.stop()
+    expect(live.current().outage?.problems).toEqual([])
+    expect(live.current().outage?.notRead).toBe(0)
+    await live.stop()
   })
 
   it('plans nothing while it does not know how elections are made', async () => {
     const cluster = night()
     cluster.failCapabilities = 'not allowed'
-    const live = cluster.diagnose()
+    const live = cluster.watch()
     cluster.show()
     await settled()
-    expect(live.current()).toMatchObject({
+    expect(live.current().outage).toMatchObject({
       problems: ['what the brokers offer: not allowed'],
-      progress: { notRead: 3 },
-      plan: { partitions: [], skipped: [] },
+      planning: null,
     })
-    expect(cluster.capabilityReads).toBe(1)
+    expect(planOfAll(live.current().outage!)).toMatchObject({ partitions: [], skipped: [] })
     cluster.failCapabilities = null
     cluster.show()
     await settled()
-    expect(inGroups(live.current()!)).toMatchObject({ A: ['a-0'], B: ['a-1'] })
+    expect(planOfAll(live.current().outage!).partitions).toHaveLength(2)
     expect(cluster.logReads.length).toBe(1)
-    live.stop()
+    await live.stop()
   })
 
   it('says that the method asked for by name is not offered', async () => {
     const cluster = night()
-    const live = cluster.diagnose({ method: 'designated' })
+    const live = cluster.watch({ method: 'designated' })
     cluster.show()
     await settled()
-    expect(live.current()?.problems).toEqual([expect.stringContaining('designated')])
-    expect(live.current()?.plan.partitions).toEqual([])
-    live.stop()
+    expect(live.current().outage?.problems).toEqual([expect.stringContaining('designated')])
+    expect(planOfAll(live.current().outage!).partitions).toEqual([])
+    await live.stop()
   })
 
   it('raises an alarm for a broker that would wipe others, and ends it with its cause', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     // 4 is alive with an empty log of b-0 and in its ISR.
-    expect(live.current()?.alarms).toMatchObject([{ code: 'emptyLogMayLead', broker: 4 }])
-    expect(live.current()?.alarms[0]?.text).toContain('Stopping it takes no other partition offline')
+    expect(live.current().outage?.alarms).toMatchObject([{ code: 'emptyLogMayLead', broker: 4 }])
+    expect(live.current().outage?.alarms[0]?.text).toContain('Stopping it takes no other partition offline')
     cluster.alter('c-0', { leader: 4, isr: [4] }).show(true)
     await settled()
-    expect(live.current()?.alarms[0]?.text).toContain('Stopping it takes 1 more partition offline')
+    expect(live.current().outage?.alarms[0]?.text).toContain('Stopping it takes 1 more partition offline')
     cluster.alter('b-0', { isr: [] }).show()
     await settled()
-    expect(live.current()?.overview.alarms).toEqual([])
-    expect(live.notices().map(({ kind }) => kind)).toEqual(['alarmRaised', 'alarmEnded'])
-    live.stop()
+    expect(live.current().outage?.alarms).toEqual([])
+    expect(live.current().notices.map(({ kind }) => kind)).toEqual(['alarmRaised', 'alarmEnded'])
+    await live.stop()
   })
 
   it('plans a partition again once its reassignment has ended', async () => {
     const cluster = night().add('d', 0, { 1: 10, 2: 100 }, { isr: [] })
     cluster.alter('d-0', {}, { 1: 10, 2: 100 })
     cluster.reassigning.add('d-0')
-    const live = await diagnosed(cluster)
-    const planned = () => live.current()?.plan.partitions.find(({ topic }) => topic === 'd')
+    const live = await watched(cluster)
+    const planned = () => planOfAll(live.current().outage!).partitions.find(({ topic }) => topic === 'd')
     expect(planned()?.warnings.map(({ code }) => code)).toContain('reassigning')
     cluster.reassigning.clear()
     await live.readNow()
     expect(planned()?.warnings.map(({ code }) => code)).not.toContain('reassigning')
-    live.stop()
+    await live.stop()
   })
 
   it('tells of log directories that fail and return, and of reads that fail and work again', async () => {
@@ -312,11 +305,10 @@ describe('a live diagnosis', () => {
       replicaCount: null,
     })
     cluster.logDirs = [dir('online')]
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     cluster.logDirs = [dir('offline')]
     cluster.show()
     await settled()
-    expect(live.current()?.overview.failedLogDirs).toBe(1)
     cluster.logDirs = []
     cluster.show()
     await settled()
@@ -325,33 +317,37 @@ describe('a live diagnosis', () => {
     cluster.logDirs = [dir('online')]
     cluster.show()
     await settled()
-    expect(live.notices().map((notice) => (notice.kind === 'logDir' ? notice.now : notice.kind))).toEqual([
+    expect(live.current().notices.map((notice) => (notice.kind === 'logDir' ? notice.now : notice.kind))).toEqual([
       'alarmRaised',
       'failed',
       'readFailed',
       'readWorksAgain',
       'returned',
     ])
-    live.stop()
+    await live.stop()
   })
 
   it('takes a topic that was made anew for another one', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     const { promise, release } = held()
     cluster.hold = promise
     cluster.alter('a-0', { topicId: 'another' }).show()
     await settled()
-    expect(live.current()?.partitions[0]).toMatchObject({ decided: null, group: 'reading', since: { kind: 'at' } })
+    expect(live.current().outage?.partitions[0]).toMatchObject({
+      evidence: null,
+      group: 'reading',
+      since: { kind: 'at' },
+    })
     release()
     await settled()
-    expect(live.current()?.partitions[0]?.group).toBe('A')
-    live.stop()
+    expect(live.current().outage?.partitions[0]?.group).toBe('A')
+    await live.stop()
   })
 
   it('reads everything when told to, also while a log read is under way that began before', async () => {
     const cluster = night()
-    const live = await diagnosed(cluster)
+    const live = await watched(cluster)
     const { promise, release } = held()
     cluster.hold = promise
     cluster.alter('a-0', { leaderEpoch: 5 }).show()
@@ -365,24 +361,24 @@ describe('a live diagnosis', () => {
     release()
     await read
     expect(cluster.logReads.slice(1)).toEqual([['a-0'], ['a-0', 'a-1', 'b-0']])
-    expect(live.current()?.confirmedAt).not.toBeNull()
-    live.stop()
+    expect(live.current().outage?.confirmedAt).not.toBeNull()
+    await live.stop()
   })
 
   it('is silent after stop, also about a read that was under way', async () => {
     const cluster = night()
     const { promise, release } = held()
     cluster.hold = promise
-    const live = cluster.diagnose()
+    const live = cluster.watch()
     cluster.show()
     await settled()
-    const before = live.current()
+    const before = live.current().outage
     let told = 0
     live.subscribe(() => (told += 1))
-    live.stop()
+    await live.stop()
     release()
     cluster.alter('a-0', { leader: 1 }).show()
     await settled()
-    expect([told, live.current()]).toEqual([0, before])
+    expect([told, live.current().outage]).toEqual([0, before])
   })
 })

@@ -1,0 +1,94 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Remembered } from '../../incident/detectors/remembered.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import type { Progress } from '../../incident/record.js'
+import type { ClusterStore } from '../../lib/files/cluster-store.js'
+import { errorText } from '../../lib/text/error-text.js'
+
+/** The incident record as a watcher uses it: it tells other programs' changes from its own. */
+export class FollowedRecord implements IncidentStores {
+  readonly memory: FollowedStore<Remembered>
+  readonly progress: FollowedStore<Progress>
+
+  constructor({ memory, progress }: IncidentStores) {
+    this.memory = followStore(memory, (remembered) => remembered)
+    this.progress = followStore(progress, operatorFacts)
+  }
+
+  /** What another writer has changed since the last call. steps: one was done, so the cluster may have changed too. */
+  async takeChange(clusterId: string): Promise<'steps' | 'facts' | null> {
+    const [facts, steps] = await Promise.all([this.memory.takeChange(clusterId), this.progress.takeChange(clusterId)])
+    return steps ? 'steps' : facts ? 'facts' : null
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.memory.close(), this.progress.close()])
+  }
+}
+
+/** What steps and salvages add to the record. What every reading notes is left out, or two consoles would never rest. */
+function operatorFacts({ timeline, settings, disks, partitions }: Progress): unknown {
+  return [
+    timeline.filter(({ step }) => step !== null).length,
+    settings,
+    disks,
+    partitions.flatMap(({ saved }) => saved),
+  ]
+}
+
+/** The store with its updates worked out, and not written. */
+export function unwritten<T>(store: ClusterStore<T>): ClusterStore<T> {
+  return {
+    load: (clusterId) => store.load(clusterId),
+    update: async (clusterId, change) => change(await store.load(clusterId)),
+  }
+}
+
+/** A store that tells the changes of other writers from those that are made through it. */
+interface FollowedStore<T> extends ClusterStore<T> {
+  /** Whether another writer has changed the facts since the last call, or they became readable or unreadable. */
+  takeChange(clusterId: string): Promise<boolean>
+  /** Refuses further updates. Resolves when the one in progress has ended. */
+  close(): Promise<void>
+}
+
+/** `factsOf`: the part of a value that counts as a change. */
+function followStore<T>(store: ClusterStore<T>, factsOf: (value: T) => unknown): FollowedStore<T> {
+  type Loaded = { readonly value: T } | { readonly problem: string }
+  let known: Loaded | null = null
+  let writing: Promise<unknown> = Promise.resolve()
+  let isClosed = false
+  const isKnown = (now: Loaded): boolean => {
+    if (known === null) return true
+    if ('problem' in now || 'problem' in known) return isDeepStrictEqual(now, known)
+    return now.value === known.value || isDeepStrictEqual(factsOf(now.value), factsOf(known.value))
+  }
+  return {
+    load: (clusterId) => store.load(clusterId),
+    async update(clusterId, change) {
+      if (isClosed) throw new Error('the console was left')
+      let wasKnown = false
+      const updated = store.update(clusterId, (kept) => {
+        wasKnown = isKnown({ value: kept })
+        return change(kept)
+      })
+      writing = updated.catch(() => {})
+      const value = await updated
+      if (wasKnown) known = { value }
+      return value
+    },
+    async close() {
+      isClosed = true
+      await writing
+    },
+    async takeChange(clusterId) {
+      const now = await store.load(clusterId).then(
+        (value): Loaded => ({ value }),
+        (error: unknown): Loaded => ({ problem: errorText(error) }),
+      )
+      const hasChanged = !isKnown(now)
+      known = now
+      return hasChanged
+    },
+  }
+}

@@ -1,0 +1,151 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Assessment } from '../../assessment/assessment.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { sameEvidence, sameState } from '../../kafka/cluster/same-reads.js'
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
+import { eachInSlices, sharedSlices } from '../../lib/slices.js'
+import { groupsOf, NO_VERDICT, type OfflinePartition, type OfflineSince, type Outage, summaryOf } from './outage.js'
+
+/** An offline partition, and whether its logs and its verdict have kept up with it. */
+export interface Tracked extends TopicPartition {
+  shown: OfflinePartition
+  /** As the brokers reported them. Null: not read yet. */
+  logs: PartitionEvidence | null
+  /** Grows with each change after which its logs have to be read again. */
+  version: number
+  /** The version whose logs were read, and the one that was last given to an assessment. */
+  readVersion: number | null
+  assessedVersion: number | null
+}
+
+/** What a snapshot has changed about the offline partitions. */
+export interface Merged {
+  readonly appeared: readonly TopicPartition[]
+  readonly left: readonly TopicPartition[]
+  readonly hasChanged: boolean
+}
+
+type Listed = Pick<Outage, 'partitions' | 'groups' | 'notRead' | 'outdated'>
+
+/** Follows the offline partitions through snapshots, log reads and assessments. One call at a time. */
+export class Tracker {
+  #all: Tracked[] = []
+  #listed: Listed | null = null
+
+  /** By topic, then partition. */
+  get all(): readonly Tracked[] {
+    return this.#all
+  }
+
+  /** The same object until a partition changes. */
+  listed(internalTopics: ReadonlySet<string>): Listed {
+    if (this.#listed !== null) return this.#listed
+    const partitions = this.#all.map(({ shown }) => shown)
+    const groups = groupsOf(partitions, internalTopics)
+    const notRead = groups.find(({ id }) => id === 'reading')?.partitions.length ?? 0
+    this.#listed = { partitions, groups, notRead, outdated: partitions.filter(({ outdated }) => outdated).length }
+    return this.#listed
+  }
+
+  /** `brokers`: those that came or went, whose replicas may report something else now. */
+  async merge(snapshot: ClusterSnapshot, brokers: readonly number[], since: OfflineSince): Promise<Merged> {
+    const before = this.#all
+    const all: Tracked[] = []
+    const appeared: TopicPartition[] = []
+    let next = 0
+    let hasChanged = false
+    await eachInSlices(snapshot.partitions, sharedSlices, 256, (state) => {
+      if (state.leader !== null) return
+      // Both lists have one order, so an unchanged partition needs no search.
+      const known = before[next]?.shown.state === state ? before[next] : findPartition(before, state)
+      if (known === undefined) appeared.push({ topic: state.topic, partition: state.partition })
+      else next += 1
+      // A topic that was deleted and created again shares nothing with the old one.
+      const tracked = known?.shown.state.topicId === state.topicId ? known : newlyTracked(state, since)
+      all.push(tracked)
+      hasChanged ||= tracked !== known
+      if (tracked !== known) return
+      if (sameState(tracked.shown.state, state) && !brokers.some((id) => state.replicas.includes(id))) return
+      outdate(tracked, state)
+      hasChanged = true
+    })
+    const isAnyLeft = before.length + appeared.length > all.length
+    const left = isAnyLeft ? before.filter((one) => findPartition(all, one) === undefined) : []
+    this.#all = all
+    if (hasChanged || isAnyLeft) this.#listed = null
+    return {
+      appeared,
+      left: left.map(({ topic, partition }) => ({ topic, partition })),
+      hasChanged: hasChanged || isAnyLeft,
+    }
+  }
+
+  /** Takes the logs that were requested at `version`. @returns whether they need a new assessment */
+  takeLogs(tracked: Tracked, version: number, logs: PartitionEvidence): boolean {
+    const wasRead = tracked.readVersion === version
+    const isSame = tracked.logs !== null && sameEvidence(tracked.logs, logs)
+    if (wasRead && isSame) return false
+    const isNewest = tracked.version === version
+    if (!isSame) tracked.logs = logs
+    if (wasRead) {
+      outdate(tracked, tracked.shown.state)
+      this.#listed = null
+    }
+    tracked.readVersion = isNewest ? tracked.version : version
+    return true
+  }
+
+  /** The logs that are up to date, for an assessment that begins now. */
+  beginAssessment(): PartitionEvidence[] {
+    const known: PartitionEvidence[] = []
+    for (const tracked of this.#all) {
+      tracked.assessedVersion = tracked.version
+      if (tracked.logs !== null && tracked.readVersion === tracked.version) known.push(tracked.logs)
+    }
+    return known
+  }
+
+  /** `hasSameGround`: only their own logs and steps can have changed the verdicts since the last assessment. */
+  async takeVerdicts({ view, verdicts }: Assessment, hasSameGround: boolean): Promise<void> {
+    await eachInSlices(this.#all, sharedSlices, 8, (tracked) => {
+      const { shown } = tracked
+      const verdict = verdicts.of(shown)
+      const evidence = view.logs.get(partitionName(shown))
+      if (verdict === undefined || evidence?.state.topicId !== shown.state.topicId) return
+      const outdated = tracked.assessedVersion !== tracked.version || !sameState(evidence.state, shown.state)
+      const isSame = outdated === shown.outdated && shown.evidence !== null && sameEvidence(shown.evidence, evidence)
+      const { step, leader } = verdict
+      const isAsDecided =
+        shown.stepKind === step?.kind &&
+        shown.stepBroker === step.broker &&
+        (leader === null ? !shown.overridesRank : leader === shown.best?.broker)
+      if (isSame && hasSameGround && isAsDecided) return
+      const next = {
+        ...shown,
+        ...summaryOf(verdict, evidence, view.planning),
+        outdated,
+        evidence: isSame ? shown.evidence : evidence,
+      }
+      if (isSame && isDeepStrictEqual(next, shown)) return
+      tracked.shown = next
+      this.#listed = null
+    })
+  }
+}
+
+function newlyTracked(state: PartitionState, since: OfflineSince): Tracked {
+  const { topic, partition } = state
+  const shown = { topic, partition, state, since, evidence: null, outdated: false, ...NO_VERDICT }
+  return { topic, partition, shown, logs: null, version: 0, readVersion: null, assessedVersion: null }
+}
+
+function outdate(tracked: Tracked, state: PartitionState): void {
+  tracked.version += 1
+  tracked.shown = { ...tracked.shown, state, outdated: tracked.shown.evidence !== null }
+}

@@ -1,0 +1,497 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Assessment } from '../../assessment/assessment.js'
+import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
+import { NoSuchDirectoryError } from '../../assessment/repair/contents.js'
+import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { Watcher } from '../../kafka/cluster/watcher.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { type DirectoryQuery, withDirectories } from '../guide/read-directories.js'
+import { type GuideCluster, type GuideOptions, type GuidePorts, readAssessment } from '../guide/read-guide.js'
+import { rememberedGuide } from '../guide/remembered-guide.js'
+import { FollowedRecord, unwritten } from './followed-record.js'
+import { LogSchedule, type ScheduleSources } from './log-schedule.js'
+import { changedBrokers, leftNotices, logDirNotices, type Notice } from './notices.js'
+import { OpenAlarms } from './open-alarms.js'
+import type { Outage } from './outage.js'
+import { Tracker } from './tracker.js'
+
+export interface WatchSources extends ScheduleSources {
+  readonly cluster: GuideCluster
+  readonly watcher: Watcher
+  readonly ports: GuidePorts
+  readonly method: MethodChoice
+  /** How long the logs may take that an assessment reads itself. ms */
+  readonly requestTimeoutMs: number
+  /** Whether this program is changing the cluster or the record. No steps are given from a state in between. */
+  isBusy(): boolean
+}
+
+/** The steps as they were last advised. */
+export interface AdvisedSteps {
+  /** Null: none were advised yet. */
+  readonly guide: Assessment | null
+  /** False: the cluster, the record or a choice has changed since, and the steps must not be followed. */
+  readonly isCurrent: boolean
+  /** Why the last assessment failed, one line. Null: it did not. */
+  readonly problem: string | null
+}
+
+export interface Watched {
+  /** Null: the cluster was not read yet. */
+  readonly outage: Outage | null
+  readonly steps: AdvisedSteps
+  /** Oldest first. */
+  readonly notices: readonly Notice[]
+}
+
+const NOTICES_KEPT = 2_000
+/** An assessment is followed by a rest this many times as long, unless something urgent happens. */
+const REST_FACTOR = 4
+/** A reading that waited for a silent broker has cost no work. ms */
+const LONGEST_REST_MS = 30_000
+/** ms */
+const RETRY_MS = 5_000
+/** Between two readings during a wait, while no broker answers and so no snapshot prompts one. ms */
+const WAIT_MS = 1_000
+/** Log reads that an assessment waits for. Partitions that keep changing must not hold the alarms back. */
+const MOST_READS_AWAITED = 2
+
+/**
+ * Keeps the assessment of a watched cluster up to date. Snapshots give the offline partitions at once, the log schedule
+ * reads their logs, and `readAssessment` is fed with both. Sends nothing that writes.
+ */
+export class Watch {
+  readonly #listeners = new Set<() => void>()
+  readonly #tracker = new Tracker()
+  readonly #alarms = new OpenAlarms()
+  readonly #dirs = new Map<string, 'failed' | 'good'>()
+  readonly #electing = new Set<string>()
+  readonly #wellLed: NonNullable<GuideOptions['wellLed']> = new WeakSet()
+  readonly #schedule: LogSchedule
+  readonly #record: FollowedRecord
+  readonly #unsubscribe: () => void
+
+  #shown: Watched = { outage: null, steps: { guide: null, isCurrent: false, problem: null }, notices: [] }
+  #seen: Pick<ReturnType<Watcher['current']>, 'snapshot' | 'fullReadAt' | 'failure'> = {
+    snapshot: null,
+    fullReadAt: null,
+    failure: null,
+  }
+  #notices: readonly Notice[] = []
+  #choices: Choices = NO_CHOICES
+  #directories: DirectoryQuery | null = null
+  #guide: Assessment | null = null
+  #problem: string | null = null
+  /** The last assessment for which brokers answered. */
+  #live: Assessment | null = null
+  #planning: PlanningContext | null = null
+  #methodProblem: string | null = null
+
+  /** Counts the changes that outdate the steps. They are current if they were assessed at the present count. */
+  #changes = 0
+  #assessedAt = -1
+  #isDue = false
+  #isUrgent = false
+  /** A step has changed the cluster, or an assessment has read it, since the watcher did. */
+  #isSnapshotOld = false
+  #wasBusy = false
+  #readsAwaited = 0
+  #cancelRest: (() => void) | null = null
+  #isStopped = false
+
+  /** Changes of the tracker run one after the other, and so do assessments. */
+  readonly #updates = new Turns()
+  readonly #assessments = new Turns()
+  #isUpdateQueued = false
+  /** An update came while an assessment ran, and could not start the next. */
+  #isLookOwed = false
+  #told: Watched | null = null
+
+  constructor(private readonly sources: WatchSources) {
+    this.#record = new FollowedRecord(sources.ports)
+    this.#schedule = new LogSchedule(sources, this.#tracker, () => this.look())
+    this.#unsubscribe = sources.watcher.subscribe(() => this.look())
+    this.look()
+  }
+
+  current(): Watched {
+    const isCurrent = this.#assessedAt === this.#changes && !this.#isBusy()
+    const steps = { guide: this.#guide, isCurrent, problem: this.#problem }
+    if (!hasSameFields(steps, this.#shown.steps)) this.#shown = { ...this.#shown, steps }
+    return this.#shown
+  }
+
+  /** @returns ends the subscription */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Takes up what has changed. Call it often: nothing announces another program's change of the record. */
+  look(): void {
+    if (this.#isUpdateQueued || this.#isStopped) return
+    this.#isUpdateQueued = true
+    void this.#updates.run(() => {
+      this.#isUpdateQueued = false
+      return this.#update()
+    })
+  }
+
+  /** The cluster may have changed since the last snapshot: it is read and assessed again. */
+  outdate(): void {
+    this.#isSnapshotOld = true
+    this.#changed({ isUrgent: true })
+    this.look()
+  }
+
+  choose(choices: Choices): void {
+    const before = this.#choices.entries
+    this.#choices = choices
+    if (before === choices.entries || before.size + choices.entries.size === 0) return
+    this.#changed({ isUrgent: true })
+    this.look()
+  }
+
+  /** Until it is called with null, each snapshot is assessed, and with the contents of these log directories. */
+  follow(directories: DirectoryQuery | null): void {
+    if (isDeepStrictEqual(directories, this.#directories)) return
+    this.#directories = directories
+    if (directories === null) return
+    this.#isDue = true
+    this.#isUrgent = true
+    this.#endRest()
+    this.look()
+  }
+
+  /** This program elects leaders for these: they raise no alarm, and do not come back by themselves. @returns ends that */
+  electing(partitions: readonly TopicPartition[]): () => void {
+    const names = partitions.map(partitionName)
+    for (const name of names) this.#electing.add(name)
+    return () => {
+      for (const name of names) this.#electing.delete(name)
+      this.#changed({ isUrgent: true })
+      this.look()
+    }
+  }
+
+  /** Reads the cluster and all logs. Resolves when their assessment is shown. */
+  async readNow(): Promise<void> {
+    await this.sources.watcher.readNow()
+    // A log read that is in progress began too early to count.
+    await this.#schedule.underWay
+    this.#schedule.demandAll()
+    await this.#updates.run(() => this.#update())
+    await this.#schedule.underWay
+    await this.#updates.run(() => this.#update())
+    await this.#inTurn(() => this.#assess())
+  }
+
+  /** An assessment that rests on nothing read earlier, for the check before a write. Rejects if the cluster cannot be read. */
+  assessNow(): Promise<Assessment> {
+    return this.#inTurn(() => this.#read({}))
+  }
+
+  /** Resolves when it writes to the record no more. A reading in progress is not waited for. */
+  stop(): Promise<void> {
+    this.#isStopped = true
+    this.#unsubscribe()
+    this.#endRest()
+    this.#listeners.clear()
+    return this.#record.close()
+  }
+
+  #isBusy(): boolean {
+    return this.#electing.size > 0 || this.sources.isBusy()
+  }
+
+  #isElecting = (partition: TopicPartition): boolean => this.#electing.has(partitionName(partition))
+
+  #changed({ isUrgent }: { readonly isUrgent: boolean }): void {
+    this.#changes += 1
+    this.#isDue = true
+    this.#isUrgent ||= isUrgent
+    if (isUrgent) this.#endRest()
+  }
+
+  #endRest(): void {
+    this.#cancelRest?.()
+    this.#cancelRest = null
+  }
+
+  #note(notices: readonly Notice[]): void {
+    if (notices.length > 0) this.#notices = [...this.#notices, ...notices].slice(-NOTICES_KEPT)
+  }
+
+  async #update(): Promise<void> {
+    if (this.#isStopped) return
+    const before = this.#seen
+    const { snapshot, fullReadAt, failure } = this.sources.watcher.current()
+    if (failure !== before.failure) {
+      const at = new Date()
+      this.#note([failure === null ? { at, kind: 'readWorksAgain' } : { at, kind: 'readFailed', text: failure }])
+      this.#changed({ isUrgent: true })
+    }
+    if (snapshot !== null && snapshot !== before.snapshot) await this.#see(snapshot, before.snapshot)
+    this.#seen = { snapshot, fullReadAt, failure }
+    if (fullReadAt !== before.fullReadAt && before.fullReadAt !== null) {
+      this.#schedule.everythingRead()
+      // These rest on the logs of partitions with a leader, which only an assessment reads.
+      const { alarms = [], doubts = [] } = this.#live?.view ?? {}
+      this.#isDue ||= alarms.length + doubts.length + (this.#live?.incident.remembered.seenEmpty.length ?? 0) > 0
+    }
+    if (await this.#schedule.takeArrived()) {
+      this.#readsAwaited += 1
+      this.#changed({ isUrgent: true })
+    }
+    if (this.#wasBusy && !this.#isBusy()) this.#changed({ isUrgent: true })
+    this.#wasBusy = this.#isBusy()
+    this.#schedule.begin()
+    this.#publish()
+    this.#isLookOwed = !this.#assessments.isIdle
+    if (snapshot === null || this.#isLookOwed) return
+    void this.#inTurn(async () => {
+      await this.#noteRecord(snapshot.clusterId)
+      const hasLogs = this.#schedule.isSettled || this.#readsAwaited >= MOST_READS_AWAITED
+      if (this.#isDue && (hasLogs || failure !== null) && this.#cancelRest === null) await this.#assess()
+    })
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#assessments.run(work).finally(() => {
+      if (this.#isLookOwed) this.look()
+    })
+  }
+
+  async #see(snapshot: ClusterSnapshot, before: ClusterSnapshot | null): Promise<void> {
+    const at = snapshot.readAt
+    const brokers = before === null ? [] : changedBrokers(before.brokers, snapshot.brokers)
+    this.#schedule.snapshotSeen({ haveBrokersChanged: brokers.length > 0 })
+    const ids = brokers.map(({ broker }) => broker)
+    const { appeared, left, hasChanged } = await this.#tracker.merge(snapshot, ids, {
+      kind: before === null ? 'before' : 'at',
+      at,
+    })
+    this.#note([
+      ...brokers.map((change): Notice => ({ at, kind: 'broker', ...change })),
+      ...logDirNotices(this.#dirs, snapshot.logDirs ?? [], at),
+      ...(before === null || appeared.length === 0 ? [] : [{ at, kind: 'wentOffline', partitions: appeared } as const]),
+      ...leftNotices(left, snapshot, this.#isElecting),
+    ])
+    if (
+      before === null ||
+      brokers.length > 0 ||
+      hasChanged ||
+      !isDeepStrictEqual(surroundingsOf(before), surroundingsOf(snapshot))
+    ) {
+      this.#changed({ isUrgent: brokers.length > 0 || (this.#live?.view.alarms.length ?? 0) > 0 })
+    }
+    // The steps also depend on partitions with a leader, and a wait ends with time.
+    this.#isDue ||=
+      this.#isWaiting() || this.#directories !== null || !isDeepStrictEqual(before?.partitions, snapshot.partitions)
+  }
+
+  #isWaiting(): boolean {
+    return this.#guide?.steps[0]?.kind === 'wait'
+  }
+
+  async #noteRecord(clusterId: string): Promise<void> {
+    const change = await this.#record.takeChange(clusterId)
+    if (change === null) return
+    this.#isSnapshotOld ||= change === 'steps'
+    this.#changed({ isUrgent: true })
+    this.#tell()
+  }
+
+  /** Never rejects. */
+  async #assess(): Promise<void> {
+    const { watcher, timers } = this.sources
+    if (this.#isStopped) return
+    if (this.#isSnapshotOld && this.#seen.failure === null) {
+      this.#isSnapshotOld = false
+      await watcher.readNow()
+      await this.#updates.run(() => this.#update())
+      await this.#schedule.underWay
+    }
+    const { changes, options } = await this.#updates.run(async () => {
+      await this.#update()
+      this.#isDue = false
+      this.#isUrgent = false
+      this.#readsAwaited = 0
+      return { changes: this.#changes, options: this.#known() }
+    })
+    const startedAt = timers.now()
+    const isBusy = this.#isBusy()
+    try {
+      const assessment = await (isBusy ? this.#readInBetween(options) : this.#read(options))
+      if (assessment.view.isLive) await this.#updates.run(() => this.#take(assessment))
+      // The steps stay as they were while one runs, but a check before a write needs the alarms.
+      const kept = isBusy ? this.#guide : null
+      const { alarms, directories } = assessment.view
+      this.#guide =
+        kept === null ? assessment : { ...kept, view: { ...kept.view, alarms, ...(directories && { directories }) } }
+      this.#problem = null
+      this.#assessedAt = isBusy ? -1 : changes
+      this.#wasBusy ||= isBusy
+    } catch (error) {
+      this.#problem = errorText(error)
+      this.#assessedAt = -1
+    }
+    const isLostWait = this.#seen.failure !== null && this.#isWaiting()
+    this.#isDue ||= this.#problem !== null || isLostWait
+    const restMs = Math.min((timers.now() - startedAt) * REST_FACTOR, LONGEST_REST_MS)
+    const leastMs = this.#problem !== null ? RETRY_MS : isLostWait ? WAIT_MS : 0
+    this.#rest(this.#isUrgent ? 0 : Math.max(restMs, leastMs))
+    await this.#updates.run(async () => this.#publish())
+  }
+
+  /** What the watcher and the schedule have read. Nothing while the cluster does not answer. */
+  #known(): Partial<GuideOptions> {
+    const { snapshot, failure } = this.#seen
+    const { capabilities } = this.#schedule
+    if (snapshot === null || failure !== null) return {}
+    const known = this.#tracker.beginAssessment()
+    return { snapshot, known, wellLed: this.#wellLed, ...(capabilities === null ? {} : { capabilities }) }
+  }
+
+  async #read(known: Partial<GuideOptions>, { memory, progress }: IncidentStores = this.#record): Promise<Assessment> {
+    const { cluster, requestTimeoutMs: durationMs } = this.sources
+    const ports = { ...this.sources.ports, memory, progress, choices: async () => this.#choices }
+    const previous = this.#live === null ? {} : { previous: this.#live }
+    try {
+      const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous })
+      // The record must not be shown an older state after a newer one: it would find the same wipe again.
+      this.#isSnapshotOld ||= assessment.view.snapshot.readAt !== known.snapshot?.readAt
+      const query = this.#directories
+      if (query === null) return assessment
+      return await withDirectories(cluster, assessment, ports, query, durationMs).catch((error: unknown) =>
+        error instanceof NoSuchDirectoryError ? assessment : Promise.reject(error),
+      )
+    } catch (error) {
+      const clusterId = this.#seen.snapshot?.clusterId
+      // A step may have stopped the last broker that was up.
+      const isAllDown = error instanceof NoBrokerReachableError && error.isEveryBrokerDown
+      const remembered =
+        isAllDown && clusterId !== undefined ? await rememberedGuide(ports, clusterId, new Date()) : null
+      if (remembered === null) throw error
+      return remembered
+    }
+  }
+
+  /**
+   * Looks for alarms while this program changes the cluster. Only safety facts are recorded, and during an election
+   * only for a new alarm about other partitions: what shows of the elected ones meanwhile is this program's doing.
+   */
+  async #readInBetween(known: Partial<GuideOptions>): Promise<Assessment> {
+    const factsOnly = { memory: this.#record.memory, progress: unwritten(this.#record.progress) }
+    const elected = new Set(this.#electing)
+    if (elected.size === 0) return this.#read(known, factsOnly)
+    const before = this.#live?.view.alarms ?? []
+    const isNew = (alarm: Alarm): boolean =>
+      !before.some(({ code, broker }) => code === alarm.code && broker === alarm.broker)
+    const isOurs = ({ partitions }: Alarm): boolean =>
+      partitions.length > 0 && partitions.every((partition) => elected.has(partitionName(partition)))
+    const assessment = await this.#read(known, { ...factsOnly, memory: unwritten(factsOnly.memory) })
+    const alarms = assessment.view.alarms.filter((alarm) => !isNew(alarm) || !isOurs(alarm))
+    if (alarms.some(isNew)) await this.#read(known, factsOnly)
+    return { ...assessment, view: { ...assessment.view, alarms } }
+  }
+
+  async #take(assessment: Assessment): Promise<void> {
+    const hasSameGround = this.#live !== null && isDeepStrictEqual(groundOf(this.#live), groundOf(assessment))
+    await this.#tracker.takeVerdicts(assessment, hasSameGround && this.#live?.choices === assessment.choices)
+    this.#note(await this.#alarms.update(assessment.view))
+    this.#live = assessment
+    if (!hasSameGround) this.#planning = null
+  }
+
+  #plannedWith(): PlanningContext | null {
+    const { capabilities } = this.#schedule
+    if (capabilities === null || this.#live === null) return null
+    try {
+      const elections = electionsBy(this.sources.method, capabilities)
+      this.#methodProblem = null
+      return this.#planning?.elections === elections ? this.#planning : { ...this.#live.view.planning, elections }
+    } catch (error) {
+      this.#methodProblem = errorText(error)
+      return null
+    }
+  }
+
+  #rest(ms: number): void {
+    this.#endRest()
+    if (ms <= 0 || this.#isStopped) return
+    this.#cancelRest = this.sources.timers.after(ms, () => {
+      this.#cancelRest = null
+      this.look()
+    })
+  }
+
+  #publish(): void {
+    const { snapshot } = this.#seen
+    const before = this.#shown.outage
+    this.#planning = this.#plannedWith()
+    const problems = [...this.#schedule.problems, ...(this.#methodProblem === null ? [] : [this.#methodProblem])]
+    const outage = snapshot && {
+      clusterId: snapshot.clusterId,
+      ...this.#tracker.listed(snapshot.internalTopics),
+      assessment: this.#live,
+      alarms: this.#live?.view.alarms ?? NONE,
+      planning: this.#planning,
+      reading: this.#schedule.reading,
+      confirmedAt: this.#schedule.confirmedAt,
+      problems: before !== null && isDeepStrictEqual(problems, before.problems) ? before.problems : problems,
+    }
+    const isSame = outage === null || (before !== null && hasSameFields(outage, before))
+    if (!isSame || this.#notices !== this.#shown.notices) {
+      this.#shown = { ...this.#shown, outage: isSame ? before : outage, notices: this.#notices }
+    }
+    this.#tell()
+  }
+
+  #tell(): void {
+    const now = this.current()
+    if (now === this.#told) return
+    this.#told = now
+    for (const listener of this.#listeners) listener()
+  }
+}
+
+/** Runs work in the order in which it is given. */
+class Turns {
+  #last: Promise<unknown> = Promise.resolve()
+  #waiting = 0
+
+  get isIdle(): boolean {
+    return this.#waiting === 0
+  }
+
+  run<T>(work: () => Promise<T>): Promise<T> {
+    this.#waiting += 1
+    const result = this.#last.then(work).finally(() => {
+      this.#waiting -= 1
+    })
+    this.#last = result.catch(() => {})
+    return result
+  }
+}
+
+function hasSameFields<T extends object>(a: T, b: T): boolean {
+  return (Object.keys(a) as (keyof T)[]).every((key) => a[key] === b[key])
+}
+
+/** What of a snapshot, beside brokers and partitions, can change the next step. */
+function surroundingsOf({ topicConfigs, internalTopics, logDirs, problems, refused }: ClusterSnapshot): unknown {
+  const failed = logDirs?.filter(({ state }) => state === 'offline').map(({ broker, path }) => [broker, path])
+  return [topicConfigs, internalTopics, failed, problems.some(({ code }) => code === 'noQuorum'), refused]
+}
+
+/** What the plan of a partition depends on, beside its own logs. */
+function groundOf({ view, incident }: Assessment): unknown {
+  return [view.planning, view.alarms, incident.remembered]
+}

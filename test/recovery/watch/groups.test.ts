@@ -1,0 +1,98 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { partitionCells } from '../../../src/console/screens/listing/partition-cells.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { offlinePartitions } from '../evidences.js'
+import { notRead, planningContext, replicaLog, scenarioCase, scenarioNames } from '../scenario-evidence.js'
+import { outageOf } from './outage-of.js'
+
+const CONTEXT = planningContext(
+  new Map([
+    [1, 'up'],
+    [2, 'up'],
+    [7, 'down'],
+  ]),
+)
+
+function partition(topic: string, number: number, lastEpoch: number, elr: readonly number[]): PartitionEvidence {
+  return {
+    state: {
+      topic,
+      topicId: null,
+      partition: number,
+      leader: null,
+      leaderEpoch: 9,
+      replicas: [7, 1, 2],
+      isr: [],
+      elr,
+      lastKnownElr: elr,
+      offlineReplicas: [7],
+    },
+    replicas: [
+      notRead(7, 'down'),
+      replicaLog(1, { logStartOffset: 0, logEndOffset: 100, epochs: [[lastEpoch, 0]] }),
+      replicaLog(2, { logStartOffset: 0, logEndOffset: 90, epochs: [[lastEpoch, 0]] }),
+    ],
+    readAt: new Date(0),
+  }
+}
+
+const names = (partitions: readonly { topic: string; partition: number }[]) => partitions.map(partitionName)
+
+describe('the groups', () => {
+  it.each(scenarioNames())('never call a partition of %s ready that a plan leaves to the operator', (name) => {
+    const { evidences, context, expected } = scenarioCase(name)
+    const { groups } = outageOf(evidences, context)
+    const ready = names(groups.find(({ id }) => id === 'A')?.partitions ?? [])
+    const left = expected.filter(({ left: codes }) => codes.some((code) => code !== 'blocked'))
+    expect(names(left).filter((one) => ready.includes(one))).toEqual([])
+    expect(names(groups.flatMap(({ partitions }) => partitions)).sort()).toEqual(names(expected).sort())
+  })
+
+  it('are A, B, C and D also where they are empty, with internal topics first', () => {
+    const without7 = ({ state, replicas, readAt }: PartitionEvidence): PartitionEvidence => ({
+      state: { ...state, replicas: [1, 2], offlineReplicas: [] },
+      replicas: replicas.slice(1),
+      readAt,
+    })
+    const evidences = [
+      without7(partition('__consumer_offsets', 3, 8, [])),
+      partition('__consumer_offsets', 4, 8, [7]),
+      partition('Orders', 0, 8, [7]),
+      without7(partition('A', 0, 8, [])),
+    ]
+    const { groups } = outageOf(evidences, CONTEXT)
+    expect(groups.map(({ id, partitions }) => [id, names(partitions)])).toEqual([
+      ['A', ['__consumer_offsets-3', 'A-0']],
+      ['B', ['__consumer_offsets-4', 'Orders-0']],
+      ['C', []],
+      ['D', []],
+    ])
+    expect(groups.map(({ loss }) => loss)).toEqual([{ atLeast: 0, known: 0 }, { atLeast: 0, known: null }, null, null])
+  })
+})
+
+describe('a row of the list', () => {
+  it('tells its step, its replicas, the best log read, and what is lost at least', () => {
+    const [one] = outageOf([partition('orders', 31, 7, [7])], CONTEXT).partitions
+    expect(partitionCells(one!)).toMatchObject({
+      why: 'wait for broker 7',
+      replicas: '7 down, 1, 2',
+      best: '1',
+      end: '100 (7)',
+      loss: '0 + ?',
+    })
+  })
+
+  it('never has a bare number for a loss while a replica is unread, and says why unless it is ready', () => {
+    fc.assert(
+      fc.property(offlinePartitions(), ({ evidence, context }) => {
+        const one = outageOf([evidence], context).partitions[0]!
+        if (evidence.replicas.some(({ kind }) => kind !== 'read')) expect(one.loss?.known ?? null).toBeNull()
+        expect(one.loss === null).toBe(one.best === null)
+        expect(partitionCells(one).why === '').toBe(one.group === 'A')
+      }),
+    )
+  })
+})

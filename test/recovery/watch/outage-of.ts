@@ -1,0 +1,81 @@
+import { assess } from '../../../src/assessment/assessment.js'
+import { emptyDraft } from '../../../src/assessment/drafts/draft.js'
+import type { Plan } from '../../../src/assessment/plan/plan.js'
+import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import type { Reading } from '../../../src/incident/reading.js'
+import { NO_PROGRESS } from '../../../src/incident/record.js'
+import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
+import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
+import { groupsOf, type Outage, summaryOf } from '../../../src/recovery/watch/outage.js'
+import { planSelection } from '../../../src/recovery/watch/selection-plan.js'
+import { UNCLEAN_OFF } from '../../console/steps-on.js'
+
+/** What a watcher would show of a cluster with these logs, no alarm and no incident record. */
+export function outageOf(
+  evidences: readonly PartitionEvidence[],
+  planning: PlanningContext,
+  differing: Partial<Outage> = {},
+): Outage {
+  const readAt = new Date(0)
+  const states = evidences.map(({ state }) => state).sort(byTopicPartition)
+  const topicConfigs = new Map([...states.map(({ topic }) => [topic, UNCLEAN_OFF] as const), ...planning.topicConfigs])
+  const view: Reading = {
+    snapshot: {
+      clusterId: 'here',
+      simulated: false,
+      controller: null,
+      readAt,
+      brokers: [...planning.brokers].map(([id, state]) => ({
+        id,
+        state,
+        host: `kafka-${id}.eu`,
+        port: 9092,
+        rack: null,
+        error: null,
+      })),
+      partitions: states,
+      internalTopics: planning.internalTopics,
+      logDirs: [],
+      topicConfigs,
+      quorum: null,
+      problems: [],
+    },
+    isLive: true,
+    logs: new Map(evidences.map((evidence) => [partitionName(evidence.state), evidence])),
+    alarms: [],
+    doubts: [],
+    planning: { ...planning, topicConfigs },
+    moveTargets: new Map(),
+    ordersLeft: [],
+    hasUnfinishedJournal: false,
+    missingFolders: new Set(),
+  }
+  const assessment = assess(view, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
+  const partitions = assessment.verdicts.all.map((verdict) => {
+    const { state } = verdict
+    const since = { kind: 'before', at: readAt } as const
+    const evidence = view.logs.get(partitionName(state))!
+    return {
+      topic: state.topic,
+      partition: state.partition,
+      state,
+      since,
+      evidence,
+      outdated: false,
+      ...summaryOf(verdict, evidence, view.planning),
+    }
+  })
+  const groups = groupsOf(partitions, planning.internalTopics)
+  const progress = { notRead: 0, outdated: 0, reading: null, confirmedAt: null, problems: [] }
+  return { clusterId: 'here', partitions, groups, assessment, alarms: [], planning, ...progress, ...differing }
+}
+
+/** The plan that the console makes of all offline partitions. */
+export function planOfAll(outage: Outage, made: Partial<Parameters<typeof planSelection>[3]> = {}): Plan {
+  return planSelection(outage, outage.partitions, emptyDraft(outage.clusterId), {
+    planId: 'p',
+    now: new Date(0),
+    ...made,
+  }).plan
+}
