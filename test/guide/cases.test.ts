@@ -1,36 +1,25 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { scenarioOf } from '../simulator/client.js'
-import { type Incident, PLAIN_OPERATOR, played } from './incident.js'
+import { played } from './incident.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
-import type { Fate, Move, World } from './world.js'
+import type { World } from './world.js'
+import {
+  type Case,
+  elect,
+  fate,
+  incidentOfCase,
+  kill,
+  LAGGING,
+  replace,
+  start,
+  stop,
+  write,
+} from './written-incident.js'
 
 // Whole recoveries to read: a cluster, what happened to it, and the steps that the robot is given. The oracle judges
 // each as it does the seeded ones.
 
-interface Case {
-  /** The assignment of each partition of topic t. Each replica is in /a, or in the directory after its id. */
-  readonly partitions: readonly (readonly (number | readonly [number, string])[])[]
-  readonly config?: Record<string, string>
-  readonly history: readonly Move[]
-  readonly mountsIntact?: boolean
-  readonly operator?: Partial<typeof PLAIN_OPERATOR>
-
-  readonly steps: string
-}
-
-const write = (records: number, partition = 0): Move => ({ appendRecords: { topic: 't', partition, records } })
-const stop = (broker: number): Move => ({ brokerDown: broker })
-const kill = (broker: number): Move => ({ brokerDown: { broker, kill: true } })
-const start = (broker: number): Move => ({ brokerUp: broker })
-const fate = (broker: number, is: Fate, path?: string): Move => ({ fate: { broker, is, ...(path ? { path } : {}) } })
-const elect = (leader: number): Move => ({ elect: { topic: 't', partition: 0, leader } })
-const replace = (broker: number, path = '/a'): Move => ({ replaceLogDir: { broker, path, electedAtOnce: true } })
-
-/** Brokers 1, 2 and 3 are left with 15, 13 and 10 records, and all are down. */
-const LAGGING = [write(10), stop(3), write(3), stop(2), write(2), kill(1)]
-
-const CASES: Record<string, Case> = {
+const CASES: Record<string, Case & { readonly steps: string }> = {
   'a last leader that returns needs no election, and live logs are saved first': {
     partitions: [[1, 2, 3]],
     history: [...LAGGING, start(2), start(3)],
@@ -158,36 +147,6 @@ const CASES: Record<string, Case> = {
   },
 }
 
-function incidentOfCase({ partitions, config = {}, history, mountsIntact = false, operator }: Case): Incident {
-  const healthy = partitions.map((replicas, partition) => {
-    const placed = replicas.map((replica) => (typeof replica === 'number' ? ([replica, '/a'] as const) : replica))
-    const assignment = placed.map(([broker]) => broker)
-    const logs = placed.map(([broker, logDir]) => [
-      broker,
-      { logDir, logStartOffset: 0, logEndOffset: 0, epochs: [[0, 0]] },
-    ])
-    return {
-      partition,
-      assignment,
-      leader: assignment[0]!,
-      leaderEpoch: 0,
-      isr: assignment,
-      logs: Object.fromEntries(logs),
-    }
-  })
-  const brokers = [1, 2, 3].map((id) => ({ id, logDirs: ['/a', '/b'] }))
-  const scenario = scenarioOf({ brokers, topics: [{ name: 't', config, partitions: healthy }] })
-  const quiet = {
-    ...PLAIN_OPERATOR,
-    ...operator,
-    offlineRecords: [],
-    hasProducers: false,
-    balancesLeaders: false,
-    mishaps: [],
-  }
-  return { seed: 0, mode: 'elr', scenario, history, mountsIntact, ...quiet }
-}
-
 /** The first thing that a starting broker does. */
 function register({ cluster }: World, id: number): void {
   const broker = cluster.brokers.get(id)!
@@ -206,7 +165,7 @@ describe('the steps of a recovery', () => {
     ['the controllers overrule a wrong "intact"', true, ['start-2', 'elect', 'start-1']],
   ])('a last leader returned emptied and stopped before the record began: %s', async (_, readsControllers, order) => {
     const history = [...LAGGING, replace(1), start(1), stop(1), start(3)]
-    const world = await played(incidentOfCase({ partitions: [[1, 2]], history, steps: '' }))
+    const world = await played(incidentOfCase({ partitions: [[1, 2]], history }))
     const program = await modelProgram(world, async () => {}, readsControllers)
     onTestFinished(program.close)
     for (const broker of [1, 2]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
@@ -218,7 +177,7 @@ describe('the steps of a recovery', () => {
     ['has registered', (world: World) => register(world, 1)],
     ['answers, and is still fenced', (world: World) => world.play({ brokerFenced: 1 })],
   ])('the start of a broker whose disk was read stays the next step once it %s', async (_, begin) => {
-    const world = await played(incidentOfCase({ partitions: [[1], [2]], history: [write(5), kill(1)], steps: '' }))
+    const world = await played(incidentOfCase({ partitions: [[1], [2]], history: [write(5), kill(1)] }))
     const program = await modelProgram(world, async () => {}, true)
     onTestFinished(program.close)
     const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
@@ -231,7 +190,7 @@ describe('the steps of a recovery', () => {
 
   test('an inspection that shows records only on that disk raises the question for its path again', async () => {
     const history = [...LAGGING, start(2), fate(3, 'gone'), fate(1, 'readable')]
-    const world = await played(incidentOfCase({ partitions: [[1, 2]], history, steps: '' }))
+    const world = await played(incidentOfCase({ partitions: [[1, 2]], history }))
     const program = await modelProgram(world, async () => {})
     onTestFinished(program.close)
     const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
@@ -246,7 +205,7 @@ describe('the steps of a recovery', () => {
 
   test('a new broker is asked for if none will return', async () => {
     const history = [write(5), kill(1), kill(2), kill(3)]
-    const world = await played(incidentOfCase({ partitions: [[1, 2]], history, steps: '' }))
+    const world = await played(incidentOfCase({ partitions: [[1, 2]], history }))
     const program = await modelProgram(world, async () => {}, true)
     onTestFinished(program.close)
     for (const broker of [1, 2, 3]) await program.declare({ broker, disks: 'gone', logDir: null, mounted: [] })
@@ -254,9 +213,7 @@ describe('the steps of a recovery', () => {
   })
 
   test('the restart of a fenced broker raises no question about its disks', async () => {
-    const world = await played(
-      incidentOfCase({ partitions: [[1], [2]], history: [write(5), { brokerFenced: 1 }], steps: '' }),
-    )
+    const world = await played(incidentOfCase({ partitions: [[1], [2]], history: [write(5), { brokerFenced: 1 }] }))
     const program = await modelProgram(world, async () => {})
     onTestFinished(program.close)
     const next = async () => (await program.steps()).find(({ state }) => state === 'ready')?.id

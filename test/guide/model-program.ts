@@ -25,7 +25,7 @@ import { modelCluster } from './model-cluster.js'
 import { withModelControllers } from './model-controllers.js'
 import { inspectionOf } from './model-inspection.js'
 import { ModelSalvages, mountOf } from './model-salvages.js'
-import type { OpenProgram } from './program.js'
+import type { BeforeRequest, Program } from './program.js'
 import { Stuck } from './robot.js'
 import type { World } from './world.js'
 
@@ -35,7 +35,12 @@ const TIMEOUT_MS = 200
  * The real guide on the simulator's model, with its stores and journals in memory. It performs each step itself, except
  * those that move records: model-salvages.ts does these.
  */
-export const modelProgram: OpenProgram = async (world, beforeRequest, readsControllers = false) => {
+export async function modelProgram(
+  world: World,
+  beforeRequest: BeforeRequest,
+  readsControllers = false,
+  onSteps: (assessment: Assessment) => void = () => {},
+): Promise<Program & { read(): Promise<Assessment> }> {
   const { clusterId } = world.cluster
   const brokers = modelCluster(world, beforeRequest, readsControllers)
   const cluster = readsControllers ? withModelControllers(world, brokers) : brokers
@@ -85,7 +90,12 @@ export const modelProgram: OpenProgram = async (world, beforeRequest, readsContr
   }
 
   return {
-    steps: async () => stepsToJson(await read()),
+    read,
+    async steps() {
+      const assessment = await read()
+      onSteps(assessment)
+      return stepsToJson(assessment)
+    },
     async declare({ broker, disks, logDir, mounted }) {
       const logDirs = [...(logDir === null ? [] : [logDir]), ...mounted.map(mountOf)]
       const identify = async (path: string) => {

@@ -3,7 +3,6 @@ import type { Reading } from '../../incident/reading.js'
 import type { Incident, StepSummary } from '../../incident/record.js'
 import { update } from '../../incident/update.js'
 import { alarmOf, type Blocker, blockersOf } from './check-start.js'
-import { NO_CHOICES } from './choices.js'
 import { indexing } from './findings.js'
 import { after, afterStop } from './forecast.js'
 import { isFetch } from './inspect-rules.js'
@@ -20,7 +19,7 @@ import {
   stepKey,
 } from './step.js'
 import { stepWords } from './text.js'
-import { describing, type Scene, sceneOf, worldOf } from './world.js'
+import { describing, type Scene, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 8
@@ -52,10 +51,6 @@ const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
   'wait',
   'produce',
 ])
-
-export function* advising(view: Reading, incident: Incident): Generator<void, Advice> {
-  return yield* stepsFrom(sceneOf(view, incident, NO_CHOICES))
-}
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
 export function* stepsFrom(scene: Scene): Generator<void, Advice> {

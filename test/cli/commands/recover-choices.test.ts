@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { chooseLeader, emptyDraft } from '../../../src/assessment/drafts/draft.js'
+import { withGuide } from '../../../src/cli/tasks/guide-session.js'
+import { inStateFolder } from '../../../src/kafka/config/state-folder.js'
+import { nodeDraftStorage } from '../../../src/recovery/drafts/node-draft-storage.js'
+import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { contextOf } from '../in-process.js'
+import { played, unwrapped } from '../played.js'
+
+test('status and recover follow a leader that the console has saved in its draft', async () => {
+  const night = await played(loadNamedScenario('longest-is-not-best'))
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  expect((await night.run('status')).stdout).toMatch(/Elect broker 2 for orders-0/)
+
+  const context = contextOf('kafka-recovery', false, [], [])
+  const { view } = (await withGuide(context, { bootstrapServer: night.server[1]! }, (session) => session.read())).guide
+  const chosen = chooseLeader(emptyDraft(view.snapshot.clusterId), view.logs.get('orders-0')!, 1, view.planning)
+  if (chosen.kind === 'refused') throw new Error(chosen.reason)
+  await nodeDraftStorage(inStateFolder('drafts')).save(chosen.draft, new Date())
+  expect((await night.run('status')).stdout).toMatch(/Elect broker 1 for orders-0/)
+
+  const refused = await night.run('recover', '--yes')
+  expect(unwrapped(refused.stdout)).toMatch(/chosen by hand.*committedLoss/)
+  expect(night.writes).toEqual([])
+
+  const { exit, stdout } = await night.run('recover', '--yes', '--accept', 'committedLoss')
+  expect(exit).toBe(0)
+  expect(unwrapped(stdout)).toMatch(/orders-0 broker 1 200 .*Produced 200 records/)
+})

@@ -1,0 +1,236 @@
+import { describe, expect, test } from 'vitest'
+import { assess } from '../../../src/assessment/assessment.js'
+import { checkStart } from '../../../src/assessment/steps/advise.js'
+import type { WipedPartition } from '../../../src/incident/detectors/seen-partition.js'
+import type { Reading } from '../../../src/incident/reading.js'
+import { elect, fate, kill, LAGGING, replace, start, stop, write } from '../../guide/written-incident.js'
+import { assessed, type Outage, pathOf, USUAL } from './assessed.js'
+
+const ONLY_COPY = { partitions: [[1], [2]], history: [write(5), kill(1)] }
+const FAILED_DIRECTORY: Outage = {
+  partitions: [[[1, '/b']], [2]],
+  history: [write(5), { failLogDir: { broker: 1, path: '/b' } }],
+}
+const READABLE: Outage = { ...USUAL, history: [...USUAL.history, fate(1, 'readable')], declared: { 1: 'readable' } }
+const EMPTIED_LEADS = { partitions: [[1, 2, 3]], history: [...LAGGING, replace(1), start(1), write(4)] }
+const UNCLEAN = {
+  ...USUAL,
+  partitions: [[1, 2], [3]],
+  history: [write(5), stop(2), write(3), kill(1)],
+  config: { 'unclean.leader.election.enable': 'true' },
+}
+
+/** The outage; its whole path, with the codes to acknowledge; the title of the step that the row is about; its verdict. */
+const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined]> = {
+  'a down broker is asked about, and taken to be intact until then': [
+    USUAL,
+    'save declare-1 start-1',
+    /^Declare the state of the disks of broker 1/,
+    'waiting',
+  ],
+  'an intact last leader is started, and no one is elected': [
+    { ...USUAL, declared: { 1: 'intact' } },
+    'save start-1',
+    /^Start broker 1 without/,
+    'waiting',
+  ],
+  'the best running replica is elected once the last leader is gone': [
+    { ...USUAL, declared: { 1: 'gone' } },
+    'elect',
+    /^Elect broker 2 for t-0/,
+    'ready',
+  ],
+  'an emptied last leader starts only after the election': [
+    { ...USUAL, declared: { 1: 'emptied' } },
+    'elect start-1',
+    /^Start broker 1 with its empty/,
+    'ready',
+  ],
+  'the later epoch is elected, and the diverged tail is saved first': [
+    {
+      partitions: [[1, 2, 3]],
+      history: [
+        write(10),
+        stop(2),
+        stop(3),
+        write(5),
+        kill(1),
+        start(2),
+        elect(2),
+        write(1),
+        start(3),
+        stop(2),
+        kill(3),
+        start(1),
+        start(2),
+      ],
+      declared: { 3: 'gone' },
+    },
+    'save elect(committedLoss) produce',
+    /^Save 5 or more offsets/,
+    'ready',
+  ],
+  'an empty log is elected only with an acknowledgement': [
+    { partitions: [[1, 2]], history: [stop(2), write(5), kill(1), start(2)], declared: { 1: 'gone' } },
+    'elect(empty)',
+    /^Elect broker 2/,
+    'undecided',
+  ],
+  'a readable disk is asked for before anything is elected': [
+    READABLE,
+    'declare-1 elect(betterMissing)',
+    /^Declare where this machine can read the disk of broker 1/,
+    'ready',
+  ],
+  'a copy is offered where a readable disk has the best log': [
+    { ...READABLE, mounted: [1] },
+    'copyTarget elect(committedLoss,betterMissing) save-1 produce',
+    /^Name the log directories of broker 2/,
+    'undecided',
+  ],
+  'the only copy is saved from its disk before the partition comes back empty': [
+    { ...ONLY_COPY, history: [...ONLY_COPY.history, fate(1, 'readable')], declared: { 1: 'readable' }, mounted: [1] },
+    'save-1 recreate(recreateEmpty) produce',
+    /^Save from the disk of broker 1: 5 offsets/,
+    'undecided',
+  ],
+  'a partition without any replica left comes back empty': [
+    { ...ONLY_COPY, declared: { 1: 'gone' } },
+    'recreate(recreateEmpty)',
+    /^Bring t-0 back EMPTY/,
+    'undecided',
+  ],
+  'replicas move off a broker that is gone until min ISR holds': [
+    {
+      partitions: [[1, 2]],
+      config: { 'min.insync.replicas': '2' },
+      history: [write(5), kill(1)],
+      declared: { 1: 'gone' },
+    },
+    'reassign',
+    /^Move t-0 off/,
+    undefined,
+  ],
+  'a failed directory is asked about, and its broker is restarted': [
+    FAILED_DIRECTORY,
+    'declare-1 stop-1(repairDisk) start-1(repairDisk)',
+    /^Declare the state of \/b on broker 1/,
+    'waiting',
+  ],
+  'a leader whose log begins late is asked about': [
+    EMPTIED_LEADS,
+    'declare-1 declare-2 declare-3 start-2 start-3',
+    /^Declare whether broker 1 still has/,
+    undefined,
+  ],
+  'an emptied leader is saved and stopped, and the stop must hold before a start': [
+    { ...EMPTIED_LEADS, declared: { 1: 'emptied' } },
+    'disableUnclean save stop-1 declare-2 declare-3 hold-1 start-2 start-3 elect(betterMissing) start-1 produce restoreUnclean',
+    /^Stop broker 1\./,
+    undefined,
+  ],
+  'an emptied replica that Kafka may elect is stopped': [
+    {
+      partitions: [
+        [1, 2],
+        [[1, '/b'], 2],
+      ],
+      history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
+    },
+    'disableUnclean save stop-1 declare-2 hold-1 start-2 elect(betterMissing) start-1 restoreUnclean',
+    /^Stop broker 1\./,
+    undefined,
+  ],
+  'unclean election is off from the first step to the last': [
+    UNCLEAN,
+    'disableUnclean declare-1 declare-2 start-2 start-1 restoreUnclean',
+    /^Switch unclean leader election off for topic t/,
+    'waiting',
+  ],
+  'a new broker is asked for if none will return': [
+    {
+      partitions: [[1, 2]],
+      history: [write(5), kill(1), kill(2), kill(3)],
+      operator: { readsControllers: true },
+      declared: { 1: 'gone', 2: 'gone', 3: 'gone' },
+    },
+    'chooseLeader',
+    /^Remove what blocks/,
+    'held',
+  ],
+}
+
+describe('the rules', () => {
+  test.each(Object.entries(RULES))('%s', async (_, [outage, path, title, verdict]) => {
+    const assessment = await assessed(outage)
+    expect(pathOf(assessment)).toBe(path)
+    expect(assessment.steps.map((step) => step.title)).toContainEqual(expect.stringMatching(title))
+    expect(assessment.verdicts.of({ topic: 't', partition: 0 })?.kind).toBe(verdict)
+  })
+
+  test('a healthy cluster has no step and no verdict', async () => {
+    const { steps, verdicts } = await assessed({ partitions: [[1, 2]], history: [write(5)] })
+    expect([steps, verdicts.all]).toEqual([[], []])
+  })
+
+  const alarm = (code: 'memoryFails' | 'noQuorum'): Partial<Reading> => ({
+    alarms: [{ code, text: code, broker: null, partitions: [] }],
+  })
+  test.each<[string, Partial<Reading>, string, string]>([
+    ['a record that cannot be kept is fixed first', alarm('memoryFails'), 'fixRecord save start-1', 'waiting'],
+    ['nothing is forecast without a quorum', alarm('noQuorum'), 'restoreQuorum', 'held'],
+    [
+      'an interrupted election is undone before any other',
+      { hasUnfinishedJournal: true },
+      'save restoreAssignments start-1',
+      'waiting',
+    ],
+    [
+      'a disk that the profile can inspect is read before the start',
+      { inspectable: new Set([1]) },
+      'save inspect-1 start-1',
+      'waiting',
+    ],
+  ])('%s', async (_, change, path, verdict) => {
+    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'intact' } })
+    const assessment = assess({ ...view, ...change }, incident)
+    expect([pathOf(assessment), assessment.verdicts.all[0]?.kind]).toEqual([path, verdict])
+  })
+})
+
+describe('the record', () => {
+  test('of a wipe is acknowledged before anything is elected', async () => {
+    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
+    const remembered = { ...incident.remembered, wiped: [{ topic: 'other', partition: 0 } as WipedPartition] }
+    expect(pathOf(assess(view, { ...incident, remembered }))).toBe('acknowledgeWiped(wiped) elect')
+  })
+
+  test.each([
+    [29_000, 'wait-3 elect'],
+    [30_000, 'elect'],
+  ])('of a broker that has been silent for %i ms gives: %s', async (ms, path) => {
+    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
+    const silent = [{ broker: 3, since: new Date(view.snapshot.readAt.getTime() - ms) }]
+    expect(pathOf(assess(view, { ...incident, progress: { ...incident.progress, silent } }))).toBe(path)
+  })
+})
+
+describe('a start', () => {
+  test.each<[string, Outage, number, 'intact' | 'emptied', string]>([
+    ['of the last leader with its disks is safe', ONLY_COPY, 1, 'intact', ''],
+    ['must not empty the only copy', ONLY_COPY, 1, 'emptied', 'onlyCopy'],
+    ['must not make a leader of an emptied log', USUAL, 1, 'emptied', 'wipes'],
+    ['waits until unclean election is off', UNCLEAN, 2, 'intact', 'unclean'],
+    [
+      'must not follow an emptied leader',
+      { ...EMPTIED_LEADS, declared: { 1: 'emptied' } },
+      2,
+      'intact',
+      'emptiedLeader unreadDisk',
+    ],
+  ])('%s', async (_, outage, broker, disks, codes) => {
+    const { view, incident } = await assessed(outage)
+    const blockers = checkStart(view, incident, broker, disks === 'intact' ? [] : [{ path: null, disks }])
+    expect([...new Set(blockers.map(({ code }) => code))].join(' ')).toBe(codes)
+  })
+})
