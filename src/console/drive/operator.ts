@@ -58,10 +58,21 @@ export function drive(
   work: (operator: Operator) => Promise<DriveResult | null>,
 ): Promise<void> {
   return inShift(control, services, async (shift) => {
-    const operator = new ConsoleOperator(control, services, driven, shift)
+    const dialogs = new Dialogs(control, services, driven, shift)
+    const { demo } = services.stepTools
+    // A plain object, so that another operator can be made of it by replacing a member.
+    const operator: Operator = {
+      isPresent: true,
+      deliberates: true,
+      stop: shift.stop,
+      ask: (question) => dialogs.ask(question),
+      confirm: (request) => dialogs.confirm(request),
+      progress: (event) => dialogs.progress(event),
+      ...(demo && { onHost: demo.onHost }),
+    }
     await work(operator).then(
-      (result) => operator.end(result),
-      (error: unknown) => operator.fail(error),
+      (result) => dialogs.end(result),
+      (error: unknown) => dialogs.fail(error),
     )
   })
 }
@@ -79,11 +90,8 @@ const LISTED = 2_000
 const NARROWEST = 56
 const IN_DEMO = 'The demo has filled in the true answer. It also mounts any disk that can be read.'
 
-class ConsoleOperator implements Operator {
-  readonly isPresent = true
-  readonly deliberates = true
-  readonly stop: AbortSignal
-  readonly onHost?: (step: Step) => Promise<void>
+/** The questions, the progress and the result of one piece of work, on the console's screen. */
+class Dialogs {
   /** What the Recovery screen showed before. It comes back if nothing is done. */
   readonly #before: StepRun | null
   /** Sentences about the step, for the next question or notice. */
@@ -100,9 +108,7 @@ class ConsoleOperator implements Operator {
     private readonly driven: Driven,
     private readonly shift: Shift,
   ) {
-    this.stop = shift.stop
     this.#before = control.data.stepRun
-    if (services.stepTools.demo !== null) this.onHost = services.stepTools.demo.onHost
   }
 
   async ask(question: Question): Promise<readonly string[] | null> {
@@ -110,7 +116,7 @@ class ConsoleOperator implements Operator {
     const { step, about, label, advice, choices } = question
     if (demo !== null && about === 'mounts') {
       this.#begin('The demo is mounting the disk.')
-      return untilStopped(demo.ask(question), this.stop)
+      return untilStopped(demo.ask(question), this.shift.stop)
     }
     // On a real cluster the line is empty, so that Enter alone declares no state.
     const initial = demo === null ? '' : (await demo.ask(question)).join(',')
@@ -133,7 +139,7 @@ class ConsoleOperator implements Operator {
     const preview = this.#preview
     if (request.kind !== 'step' || preview === null) return 'no'
     const { step, phrase } = request
-    const isPlayed = this.onHost !== undefined && isPlayable(step)
+    const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
     const body: Dialog['body'] = [
       ...this.#notes.splice(0).map((sentence): Sentence => ({ sentence, token: 'danger' })),
       ...headingOf(step),
@@ -211,7 +217,7 @@ class ConsoleOperator implements Operator {
   }
 
   fail(error: unknown): void {
-    const isStop = this.stop.aborted && error === this.stop.reason
+    const isStop = this.shift.stop.aborted && error === this.shift.stop.reason
     const text = isStop ? `Stopped${this.#beganMs === null ? ', and nothing was sent' : ''}.` : errorText(error)
     if (this.shift.isHeld) this.end(isStop && this.#result !== null ? null : { isDone: false, text })
     else if (!isStop) this.control.notice(text, 'danger')
