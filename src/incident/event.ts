@@ -8,7 +8,7 @@ import type { ShownEmpty } from './detectors/seen-empty-now.js'
 import type { Election, SavedLog } from './detectors/unread-disks.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
-import type { CopyTarget, HandledDisk, Progress, StepResult, StepSummary } from './record.js'
+import type { CopyTarget, HandledDisk, Incident, Progress, StepResult, StepSummary } from './record.js'
 
 export interface PartitionRanges extends TopicPartition {
   readonly ranges: readonly LostRange[]
@@ -69,6 +69,8 @@ export type IncidentEvent = { readonly at: Date } & (
       /** The addresses at which the cluster was reached. */
       readonly servers: readonly string[]
     }
+  /** Another machine's record of the same cluster. */
+  | { readonly type: 'imported'; readonly incident: Required<Incident> }
   | ({ readonly type: 'directoriesRead' } & DirectoriesRead)
   /** `next` null: no step is left. */
   | { readonly type: 'advised'; readonly next: StepSummary | null; readonly nodes?: AdvisedNodes }

@@ -53,14 +53,20 @@ export async function recordApplied(
   events: readonly IncidentEvent[],
   applied: { readonly before: Incident; readonly after: Incident },
 ): Promise<Incident> {
-  const reads = events.filter(({ type }) => type === 'directoriesRead')
-  const incident = reads.length < events.length ? await writeFacts(stores, clusterId, events, applied) : applied.after
+  const isOfFacts = events.some(({ type }) => type !== 'directoriesRead')
+  const incident = isOfFacts ? await writeFacts(stores, clusterId, events, applied) : applied.after
+  const reads = events.filter(({ type }) => type === 'directoriesRead' || type === 'imported')
   if (reads.length === 0 || stores.directories === undefined) return incident
   const directories = await stores.directories.update(clusterId, (kept) => {
     const isCurrent = kept === applied.before.directories
-    return (isCurrent ? applied.after : reads.reduce(update, { ...incident, directories: kept })).directories ?? kept
+    const next = isCurrent ? applied.after : reads.reduce(update, { ...incident, directories: kept })
+    return unlessSame(kept, next.directories ?? kept)
   })
   return { ...incident, directories }
+}
+
+function unlessSame<T>(kept: T, next: T): T {
+  return isDeepStrictEqual(kept, next) ? kept : next
 }
 
 async function writeFacts(
@@ -69,7 +75,6 @@ async function writeFacts(
   events: readonly IncidentEvent[],
   applied: { readonly before: Incident; readonly after: Incident },
 ): Promise<Incident> {
-  const unlessSame = <T>(kept: T, next: T): T => (isDeepStrictEqual(kept, next) ? kept : next)
   // The safety facts also follow from the progress, which another writer may have changed meanwhile.
   const stored = await stores.progress.load(clusterId)
   let { before, after } = applied

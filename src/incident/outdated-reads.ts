@@ -1,5 +1,12 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
-import { isCountedOn, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  hasRole,
+  isCountedOn,
+  lastLeader,
+  type PartitionState,
+} from '../kafka/cluster/snapshot.js'
+import type { BrokerDisks } from './disks.js'
 import { EPOCHS_OF_A_LEADERSHIP } from './observe-brokers.js'
 import type { Reading } from './reading.js'
 import {
@@ -110,4 +117,33 @@ function withoutExact(watched: WatchedPartition, hasRun: (broker: number) => boo
     (seen): SeenLog => (isOutdated(seen) ? { ...seen, source: 'broker', log: { ...seen.log, logDir: null } } : seen),
   )
   return { ...watched, logs }
+}
+
+/**
+ * Whether the broker has not run since its disk was read, and no later declaration is about another disk. This is
+ * stricter than `withoutOutdatedReads`, which keeps the read of a starting broker, and whose result an import can undo.
+ */
+export function isAsRead(
+  { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
+  { pending, unreadMounts }: BrokerDisks,
+  { ranAfter = [] }: Progress,
+  { controllers }: Pick<ClusterSnapshot, 'controllers'>,
+): boolean {
+  const isLater = (at: Date | null): boolean => at !== null && readAt !== undefined && at > readAt
+  const isLostSince = pending.some(({ disks, at }) => (disks === 'emptied' || disks === 'gone') && isLater(at))
+  const now = controllers?.history?.brokers.get(broker)
+  const hasStarted =
+    now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch > brokerEpoch)
+  const hasRun = ranAfter.some(
+    (run) => run.broker === broker && (inspectedAt === undefined ? isLater(run.at) : run.at >= inspectedAt),
+  )
+  return unreadMounts.length === 0 && !isLostSince && !hasStarted && !hasRun
+}
+
+/**
+ * Whether the partition's state leaves room for a run of the broker that no one saw: it may have earned its role under
+ * a later leader. The last leader's own stop raises the epoch once.
+ */
+export function mayHaveRun({ log: { broker }, leaderEpoch }: SeenLog, state: PartitionState): boolean {
+  return hasRole(broker, state) && state.leaderEpoch > leaderEpoch + (lastLeader(state) === broker ? 1 : 0)
 }

@@ -6,10 +6,13 @@ import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } fro
 import { detected, sighted } from './detect.js'
 import { type Declaration, isPending } from './detectors/declarations.js'
 import type { Remembered } from './detectors/remembered.js'
+import { isNothing } from './detectors/remembered.js'
 import { replicasWithNothing, withLossKnown } from './detectors/seen-empty.js'
 import { disksLeftUnread, type Election, withNewer, withoutElections, withoutSaved } from './detectors/unread-disks.js'
 import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
 import type { FactEvent, IncidentEvent } from './event.js'
+import { mergeProgress } from './merge-progress.js'
+import { mergeRemembered } from './merge-remembered.js'
 import { observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { advisedNodes } from './observe-nodes.js'
@@ -17,6 +20,7 @@ import { observingPartitions } from './observe-partitions.js'
 import { withoutOutdatedReads } from './outdated-reads.js'
 import type { Reading } from './reading.js'
 import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
+import { mergePlacements } from './seen-placements.js'
 
 /** Trouble within this time after the last step belongs to the same incident. ms */
 const SAME_INCIDENT_MS = 12 * 3_600_000
@@ -37,6 +41,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'directoriesRead':
       if (incident.directories === undefined) return incident
       return { ...incident, directories: observeDirectories(incident.directories, event.snapshot, event) }
+    case 'imported':
+      return imported(incident, event.incident)
     case 'advised':
       return advised(incident, event)
     case 'declared':
@@ -182,6 +188,14 @@ function showsUncleanOff({ snapshot, planning }: Reading): boolean {
       snapshot.topicConfigs.get(topic)?.uncleanLeaderElectionOfBroker === true &&
       replicas.some((id) => isCountedOn(planning.brokers.get(id)) && !offlineReplicas.includes(id)),
   )
+}
+
+function imported({ remembered, progress, directories }: Incident, other: Required<Incident>): Incident {
+  return {
+    remembered: isNothing(other.remembered) ? remembered : mergeRemembered(remembered, other.remembered),
+    progress: mergeProgress(progress, other.progress),
+    ...(directories && { directories: mergePlacements(directories, other.directories) }),
+  }
 }
 
 function advised({ remembered, progress }: Incident, { next, nodes, at }: EventOf<'advised'>): Incident {

@@ -1,14 +1,9 @@
-import { type BrokerDisks, disksIn } from '../../incident/disks.js'
-import type { HandledDisk, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
+import { disksIn } from '../../incident/disks.js'
+import { isAsRead, mayHaveRun } from '../../incident/outdated-reads.js'
+import type { Incident, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { LogOnDisk, PartitionEvidence, ReplicaNotRead, ReplicaRead } from '../../kafka/cluster/replica-log.js'
-import {
-  type ClusterSnapshot,
-  hasRole,
-  lastLeader,
-  type PartitionState,
-  sameTopic,
-} from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, hasRole, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
 
 /** Adds the logs on unavailable replicas' disks to freshly read evidence. The same object if there are none. */
 export type DiskLogs = (evidence: PartitionEvidence) => PartitionEvidence
@@ -61,33 +56,4 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
 /** No process writes to its log. A fenced broker runs, so it does not count. */
 function isStopped(replica: ReplicaRead): replica is ReplicaNotRead {
   return replica.kind === 'notRead' && (replica.cause === 'down' || replica.cause === 'offlineLogDir')
-}
-
-/**
- * Whether the broker has not run since its disk was read, and no later declaration is about another disk. The record
- * drops outdated reads too, but a plan is made before its reading is in the record, and an import can bring them back.
- */
-function isAsRead(
-  { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
-  { pending, unreadMounts }: BrokerDisks,
-  { ranAfter = [] }: Progress,
-  { controllers }: Pick<ClusterSnapshot, 'controllers'>,
-): boolean {
-  const isLater = (at: Date | null): boolean => at !== null && readAt !== undefined && at > readAt
-  const isLostSince = pending.some(({ disks, at }) => (disks === 'emptied' || disks === 'gone') && isLater(at))
-  const now = controllers?.history?.brokers.get(broker)
-  const hasStarted =
-    now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch > brokerEpoch)
-  const hasRun = ranAfter.some(
-    (run) => run.broker === broker && (inspectedAt === undefined ? isLater(run.at) : run.at >= inspectedAt),
-  )
-  return unreadMounts.length === 0 && !isLostSince && !hasStarted && !hasRun
-}
-
-/**
- * Whether the partition's state leaves room for a run of the broker that no one saw: it may have earned its role under
- * a later leader. The last leader's own stop raises the epoch once.
- */
-function mayHaveRun({ log: { broker }, leaderEpoch }: SeenLog, state: PartitionState): boolean {
-  return hasRole(broker, state) && state.leaderEpoch > leaderEpoch + (lastLeader(state) === broker ? 1 : 0)
 }

@@ -7,24 +7,30 @@ import type { RankedReplica } from '../../kafka/replication/rank.js'
 
 export type ElectionMethod = 'designated' | 'reorder' | 'unclean'
 
-export type SkipCode =
-  | 'hasLeader'
-  | 'noCandidate'
-  | 'blocked'
-  | 'empty'
-  | 'unread'
-  | 'unknownEpoch'
-  | 'contested'
-  /** Only in plan files of earlier releases, which did not elect during a reassignment. */
-  | 'reassigning'
-  | 'unknownTopic'
-  | 'unknownPartition'
-  | WithheldCode
+/** Planned, and withheld from an election: refused, or not acknowledged (election-policy.ts). */
+const WITHHELD_CODES = [
+  'alarmedLeader',
+  'betterMissing',
+  'internalTopic',
+  'committedLoss',
+  'salvageIncomplete',
+] as const
+type WithheldCode = (typeof WITHHELD_CODES)[number]
 
-/** Planned, and withheld from an election: refused, or not acknowledged (recovery/confirm/). */
-type WithheldCode = 'alarmedLeader' | 'betterMissing' | 'internalTopic' | 'committedLoss' | 'salvageIncomplete'
+/** `reassigning` is that of runbooks, and of plan files of releases that did not elect during a reassignment. */
+export const SKIP_CODES = [
+  'hasLeader',
+  'noCandidate',
+  'blocked',
+  ...ACCEPTABLE_CODES,
+  'reassigning',
+  'unknownTopic',
+  'unknownPartition',
+  ...WITHHELD_CODES,
+] as const
+export type SkipCode = (typeof SKIP_CODES)[number]
 
-/** What wants its own acknowledgement before it is elected, the worst first: in this order it is named and asked (recovery/confirm/). */
+/** What wants its own acknowledgement before it is elected, the worst first: in this order it is named and asked (election-policy.ts). */
 export type AcknowledgedCode = AcceptableCode | Exclude<WithheldCode, 'alarmedLeader'>
 export const ACKNOWLEDGED_CODES: readonly AcknowledgedCode[] = [
   'committedLoss',
@@ -34,24 +40,26 @@ export const ACKNOWLEDGED_CODES: readonly AcknowledgedCode[] = [
   'salvageIncomplete',
 ]
 
-export type WarningCode =
-  | 'betterMissing'
-  | 'seenEmpty'
-  | 'notFirst'
-  | 'loss'
-  | 'committedLoss'
-  | 'internalTopic'
-  | 'applicationState'
-  | 'late'
-  | 'longestNotFirst'
-  | 'divergence'
-  | 'tiered'
-  | 'compacted'
-  | 'uncleanEnabled'
-  | 'reassigning'
-  | 'accepted'
-  | 'alarmedLeader'
-  | 'salvageIncomplete'
+export const WARNING_CODES = [
+  'betterMissing',
+  'seenEmpty',
+  'notFirst',
+  'loss',
+  'committedLoss',
+  'internalTopic',
+  'applicationState',
+  'late',
+  'longestNotFirst',
+  'divergence',
+  'tiered',
+  'compacted',
+  'uncleanEnabled',
+  'reassigning',
+  'accepted',
+  'alarmedLeader',
+  'salvageIncomplete',
+] as const
+export type WarningCode = (typeof WARNING_CODES)[number]
 
 export interface Warning {
   readonly code: WarningCode

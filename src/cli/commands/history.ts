@@ -14,7 +14,7 @@ import { lossText, numberText } from '../../views/text/words.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
-import { journalsIn, seenEmptyIn } from '../tasks/journals.js'
+import { journalsIn, localStores } from '../tasks/journals.js'
 
 export interface ShowHistoryOptions extends JsonOption {
   readonly markdown?: boolean
@@ -50,7 +50,7 @@ export const showHistory: CommandHandler<ShowHistoryOptions> = async ({ output }
     output.document(keptRunToJson(run))
     return EXIT.done
   }
-  const { disks, trouble } = await leftUnread(seenEmptyIn([]), run, path)
+  const { disks, trouble } = await leftUnread(localStores().memory, run, path)
   if (trouble !== null) output.note(`warning: ${trouble}`)
   const parts = runParts(run, disks)
   output.text(markdown === true ? runMarkdown(parts) : runText(parts, output.columns))

@@ -7,8 +7,7 @@ import { rememberedText } from '../../incident/detectors/seen-empty-file.js'
 import { exportText, type IncidentExport } from '../../incident/export-file.js'
 import { progressText } from '../../incident/record-file.js'
 import { repairRunsOf } from '../../incident/repair-runs.js'
-import { nodeDirectoriesStore, seenPlacementsText } from '../../incident/seen-placements-file.js'
-import { nodeProgressStore } from '../../incident/store.js'
+import { seenPlacementsText } from '../../incident/seen-placements-file.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { counted } from '../../lib/text/wording.js'
@@ -18,15 +17,15 @@ import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
-import { journalsIn, ordersLeftOn, seenEmptyIn, seenFolder } from '../tasks/journals.js'
+import { journalsIn, localStores, ordersLeftOn, seenFolder } from '../tasks/journals.js'
 
 export const incidentExport: CommandHandler<IncidentOptions> = async (context, options, [file = '']) => {
   const { output } = context
   await checkNewFile(file)
   const { clusterId } = await onlyCluster(context, options)
-  const remembered = await seenEmptyIn([]).load(clusterId)
-  const progress = await nodeProgressStore(seenFolder()).load(clusterId)
-  const placements = await nodeDirectoriesStore(seenFolder()).load(clusterId)
+  const remembered = await localStores().memory.load(clusterId)
+  const progress = await localStores().progress.load(clusterId)
+  const placements = await localStores().directories.load(clusterId)
   const runs = await repairRunsOf(seenFolder(), clusterId)
   if (isNothing(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
     throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${seenFolder()}`)

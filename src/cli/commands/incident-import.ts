@@ -3,20 +3,17 @@ import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
 import { importReport } from '../../election/history/import-report.js'
 import { contradictionAlarms } from '../../incident/detectors/declarations.js'
-import { isNothing, type Remembered } from '../../incident/detectors/remembered.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
 import { rememberedOf } from '../../incident/detectors/seen-empty-file.js'
 import { type IncidentExport, parseExport } from '../../incident/export-file.js'
-import { isEarlier, mergeProgress } from '../../incident/merge-progress.js'
-import { mergeRemembered } from '../../incident/merge-remembered.js'
-import type { Progress } from '../../incident/record.js'
+import { loadIncident, record } from '../../incident/incident-stores.js'
+import { isEarlier } from '../../incident/merge-progress.js'
+import type { Incident, Progress } from '../../incident/record.js'
 import { progressOf } from '../../incident/record-file.js'
 import { addRepairRuns, type RunRecord, runRecordOf } from '../../incident/repair-runs.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
-import { mergePlacements } from '../../incident/seen-placements.js'
-import { nodeDirectoriesStore, seenPlacementsOf } from '../../incident/seen-placements-file.js'
-import { nodeProgressStore } from '../../incident/store.js'
+import { seenPlacementsOf } from '../../incident/seen-placements-file.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
-import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { inputName } from '../../lib/standard-input.js'
@@ -27,7 +24,7 @@ import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { importInspection } from '../tasks/import-inspection.js'
 import { type Candidates, candidateClusters, type IncidentOptions } from '../tasks/incident-cluster.js'
-import { seenEmptyIn, seenFolder } from '../tasks/journals.js'
+import { localStores, seenFolder } from '../tasks/journals.js'
 import { readAccount } from '../tasks/read-account.js'
 
 interface Parts {
@@ -98,25 +95,16 @@ function checkCluster(file: string, clusterId: string, parts: Parts, { clusterId
   }
 }
 
-/** Each store is merged under its own lock, the safety facts first. An import that was interrupted can be repeated. */
+/** An import that was interrupted can be repeated. */
 async function merge(
   { clusterId, reports, by }: IncidentExport,
   parts: Parts,
   servers: readonly string[],
-): Promise<Pick<Parts, 'remembered' | 'progress'> & { readonly changed: boolean }> {
-  let changed = false
-  const add = <T>(store: ClusterStore<T>, merged: (kept: T) => T): Promise<T> =>
-    store.update(clusterId, (kept) => {
-      const next = merged(kept)
-      if (isDeepStrictEqual(next, kept)) return kept
-      changed = true
-      return next
-    })
-  const memory = seenEmptyIn([])
-  const record = nodeProgressStore(seenFolder())
-  const placements = nodeDirectoriesStore(seenFolder())
+): Promise<Incident & { readonly changed: boolean }> {
+  const stores = localStores()
   // A damaged local file stops the import before it has written anything.
-  for (const store of [memory, record, placements]) await store.load(clusterId)
+  const before = { ...(await loadIncident(stores, clusterId)), directories: await stores.directories.load(clusterId) }
+  let changed = false
   const paths = new Map<string, string>()
   for (const report of reports) {
     const { path, isNew } = await importReport(stateFolders().reports, report)
@@ -128,11 +116,14 @@ async function merge(
     ...part,
     servers: [...new Set([...part.servers, ...servers])].sort(),
   })
-  const remembered = await add(memory, (kept) => (isNothing(facts) ? kept : mergeRemembered(kept, withServers(facts))))
-  const progress = await add(record, (kept) => mergeProgress(kept, withServers(parts.progress)))
-  await add(placements, (kept) => mergePlacements(kept, parts.placements))
+  const incident = {
+    remembered: withServers(facts),
+    progress: withServers(parts.progress),
+    directories: parts.placements,
+  }
+  const after = await record(stores, clusterId, { type: 'imported', incident, at: new Date() })
   const addedRuns = await addRepairRuns(seenFolder(), clusterId, parts.runs)
-  return { remembered, progress, changed: changed || addedRuns > 0 }
+  return { ...after, changed: changed || addedRuns > 0 || !isDeepStrictEqual(before, after) }
 }
 
 /** Reports are named by their local copies. Mounts of another host are dropped, so that they are asked for again. */

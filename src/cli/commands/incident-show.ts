@@ -1,4 +1,3 @@
-import { nodeProgressStore } from '../../incident/store.js'
 import type { Account } from '../../views/account.js'
 import { accountParts } from '../../views/account-parts.js'
 import { runMarkdown } from '../../views/run-markdown.js'
@@ -6,7 +5,7 @@ import { runText } from '../../views/text/run-text.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
-import { seenFolder } from '../tasks/journals.js'
+import { localStores } from '../tasks/journals.js'
 import { readAccount } from '../tasks/read-account.js'
 
 interface ShowOptions extends IncidentOptions {
@@ -16,7 +15,7 @@ interface ShowOptions extends IncidentOptions {
 export const incidentShow: CommandHandler<ShowOptions> = async (context, options) => {
   const { output } = context
   const { clusterId } = await onlyCluster(context, options)
-  const progress = await nodeProgressStore(seenFolder()).load(clusterId)
+  const progress = await localStores().progress.load(clusterId)
   if (progress.id === null) {
     throw new CliError(
       EXIT.failed,

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path'
-import { nodeProgressStore } from '../../incident/store.js'
 import { counted, shareText } from '../../lib/text/wording.js'
 import { problemsOf, undoRecorded } from '../../recovery/drive/perform-copy.js'
 import { checkUndo } from '../../salvage/copy/undo-copy.js'
@@ -8,7 +7,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { seenEmptyIn, seenFolder } from '../tasks/journals.js'
+import { localStores } from '../tasks/journals.js'
 import { startProgress } from '../tasks/progress.js'
 
 export interface UndoCopyOptions extends JsonOption, AllOption {
@@ -36,7 +35,7 @@ export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, 
 
   const progress = startProgress(output)
   interruption.deferTo(() => progress.note('Stopping cleanly, please wait.'))
-  const stores = { memory: seenEmptyIn([]), progress: nodeProgressStore(seenFolder()) }
+  const stores = localStores()
   const result = await undoRecorded(
     stores,
     folder,

@@ -4,6 +4,9 @@ import { nodeJournalStorage } from '../../election/journal/node-storage.js'
 import { rememberedLines } from '../../incident/detectors/alarm-lines.js'
 import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
 import { nodeSeenEmptyStorage, rememberedAt } from '../../incident/detectors/seen-empty-file.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
+import { nodeProgressStore } from '../../incident/store.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
@@ -22,6 +25,12 @@ export function journalsIn(folder: string = stateFolders().journal): Journals {
 /** What is remembered of clusters from run to run lies beside the journals, or in the folder given for them. */
 export function seenEmptyIn(servers: readonly string[], journals?: string): SeenEmptyStorage {
   return nodeSeenEmptyStorage(journals ?? seenFolder(), servers)
+}
+
+/** This user's incident records, for commands that ask no cluster. */
+export function localStores(): Required<Omit<IncidentStores, 'runs'>> {
+  const folder = seenFolder()
+  return { memory: seenEmptyIn([]), progress: nodeProgressStore(folder), directories: nodeDirectoriesStore(folder) }
 }
 
 /** What is remembered about clusters at these servers, while no broker of them answers. */

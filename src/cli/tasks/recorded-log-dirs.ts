@@ -1,8 +1,6 @@
-import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
-import { nodeProgressStore } from '../../incident/store.js'
 import { noteLogDirs } from '../../lib/files/log-directories.js'
 import { storedClusterIds } from '../../lib/files/node-cluster-store.js'
-import { seenEmptyIn, seenFolder } from './journals.js'
+import { localStores, seenFolder } from './journals.js'
 
 /**
  * Notes the log directories in the records of all clusters: a broker that is down reports none. A missing state folder
@@ -19,12 +17,12 @@ export async function noteRecordedLogDirs(): Promise<void> {
 }
 
 async function declared(clusterId: string): Promise<(string | null)[]> {
-  const { declarations = [] } = await seenEmptyIn([]).load(clusterId)
+  const { declarations = [] } = await localStores().memory.load(clusterId)
   return declarations.flatMap(({ logDir, mounts }) => [logDir, ...mounts])
 }
 
 async function watched(clusterId: string): Promise<(string | null)[]> {
-  const { failedDirs, partitions, copies = [] } = await nodeProgressStore(seenFolder()).load(clusterId)
+  const { failedDirs, partitions, copies = [] } = await localStores().progress.load(clusterId)
   return [
     ...failedDirs.map(({ path }) => path),
     ...partitions.flatMap(({ logs }) => logs.map(({ log }) => log.logDir)),
@@ -33,7 +31,7 @@ async function watched(clusterId: string): Promise<(string | null)[]> {
 }
 
 async function placed(clusterId: string): Promise<(string | null)[]> {
-  const { brokers, directories } = await nodeDirectoriesStore(seenFolder()).load(clusterId)
+  const { brokers, directories } = await localStores().directories.load(clusterId)
   return [
     ...brokers.flatMap(({ logDirs, metadataLogDir }) => [...logDirs, metadataLogDir]),
     ...directories.map(({ path }) => path),

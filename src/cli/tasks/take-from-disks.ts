@@ -2,7 +2,6 @@ import { resolve } from 'node:path'
 import { type ElectedPartition, type ElectionReport, parseReportFile } from '../../election/files/report-file.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
 import { type IncidentStores, keepFacts, record } from '../../incident/incident-stores.js'
-import { nodeProgressStore } from '../../incident/store.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { readInputFile } from '../../lib/files/input-file.js'
@@ -26,7 +25,7 @@ import { type AllOption, type ConnectionOptions, namesCluster } from '../options
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type SalvageLimits, saveWithProgress } from './driving.js'
-import { journalsIn, seenEmptyIn, seenFolder } from './journals.js'
+import { journalsIn, localStores } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
 
 interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
@@ -48,7 +47,7 @@ export async function takeFromDisks(
   const lost = await interruption.whileReading(compareDisks(context, dirs, report, earlier.saved, all))
   // No broker is asked: nothing is to be spared, and nothing times out.
   const source = { cluster: lost.disk, requestTimeoutMs: 0, maxBytesPerSecond: null }
-  const stores = { memory: seenEmptyIn([]), progress: nodeProgressStore(seenFolder()) }
+  const stores = localStores()
   const ports = { ...stores, ...source, journals: journalsIn(), clock: systemClock }
   const taken = await saveWithProgress(context, ports, lost.plan, options.output, options)
   await noteSalvage(output, report.clusterId, taken.folder)

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
+import { SKIP_CODES, WARNING_CODES } from '../../assessment/plan/plan.js'
 import type {
   EpochCoverage,
   EpochStart,
@@ -9,6 +10,7 @@ import type {
 } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { markTotalLoss } from '../../kafka/replication/loss.js'
+import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 import { sharedText } from '../../kafka/replication/shared-parts.js'
 import { firstIssue } from '../../lib/schema-issue.js'
@@ -66,27 +68,9 @@ const replica = z.object({
 })
 
 const warning = z.object({
-  code: z.enum([
-    'betterMissing',
-    'seenEmpty',
-    'notFirst',
-    'loss',
-    'committedLoss',
-    'internalTopic',
-    'applicationState',
-    'late',
-    'longestNotFirst',
-    'divergence',
-    'tiered',
-    'compacted',
-    'uncleanEnabled',
-    'reassigning',
-    'accepted',
-    'alarmedLeader',
-    'salvageIncomplete',
-  ]),
+  code: z.enum(WARNING_CODES),
   text,
-  overruled: z.enum(['empty', 'unread', 'unknownEpoch', 'contested']).exactOptional(),
+  overruled: z.enum(ACCEPTABLE_CODES).exactOptional(),
   byHand: z.literal(true).exactOptional(),
 })
 
@@ -150,23 +134,7 @@ const planned = z
 const skipped = z.object({
   topic: z.string(),
   partition: id,
-  code: z.enum([
-    'hasLeader',
-    'noCandidate',
-    'blocked',
-    'empty',
-    'unread',
-    'unknownEpoch',
-    'contested',
-    'reassigning',
-    'unknownTopic',
-    'unknownPartition',
-    'alarmedLeader',
-    'betterMissing',
-    'internalTopic',
-    'committedLoss',
-    'salvageIncomplete',
-  ]),
+  code: z.enum(SKIP_CODES),
   reason: z.string(),
   leader: id.nullable(),
   blockedBy: id.nullable(),
