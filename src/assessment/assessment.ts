@@ -15,7 +15,10 @@ export interface Assessment extends Advice {
   readonly verdicts: Verdicts
 }
 
-/** Pure. `incident`: the record after this reading was observed. */
+/**
+ * Pure. `incident`: the record after this reading was observed.
+ * @internal The commands and the console pause between slices, and call `assessing`.
+ */
 export function assess(view: Reading, incident: Incident, choices: Choices = NO_CHOICES): Assessment {
   return runAtOnce(assessing(view, incident, choices))
 }

@@ -145,7 +145,7 @@ export function chooseLeader(world: World): Draft | null {
   const reason = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
   const problem =
     first.choice?.kind === 'takenOut'
-      ? `${partitionName(first.state)} was taken out of the election by hand: press = on it in the console, or use elect`
+      ? `you took ${partitionName(first.state)} out of the election: press = on it in the console, or use elect`
       : isAnyLeft
         ? reason
         : 'no broker will return, so start a new one, with a new id and empty disks'

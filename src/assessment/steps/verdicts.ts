@@ -130,7 +130,7 @@ export class Verdicts {
 interface Decision {
   readonly step: Step
   readonly leader: number | null
-  /** The step is a start that only adds a replica to compare. If the partition needs a later start too, it waits for that. */
+  /** The step is a start that only adds a replica to compare. A later start, or a block that remains, decides instead. */
   readonly isOpen: boolean
 }
 
@@ -140,7 +140,7 @@ function decisionsOf(steps: readonly Step[]): PartitionMap<Decision> {
     const { action } = step
     for (const [index, partition] of step.partitions.entries()) {
       const earlier = decisions.get(partition)
-      if (earlier === undefined || (earlier.isOpen && action.kind === 'start')) {
+      if (earlier === undefined || (earlier.isOpen && (action.kind === 'start' || action.kind === 'chooseLeader'))) {
         const leader = action.kind === 'elect' ? (action.leaders[index]?.leader ?? null) : null
         decisions.set(partition, { step, leader, isOpen: action.kind === 'start' && index >= action.recovers })
       } else if (earlier.isOpen) decisions.set(partition, { ...earlier, isOpen: false })

@@ -84,7 +84,10 @@ describe('a choice made by hand', () => {
     const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'emptied' } })
     const after = assess(view, incident, takeOut(emptyDraft(view.snapshot.clusterId), [T0]))
     expect(pathOf(after)).toBe('chooseLeader')
-    expect(after.verdicts.of(T0)).toMatchObject({ kind: 'held', step: { reason: expect.stringMatching(/taken out/) } })
+    expect(after.verdicts.of(T0)).toMatchObject({
+      kind: 'held',
+      step: { reason: expect.stringMatching(/^You took t-0 out/) },
+    })
   })
 
   test('in a damaged file is reported by the election, and the file stays for the console', async () => {
