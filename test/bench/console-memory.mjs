@@ -1,5 +1,5 @@
 // The console on 200,000 partitions, 100,000 of them offline (BENCH_OFFLINE: the share), on 30 brokers of a simulator in a process of its own: time from the start to the first
-// steps, and memory then and a minute of refreshes later (npm run build first).
+// steps, and memory then and after each minute of refreshes (BENCH_MINUTES: how many; npm run build first).
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
@@ -10,8 +10,9 @@ const { Terminal } = createRequire(import.meta.url)('@xterm/headless')
 
 const [COLUMNS, ROWS] = [120, 40]
 const OFFLINE = Number(process.env.BENCH_OFFLINE ?? 0.5)
-/** How long it may take at all, and how long it is watched afterwards. ms */
-const [LIMIT, WATCHED] = [900_000, 60_000]
+const MINUTES = Number(process.env.BENCH_MINUTES ?? 1)
+/** How long the first steps may take. ms */
+const LIMIT = 900_000
 
 const { folder, partitions, servers, stop } = await startLargeCluster({ offlineShare: OFFLINE })
 let terminal = null
@@ -40,8 +41,10 @@ try {
   console.log(
     `  first steps           ${seconds().padStart(8)}   ${memory(terminal.pid)}   ${offlineIn(text())} offline`,
   )
-  await new Promise((resolve) => setTimeout(resolve, WATCHED))
-  console.log(`  ${WATCHED / 1000} s of refreshes later            ${memory(terminal.pid)}`)
+  for (let minute = 1; minute <= MINUTES; minute += 1) {
+    await new Promise((resolve) => setTimeout(resolve, 60_000))
+    console.log(`  ${String(minute).padStart(2)} min of refreshes later          ${memory(terminal.pid)}`)
+  }
   terminal.write('q')
   await ended
   terminal = null
