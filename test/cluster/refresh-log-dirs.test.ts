@@ -18,8 +18,8 @@ interface Watched {
   asked(): number[]
 }
 
-async function watched(): Promise<Watched> {
-  const { events: _, ...scenario } = loadNamedScenario('failing-directory')
+async function watched(name = 'failing-directory'): Promise<Watched> {
+  const { events: _, ...scenario } = loadNamedScenario(name)
   let brokers: number[] = []
   const simulator = await startSimulator(scenario, {
     onRequest({ api, broker }) {
@@ -109,4 +109,10 @@ describe('the log directories of a watched cluster', () => {
     await cluster.refresh(again)
     expect(asked()).toEqual([1, 2, 3])
   })
+})
+
+it('a refresh of an unchanged cluster has the very partitions of the full read, also beside offline ones', async () => {
+  const { cluster } = await watched('night-shift')
+  const full = await cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true })
+  expect((await cluster.refresh(full)).snapshot.partitions === full.partitions).toBe(true)
 })

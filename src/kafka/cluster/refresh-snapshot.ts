@@ -35,7 +35,10 @@ export async function refreshSnapshot(session: ClusterSession, previous: Cluster
   }
 }
 
-/** `found` has part of the partitions, in their order. */
+/**
+ * `found` has part of the partitions, in their order. A full read has no ELR of partitions with a leader, so it is left
+ * out here too: else each of them would seem to change twice between two full reads.
+ */
 async function withRead(
   partitions: readonly PartitionState[],
   found: readonly PartitionState[],
@@ -46,7 +49,7 @@ async function withRead(
     const read = found[next]
     const isRead = read?.topic === state.topic && read.partition === state.partition
     if (isRead) next += 1
-    merged.push(isRead ? read : state)
+    merged.push(!isRead ? state : read.leader === null ? read : { ...read, elr: null, lastKnownElr: null })
   })
   return merged
 }

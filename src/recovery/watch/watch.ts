@@ -98,6 +98,7 @@ export class Watch {
   #assessedAt = -1
   #isDue = false
   #isUrgent = false
+  #isRecordDue = false
   /** A step has changed the cluster, or an assessment has read it, since the watcher did. */
   #isSnapshotOld = false
   #wasBusy = false
@@ -115,9 +116,9 @@ export class Watch {
 
   constructor(private readonly sources: WatchSources) {
     this.#record = new FollowedRecord(sources.ports)
-    this.#schedule = new LogSchedule(sources, this.#tracker, () => this.look())
-    this.#unsubscribe = sources.watcher.subscribe(() => this.look())
-    this.look()
+    this.#schedule = new LogSchedule(sources, this.#tracker, () => this.#wake())
+    this.#unsubscribe = sources.watcher.subscribe(() => this.#wake())
+    this.#wake()
   }
 
   current(): Watched {
@@ -133,21 +134,17 @@ export class Watch {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Takes up what has changed. Call it often: nothing announces another program's change of the record. */
+  /** Looks whether another program has changed the record. Call it regularly: nothing announces that. */
   look(): void {
-    if (this.#isUpdateQueued || this.#isStopped) return
-    this.#isUpdateQueued = true
-    void this.#updates.run(() => {
-      this.#isUpdateQueued = false
-      return this.#update()
-    })
+    this.#isRecordDue = true
+    this.#wake()
   }
 
   /** The cluster may have changed since the last snapshot: it is read and assessed again. */
   outdate(): void {
     this.#isSnapshotOld = true
     this.#changed({ isUrgent: true })
-    this.look()
+    this.#wake()
   }
 
   choose(choices: Choices): void {
@@ -155,7 +152,7 @@ export class Watch {
     this.#choices = choices
     if (before === choices.entries || before.size + choices.entries.size === 0) return
     this.#changed({ isUrgent: true })
-    this.look()
+    this.#wake()
   }
 
   /** Until it is called with null, each snapshot is assessed, and with the contents of these log directories. */
@@ -166,7 +163,7 @@ export class Watch {
     this.#isDue = true
     this.#isUrgent = true
     this.#endRest()
-    this.look()
+    this.#wake()
   }
 
   /** This program elects leaders for these: they raise no alarm, and do not come back by themselves. @returns ends that */
@@ -176,7 +173,7 @@ export class Watch {
     return () => {
       for (const name of names) this.#electing.delete(name)
       this.#changed({ isUrgent: true })
-      this.look()
+      this.#wake()
     }
   }
 
@@ -204,6 +201,15 @@ export class Watch {
     this.#endRest()
     this.#listeners.clear()
     return this.#record.close()
+  }
+
+  #wake(): void {
+    if (this.#isUpdateQueued || this.#isStopped) return
+    this.#isUpdateQueued = true
+    void this.#updates.run(() => {
+      this.#isUpdateQueued = false
+      return this.#update()
+    })
   }
 
   #isBusy(): boolean {
@@ -256,7 +262,7 @@ export class Watch {
     this.#isLookOwed = !this.#assessments.isIdle
     if (snapshot === null || this.#isLookOwed) return
     void this.#inTurn(async () => {
-      await this.#noteRecord(snapshot.clusterId)
+      if (this.#isRecordDue || this.#isDue) await this.#noteRecord(snapshot.clusterId)
       const hasLogs = this.#schedule.isSettled || this.#readsAwaited >= MOST_READS_AWAITED
       if (this.#isDue && (hasLogs || failure !== null) && this.#cancelRest === null) await this.#assess()
     })
@@ -264,7 +270,7 @@ export class Watch {
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#assessments.run(work).finally(() => {
-      if (this.#isLookOwed) this.look()
+      if (this.#isLookOwed) this.#wake()
     })
   }
 
@@ -301,6 +307,7 @@ export class Watch {
   }
 
   async #noteRecord(clusterId: string): Promise<void> {
+    this.#isRecordDue = false
     const change = await this.#record.takeChange(clusterId)
     if (change === null) return
     this.#isSnapshotOld ||= change === 'steps'
@@ -428,7 +435,7 @@ export class Watch {
     if (ms <= 0 || this.#isStopped) return
     this.#cancelRest = this.sources.timers.after(ms, () => {
       this.#cancelRest = null
-      this.look()
+      this.#wake()
     })
   }
 

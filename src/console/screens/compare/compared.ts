@@ -43,7 +43,10 @@ export function comparedPartition({ outage, watched, draft }: ConsoleData, name:
   const { evidence, overridesRank, best } = partition
   const { assessment } = outage
   if (evidence === null || assessment === null) return { kind: 'reading', partition }
-  const byHand = plannedByHand(draft?.entries.get(name)?.choice)?.designatedLeader
+  const drafted = plannedByHand(draft?.entries.get(name)?.choice)?.designatedLeader
+  const assessed = assessment.verdicts.of(partition)?.choice
+  // The steps do not follow a choice that was made for other logs.
+  const byHand = assessed?.kind === 'outdated' && assessed.broker === drafted ? undefined : drafted
   const choice = byHand ?? (overridesRank ? best?.broker : undefined)
   const history = historyOf(watched.snapshot, partition)
   const make = (): Compared[] => {
