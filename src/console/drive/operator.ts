@@ -141,8 +141,8 @@ class Dialogs {
     const { step, phrase } = request
     const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
     const body: Dialog['body'] = [
-      ...this.#notes.splice(0).map((sentence): Sentence => ({ sentence, token: 'danger' })),
       ...headingOf(step),
+      ...this.#notes.splice(0).map((sentence): Sentence => ({ sentence, token: 'danger' })),
       ...previewLines(preview, { width: this.driven.width, all: step.partitions.length <= LISTED }),
       ...(isPlayed ? [{ sentence: 'The demo does this for you on the simulated host.', token: 'muted' as const }] : []),
     ]
