@@ -1,6 +1,5 @@
 import { SharedLists } from '../../../../lib/shared-lists.js'
-import { runAtOnce } from '../../../../lib/slices.js'
-import type { DecodedMetadataLog, MetadataRecord, RecordData } from '../../../protocol/metadata-log/record-schemas.js'
+import type { MetadataRecord, RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
 import type { PendingMove } from '../../cluster.js'
 import { type PartitionState, partitionName, type TopicConfig } from '../../snapshot.js'
@@ -232,16 +231,4 @@ export class MetadataReplay {
   *#partitions(): Generator<ReplayedPartition> {
     for (const { partitions } of this.#topics.values()) yield* partitions.values()
   }
-}
-
-/** The image of a whole log, at once. @param unclean ControllerFacts.uncleanLeaderElection */
-export function replayMetadata({ snapshot, log }: DecodedMetadataLog, unclean: boolean | null = null): MetadataImage {
-  const replay = new MetadataReplay()
-  replay.since = snapshot?.at ?? null
-  for (const record of snapshot?.records ?? []) replay.apply(record, null)
-  for (const { at, record } of log) {
-    replay.advanceTo(at)
-    replay.apply(record, at)
-  }
-  return runAtOnce(replay.image(unclean))
 }
