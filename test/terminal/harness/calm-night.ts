@@ -2,7 +2,7 @@ import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.j
 import { checkScenario } from '../../../src/simulator/scenario.js'
 
 /**
- * A night without alarms: broker 3 is away, and has no role in anything. Group A holds `orders` partitions that have to be re-ordered, one internal partition; one of
+ * A night without alarms: broker 3 is away, and holds no replica. Group A holds `orders` partitions that have to be re-ordered, one internal partition; one of
  * `payments` is contested.
  */
 export function calmNight({ orders = 12 }: { readonly orders?: number } = {}): Scenario {
@@ -14,7 +14,7 @@ export function calmNight({ orders = 12 }: { readonly orders?: number } = {}): S
   })
   const offline = (partition: number, logs: object) => ({
     partition,
-    assignment: [3, 1, 2],
+    assignment: [1, 2],
     leader: -1,
     leaderEpoch: 4,
     isr: [],
