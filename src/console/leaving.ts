@@ -1,6 +1,5 @@
 import type { ConsoleControl } from './app/screen.js'
 import type { EndSignal } from './engine/terminal/process-events.js'
-import type { CommandRun } from './model/command-run.js'
 import type { ConsoleData } from './model/console-data.js'
 import { isSaving } from './model/run-progress.js'
 import type { Runs } from './model/services.js'
@@ -8,38 +7,24 @@ import type { Runs } from './model/services.js'
 type Control = ConsoleControl<ConsoleData>
 
 /** What is done with what is in progress before the console may be left. */
-function waitedFor({ command, run, stepRun }: ConsoleData): string {
+function waitedFor({ run, stepRun }: ConsoleData): string {
   if (stepRun?.state === 'running') return 'the step is stopped cleanly, and recorded'
   if (run !== null && isSaving(run)) return 'the salvage is stopped, and nothing is elected'
-  return runs(command)
-    ? `${command.name} is stopped (SIGTERM, and SIGKILL if that does not help), and recorded`
-    : 'the running batch is finished and its assignments are restored'
-}
-
-function runs(command: ConsoleData['command']): command is CommandRun {
-  return command !== null && command.result === null
+  return 'the running batch is finished and its assignments are restored'
 }
 
 /** Why ctrl-z is refused while something is in progress. */
-export function suspendRefusal({ command, run, stepRun }: ConsoleData): string {
+export function suspendRefusal({ run, stepRun }: ConsoleData): string {
   if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it, then ctrl-z works'
   if (run !== null && isSaving(run)) return 'a salvage is running: ctrl-c stops it, then ctrl-z works'
-  return runs(command)
-    ? `${command.name} is running: ctrl-c stops it, then ctrl-z works`
-    : 'a batch is running: ctrl-c stops the recovery after it, then ctrl-z works'
+  return 'a batch is running: ctrl-c stops the recovery after it, then ctrl-z works'
 }
 
 function quitQuestion(data: ConsoleData): { readonly label: string; readonly body: readonly string[] } {
-  const { command, run } = data
+  const { run } = data
   const then = waitedFor(data)
   if (data.stepRun?.state === 'running') {
     return { label: 'A step is running. Stop it, then quit? y/n', body: [`If you quit, ${then}.`] }
-  }
-  if (runs(command)) {
-    return {
-      label: `${command.name} of broker ${command.broker} is running. Stop the command, then quit? y/n`,
-      body: [`If you quit, ${then}.`],
-    }
   }
   if (run !== null && isSaving(run)) {
     return { label: 'Records are being saved. Stop saving, then quit? y/n', body: [`If you quit, ${then}.`] }
@@ -92,8 +77,7 @@ export function createLeaving(underWay: Runs): Leaving {
 }
 
 function withStopping(data: ConsoleData, stopping: string): ConsoleData {
-  const { run, command, stepRun } = data
+  const { run, stepRun } = data
   if (stepRun?.state === 'running') return { ...data, stepRun: { ...stepRun, text: `${stopping}.` } }
-  if (command !== null && runs(command)) return { ...data, command: { ...command, stopping } }
   return run === null ? data : { ...data, run: { ...run, stopping } }
 }

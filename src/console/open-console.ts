@@ -6,6 +6,7 @@ import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
 import { watchCluster } from '../kafka/cluster/watcher.js'
 import { errorText } from '../lib/text/error-text.js'
 import { nodeDraftStorage } from '../recovery/drafts/node-draft-storage.js'
+import { DirectoryWatch } from '../recovery/guide/watch-directories.js'
 import { type ConsoleEnd, runConsole } from './app/run-console.js'
 import { appActions } from './app-actions.js'
 import { headerOf } from './console-header.js'
@@ -19,7 +20,7 @@ import { createScreens, FIRST_SCREEN } from './screens/all.js'
 import { everywhereActions } from './screens/everywhere.js'
 import { createDraftKeeper } from './screens/plan/draft/draft-keeper.js'
 import { createRuns } from './screens/plan/run/runs.js'
-import { openRepairs } from './screens/repair/open-repairs.js'
+import { followRepair } from './screens/repair/repair-state.js'
 import { findLeftOrders } from './screens/restore/left-orders.js'
 
 export interface OpenOptions {
@@ -37,8 +38,6 @@ export interface OpenOptions {
   readonly memory: SeenEmptyStorage
   readonly guidePorts: ConsoleServices['guidePorts']
   readonly stepTools: ConsoleServices['stepTools']
-  /** Folder of what was seen of log directories, and of the commands that were run for repairs. */
-  readonly seenFolder: string
   readonly method: MethodChoice
   /** ms */
   readonly refreshMs: number
@@ -77,7 +76,6 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
   const runs = createRuns()
   const readers = { watcher, live }
   const drafts = nodeDraftStorage(options.draftFolder)
-  const { notes, ...repairs } = openRepairs(cluster, watcher, options)
   const { salvagesFolder, stepTools } = options
   const services: ConsoleServices = {
     cluster,
@@ -95,7 +93,6 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     drafts,
     method,
     runs,
-    repairs,
     inBackground: (work) => void work(control).catch((error: unknown) => control.notice(errorText(error), 'danger')),
   }
   const leaving = createLeaving(runs)
@@ -132,22 +129,25 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     control.update(
       (data) => ({
         ...asRead(data, readers),
-        noted: notes.current(),
-        notingProblem: notes.problem(),
+        noted: directories.recorded,
+        notingProblem: directories.problem,
       }),
       allRead ? 'now' : 'soon',
     )
     keeper.tick(control)
-    repairs.keeper.tick(control)
+    followRepair(control, services)
     lookForJournals()
   }
+  const directories: DirectoryWatch = new DirectoryWatch(
+    { cluster, watcher, ports: guidePorts, timers: monotonicTimers },
+    changed,
+  )
   const stopWatching = watcher.subscribe(changed)
   const stopListening = live.subscribe(changed)
-  const stopNotes = notes.subscribe(changed)
   const clock = setInterval(() => {
     control.update((data) => ({ ...data, now: new Date(), steps: live.current().steps }))
     keeper.tick(control)
-    repairs.keeper.tick(control)
+    followRepair(control, services)
     live.look()
     lookForJournals()
   }, CLOCK_MS)
@@ -158,15 +158,13 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     await runs.underWay
     keeper.tick(control)
     await keeper.settled()
-    await notes.settled
+    await directories.underWay
     return { ...end, farewell: farewellLines(control.data, new Date()) }
   } finally {
     clearInterval(clock)
     stopListening()
-    stopNotes()
     stopWatching()
-    notes.stop()
-    repairs.keeper.stop()
+    directories.stop()
     watcher.stop()
     await live.stop()
   }

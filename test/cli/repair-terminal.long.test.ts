@@ -85,7 +85,7 @@ describe('the question', () => {
     program.send(TYPED)
     expect(await program.exited).toMatchObject({ code: 0 })
     expect(given()).toBe('1 /data/b')
-    expect(program.text()).toMatch(/^\| on broker 1 \/data\/b$/m)
+    expect(program.text()).toMatch(/^ {2}\| on broker 1 \/data\/b$/m)
     expect(program.text()).toMatch(/stop: exit 0 after \d+\.\d s/)
     expect(await record()).toMatchObject([{ step: 'stop', end: { kind: 'exited', code: 0 } }])
   })
@@ -136,7 +136,7 @@ describe('the command', () => {
     // How it ended is on the screen, with how much is missing above it.
     expect(program.raw).toMatch(/[34]\.\d MiB were not shown; its last lines:/)
     // The terminal still reads what came last when the program has exited.
-    await expect.poll(() => program.text()).toMatch(/^\| the last line$/m)
+    await expect.poll(() => program.text()).toMatch(/^ {2}\| the last line$/m)
     expect(await record()).toMatchObject([{ end: { kind: 'exited', code: 0 } }])
   })
 

@@ -12,20 +12,21 @@ import { journalsIn, seenEmptyIn } from '../../src/cli/tasks/journals.js'
 import type { ConsoleControl } from '../../src/console/app/screen.js'
 import type { ConsoleData, RepairState } from '../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../src/console/model/services.js'
+import { createRuns } from '../../src/console/screens/plan/run/runs.js'
 import { planForGate } from '../../src/console/screens/repair/repair-actions.js'
-import { createRepairKeeper } from '../../src/console/screens/repair/repair-keeper.js'
-import { repairKey } from '../../src/console/screens/repair/repair-state.js'
-import { confirmAndRun } from '../../src/console/screens/repair/run-step.js'
-import { nodeRunRecords } from '../../src/incident/repair-runs.js'
+import { readRepairNow, repairKey } from '../../src/console/screens/repair/repair-state.js'
+import { runRepairCommand } from '../../src/console/screens/repair/run-command.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import type { RepairCommands } from '../../src/kafka/config/profile-schema.js'
 import { Profiles } from '../../src/kafka/config/profiles.js'
 import { stateFolders } from '../../src/kafka/config/state-folder.js'
+import { RefusedError } from '../../src/lib/refused.js'
 import { nodeGuidePorts } from '../../src/recovery/guide/node-ports.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
 import { dataOf } from '../console/screens/shown-scenario.js'
 import { scriptContext } from '../recovery/confirm/front-ends.js'
+import { watchedCluster } from './watched-cluster.js'
 
 // One step of a repair, asked of both front ends on one simulated cluster: whether it is done, or why it is refused.
 
@@ -94,7 +95,7 @@ export async function byCommandLine(asked: AskedStep): Promise<Refusal> {
       [],
     )
   } catch (error) {
-    if (error instanceof CliError) return error.message
+    if (error instanceof CliError || error instanceof RefusedError) return error.message
     throw error
   }
   if (step !== 'elect' && !hasRun()) throw new Error('neither refused nor run')
@@ -112,7 +113,6 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     requestTimeoutMs: 5_000,
     replicaLogInfoApiKey: 93,
   })
-  const records = nodeRunRecords(join(folder, 'seen'))
   const memory = seenEmptyIn(servers.split(','))
   const guidePorts = nodeGuidePorts({
     folder: join(folder, 'seen'),
@@ -120,14 +120,9 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     journals: journalsIn(undefined),
     servers: [],
   })
-  const keeper = createRepairKeeper({
-    cluster,
-    ports: guidePorts,
-    requestTimeoutMs: 5_000,
-    refreshMs: 60_000,
-  })
+  const { live, stop } = watchedCluster(cluster, guidePorts)
   onTestFinished(async () => {
-    keeper.stop()
+    await stop()
     await cluster.close()
   })
   const opened: RepairState = {
@@ -136,7 +131,6 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     oldDiskBack: false,
     writtenOff: new Set(writtenOff),
     repair: null,
-    reading: false,
     failure: null,
   }
   const read = await dataOf(checkScenario(asked.scenario, 'test'))
@@ -162,17 +156,16 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
   const services = {
     cluster,
     guidePorts,
-    live: { change: () => {}, readNow: async () => {} },
-    runs: { isBusy: () => false, hold: (_: unknown, work: (over: () => void) => Promise<void>) => work(() => {}) },
-    repairs: { keeper, records },
+    live,
+    runs: createRuns(),
     stepTools: { demo: null },
   } as unknown as ConsoleServices
-  await keeper.readNow(control, TARGET)
+  await readRepairNow(control, services, { choices: opened })
   const state = () => data.repairs.get(repairKey(TARGET)) ?? opened
   if (step === 'elect') {
     planForGate(control, services, state())
     return data.plan === null ? (notices.at(-1) ?? 'nothing was planned') : null
   }
-  await confirmAndRun(control, services, state(), step)
+  await runRepairCommand(control, services, state(), step)
   return hasRun() ? null : (notices.at(-1) ?? 'neither refused nor run')
 }

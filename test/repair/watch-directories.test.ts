@@ -3,7 +3,7 @@ import { REPLICAS_KEPT } from '../../src/incident/observe-directories.js'
 import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import type { ClusterSnapshot, LogDir } from '../../src/kafka/cluster/snapshot.js'
 import type { WatchedCluster } from '../../src/kafka/cluster/watcher.js'
-import { noteDirectories } from '../../src/recovery/repair/note-directories.js'
+import { DirectoryWatch } from '../../src/recovery/guide/watch-directories.js'
 import { memoryStore } from '../memory-store.js'
 import { memoryPorts } from './memory-ports.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
@@ -11,6 +11,15 @@ import { failed, logDir, partition, snapshotOf } from './night.js'
 // Proves that a console notes what lies in which directory in time, and that it asks a cluster for that no more than it must.
 
 const MINUTE = 60_000
+
+type Sources = ConstructorParameters<typeof DirectoryWatch>[0]
+
+const noteDirectories = (
+  cluster: Sources['cluster'],
+  watcher: Sources['watcher'],
+  ports: Sources['ports'],
+  timers: Sources['timers'],
+) => new DirectoryWatch({ cluster, watcher, ports, timers }, () => {})
 
 interface Night {
   /** Brokers asked for their directories, in order. */
@@ -20,7 +29,7 @@ interface Night {
   /** Another reading of the watcher; `full`: of everything. */
   read(snapshot: ClusterSnapshot, full?: boolean): Promise<void>
   pass(ms: number): void
-  readonly notes: ReturnType<typeof noteDirectories>
+  readonly notes: DirectoryWatch
 }
 
 /** `tell`: what a broker answers now; null: it does not. */
@@ -71,7 +80,7 @@ function night(first: ClusterSnapshot, tell: (broker: number) => readonly LogDir
   )
   const settled = async () => {
     for (let turn = 0; turn < 50; turn += 1)
-      await notes.settled.then(() => new Promise((resolve) => setImmediate(resolve)))
+      await Promise.all([notes.underWay, new Promise((resolve) => setImmediate(resolve))])
   }
   return {
     asked,
@@ -107,9 +116,9 @@ describe('what lies in which directory', () => {
     expect(asked).toEqual([1, 2])
     expect(findSeen(seen(), 1, '/data/b')!.replicas).toMatchObject([{ topic: 'orders', partition: 0 }])
     expect(seen().brokers).toMatchObject([{ broker: 1, metadataLogDir: '/meta' }, { broker: 2 }])
-    expect(notes.current()).toMatchObject([
-      { broker: 1, path: '/data/a', replicas: 1, lost: null },
-      { broker: 1, path: '/data/b', replicas: 1, lost: null },
+    expect(notes.recorded!.directories).toMatchObject([
+      { broker: 1, path: '/data/a', replicas: [{}], lost: null },
+      { broker: 1, path: '/data/b', replicas: [{}], lost: null },
       { broker: 2, path: '/data/a' },
     ])
     for (let second = 2; second < 300; second += 2) {
@@ -133,8 +142,10 @@ describe('what lies in which directory', () => {
     await read(broken(2_000))
     expect(asked).toEqual([1])
     expect(findSeen(seen(), 1, '/data/b')!.lost).toMatchObject({ replicas: [{ topic: 'orders', partition: 0 }] })
-    expect(notes.current()!.find(({ path, broker }) => broker === 1 && path === '/data/b')!.lost).toMatchObject({
-      replicas: 1,
+    expect(
+      notes.recorded!.directories.find(({ path, broker }) => broker === 1 && path === '/data/b')!.lost,
+    ).toMatchObject({
+      replicas: [{ partition: 0 }],
     })
     await read(broken(4_000))
     expect(asked).toEqual([1])
@@ -212,9 +223,9 @@ describe('what lies in which directory', () => {
       { ...memoryPorts(), directories: storage },
       { now: () => 0, after: () => () => {} },
     )
-    await notes.settled
-    expect(notes.problem()).toContain('EROFS')
-    expect(notes.current()).toHaveLength(3)
+    await notes.underWay
+    expect(notes.problem).toContain('EROFS')
+    expect(notes.recorded!.directories).toHaveLength(3)
     notes.stop()
   })
 })

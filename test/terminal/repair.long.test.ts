@@ -287,7 +287,7 @@ describe('a command of a repair', () => {
     const started = await night(hanging)
     const { screen, pid } = await running(started)
     screen.send('\x1a')
-    await screen.waitFor('checkDisk is running: ctrl-c stops it')
+    await screen.waitFor('A step is running: ctrl-c stops it')
     screen.send('h')
     await screen.waitFor('RUNNING: checkDisk of broker 1')
     screen.send('n')

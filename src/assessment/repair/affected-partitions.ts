@@ -4,7 +4,7 @@ import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafk
 import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Assessment } from '../assessment.js'
-import type { Replica } from '../steps/world.js'
+import type { Replica } from '../steps/partition.js'
 
 export type Role = 'ISR' | 'ELR' | 'last known ELR'
 

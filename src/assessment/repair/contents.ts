@@ -3,11 +3,6 @@ import type { Directory, HeldPartitions } from '../../incident/directories.js'
 import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
 
-/** The broker or the directory is not of this cluster. The message names those that are. */
-export class NoSuchDirectoryError extends Error {
-  override readonly name = 'NoSuchDirectoryError'
-}
-
 /** A directory of one broker, with what the logs that were seen empty say about its contents. */
 export interface Contents {
   readonly path: string
@@ -26,9 +21,12 @@ export function hasFailed({ source }: HeldPartitions): boolean {
   return source === 'derived' || source === 'noted'
 }
 
-/** The directories of a broker, by path. `named`: one of them must have this path. @throws NoSuchDirectoryError */
+/** The directories of a broker, by path. `named`: the path to assume if none is known. */
 export function contentsOf({ view, incident }: Assessment, broker: number, named: string | null): Contents[] {
-  const dirs = directoriesOf(view, broker, named)
+  const dirs = (view.directories?.all ?? []).flatMap((dir) => {
+    const path = dir.path ?? named
+    return dir.broker === broker && path !== null ? { ...dir, path } : []
+  })
   const { seenEmpty } = incident.remembered
   const empty = surelyEmptyOn(broker, seenEmpty).map(partitionName)
   // An empty log that was recorded in no directory may be in any. Leaving it out would let it lead.
@@ -66,30 +64,4 @@ export function contentsOf({ view, incident }: Assessment, broker: number, named
       isAlarmed: alarms.length > 0,
     }
   })
-}
-
-function directoriesOf(
-  { snapshot, directories }: Assessment['view'],
-  broker: number,
-  named: string | null,
-): (Directory & { readonly path: string })[] {
-  if (snapshot.brokers.every(({ id }) => id !== broker)) {
-    const ids = snapshot.brokers.map(({ id }) => id).join(', ')
-    throw new NoSuchDirectoryError(`the cluster has no broker ${broker}; its brokers: ${ids}`)
-  }
-  const dirs = (directories?.all ?? []).flatMap((dir) => {
-    // Nothing is known of a broker that was never read, so the named path may be right.
-    const path = dir.path ?? named
-    return dir.broker === broker && path !== null ? { ...dir, path } : []
-  })
-  if (dirs.length === 0) {
-    throw new NoSuchDirectoryError(
-      `which log directories broker ${broker} has is not known: it does not report them, and none were recorded; name one with --log-dir`,
-    )
-  }
-  if (named === null || dirs.some(({ path }) => path === named)) return dirs
-  const isSilent = dirs.some(({ standing }) => standing.kind === 'brokerDown' || standing.kind === 'notAllowed')
-  const when = isSilent ? ' when it was seen last' : ''
-  const paths = dirs.map(({ path }) => path).join(', ')
-  throw new NoSuchDirectoryError(`broker ${broker} has no log directory ${named}${when}; it has: ${paths}`)
 }

@@ -87,7 +87,6 @@ export async function consoleOn(
       },
       demo,
     ),
-    seenFolder: folders.seen,
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,
     requestTimeoutMs,

@@ -2,15 +2,19 @@ import { toElect } from '../../assessment/repair/gate.js'
 import type { Repair } from '../../assessment/repair/reading.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { repairWords } from '../../assessment/repair/repair-step.js'
-import { electRefusal, runCondition, runConfirmation, runRefusal } from '../../assessment/repair/run-refusal.js'
+import { electRefusal } from '../../assessment/repair/run-refusal.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
+import {
+  declareMethod,
+  driveRepairCommand,
+  type RepairOrder,
+  refuseCommand,
+} from '../../recovery/drive/repair-command.js'
 import { endText, succeeded } from '../../recovery/drive/run-command.js'
-import { declareMethod } from '../../recovery/repair/note-run.js'
-import { runRepairCommand } from '../../recovery/repair/run-repair-command.js'
 import { gateText } from '../../views/repair-lines.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { nextLines } from '../../views/text/command-line.js'
@@ -22,13 +26,13 @@ import { resultToJson } from '../json/repair-json.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
 import type { RepairCommandOptions, RUNNABLE } from '../options/repair.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
-import { confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { termsOf } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { electPlan } from './elect.js'
 import { guidePortsOf } from './guide-session.js'
+import { withOperator } from './operator.js'
 import { exitOfPlan, planFor } from './plan.js'
 import { requestsFor } from './requests.js'
 
@@ -39,24 +43,24 @@ import { requestsFor } from './requests.js'
 export async function electForRepair(
   context: CommandContext,
   connected: Connected,
-  reading: Repair,
+  repair: Repair,
   options: RepairCommandOptions,
 ): Promise<number> {
   const { output } = context
-  const { gate } = reading
+  const { gate } = repair
   const partitions = toElect(gate)
-  const refusal = electRefusal(reading)
+  const refusal = electRefusal(repair)
   if (refusal !== null) {
     if (partitions.length > 0) throw new CliError(EXIT.refused, `${refusal}; nothing was sent`)
     if (output.json) output.document({ outcome: [], summary: {}, gate: { open: gate.open } })
-    else output.text([refusal, ...gateText(reading)])
+    else output.text([refusal, ...gateText(repair)])
     return gate.holds.length === 0 ? EXIT.done : EXIT.failed
   }
   const recovery: RecoveryOptions & SalvageBeforeOption = { ...RECOVERY_DEFAULTS, ...options }
   const planned = await planFor(context, connected, { kind: 'named', partitions }, recovery)
   const { plan, snapshot } = planned
   // What the broker held of these is lost with the directory: it is none that is waited for.
-  const lost = new Map([[reading.broker, new Set(partitions.map(partitionName))]])
+  const lost = new Map([[repair.broker, new Set(partitions.map(partitionName))]])
   const terms = termsOf(planned, options, { lost })
   const all = options.all === true
   const shown = { width: output.columns, all }
@@ -74,10 +78,10 @@ export async function electForRepair(
     return exitOfPlan(plan)
   }
   const beforeWrite = (): Promise<void> =>
-    declareMethod(reading, options.method ?? null, guidePortsOf(connected)).catch((error: unknown) =>
+    declareMethod(repair, options.method ?? null, guidePortsOf(connected)).catch((error: unknown) =>
       output.note(`warning: the incident record was not updated: ${errorText(error)}`),
     )
-  const extras = { terms, whileDown: reading.broker, beforeWrite, closing: lookAgain(reading, options, output.columns) }
+  const extras = { terms, whileDown: repair.broker, beforeWrite, closing: lookAgain(repair, options, output.columns) }
   return (await electPlan(context, connected, planned, recovery, extras)).exit
 }
 
@@ -96,7 +100,7 @@ export async function runForRepair(
   options: RepairCommandOptions,
   readAgain: () => Promise<Repair>,
 ): Promise<number> {
-  const { output, interruption } = context
+  const { output } = context
   const { broker, path, host } = repair
   const filled = fillCommand(connected.repairCommands, name, { broker, host, logDir: path })
   if (filled.kind === 'none') {
@@ -106,53 +110,33 @@ export async function runForRepair(
     )
   }
   if (filled.kind === 'impossible') throw new CliError(EXIT.failed, `${filled.reason}; nothing was run`)
-  refuseStep(connected, repair, name, options)
-  const shown = commandLines(filled.argv, output.stderrColumns)
-  output.note(`To be run on this machine, without a shell, for at most ${options.timeLimitMs / 1000} s:`)
-  for (const line of shown) output.note(line)
+  const { argv } = filled
+  const order: RepairOrder = {
+    command: { name, argv },
+    timeLimitMs: options.timeLimitMs,
+    method: repair.choices.method,
+    readOnly: connected.readOnly,
+    words: { step: `--run ${name}`, keep: '--method keep', replace: '--method replace', elect: '--run elect' },
+    readAgain,
+  }
   if (options.dryRun === true) {
-    if (output.json) output.document({ run: { step: name, argv: filled.argv, dryRun: true } })
+    refuseCommand(repair, order)
+    for (const line of commandLines(argv, output.stderrColumns)) output.note(line)
+    if (output.json) output.document({ run: { step: name, argv, dryRun: true } })
     else output.text(['Not run: this is a dry run.'])
     return EXIT.done
   }
-  const condition = runCondition(name, repair)
-  if (condition !== null) output.note(condition)
-  await confirm(context, runConfirmation(name, broker, repair.method), options.yes === true)
-  // Anyone who was asked may have taken minutes: the gate has to be open now.
-  const fresh = name === 'checkDisk' || options.yes === true ? repair : await readAgain()
-  refuseStep(connected, fresh, name, options)
-  // From here on a signal ends the command, and this program only after it is recorded.
-  let reported = false
-  interruption.deferTo(() => {
-    if (!reported) output.note(`ending ${name}: SIGTERM now, SIGKILL if that does not help`)
-    reported = true
-  })
-  const { result, notRecorded } = await runRepairCommand(
-    name,
-    filled.argv,
-    { reading: fresh, method: options.method ?? null },
-    guidePortsOf(connected),
-    {
-      timeLimitMs: options.timeLimitMs,
-      signal: interruption.signal,
-      onLine: (line) => output.note(`| ${line}`),
-    },
+  const result = await withOperator(context, { yes: options.yes === true }, (operator) =>
+    driveRepairCommand(operator, guidePortsOf(connected), repair, order),
   )
+  if (result === null) return EXIT.refused
   if (result.droppedBytes > 0) {
     output.note(`${bytesText(result.droppedBytes)} were not shown; its last lines:`)
-    for (const line of result.output) output.note(`| ${line}`)
+    for (const line of result.output) output.note(`  | ${line}`)
   }
-  if (notRecorded !== null) output.note(`warning: this run cannot be recorded: ${notRecorded}`)
   const ok = succeeded(result)
   if (output.json) output.document({ run: { step: name, ...resultToJson(result) } })
   else output.text([`${name}: ${endText(result)}`, ...lookAgain(repair, options, output.columns)])
   if (!ok) output.note(`${name} did not succeed: ${endText(result)}; the cluster shows whether it had an effect`)
   return ok ? EXIT.done : EXIT.failed
-}
-
-/** What must not be run as things stand. */
-function refuseStep({ readOnly }: Connected, repair: Repair, name: HostCommand, options: RepairCommandOptions): void {
-  const words = { step: `--run ${name}`, keep: '--method keep', replace: '--method replace', elect: '--run elect' }
-  const why = runRefusal(name, repair, { method: options.method ?? null, readOnly, words })
-  if (why !== null) throw new CliError(EXIT.refused, `${why}; nothing was run`)
 }

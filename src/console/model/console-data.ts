@@ -1,17 +1,17 @@
 import type { Draft } from '../../assessment/drafts/draft.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import type { Repair, RepairTarget } from '../../assessment/repair/reading.js'
-import type { RepairMethod, StepId } from '../../assessment/repair/repair-step.js'
+import type { Repair } from '../../assessment/repair/reading.js'
+import type { RepairChoices } from '../../assessment/repair/repair-step.js'
 import type { History } from '../../election/history/read-history.js'
 import type { FoundJournal } from '../../election/journal/found.js'
 import type { RestorePreview } from '../../election/restore/plan-restore.js'
 import type { RestoreReport } from '../../election/restore/restore.js'
 import type { RestoreWait } from '../../election/restore/wait-text.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { SeenCluster } from '../../incident/seen-placements.js'
 import type { WatchedCluster } from '../../kafka/cluster/watcher.js'
 import type { ProfileColour, RepairCommands } from '../../kafka/config/profile-schema.js'
-import type { NotedDirectory } from '../../recovery/repair/note-directories.js'
 import type { RecordTimeRead } from '../../recovery/use-cases/last-record-time.js'
 import type { Notice } from '../../recovery/watch/notices.js'
 import type { Outage } from '../../recovery/watch/outage.js'
@@ -48,21 +48,10 @@ export interface Place {
 }
 
 /** One directory's repair, as far as this console has looked into it. */
-export interface RepairState extends RepairTarget {
-  /** The method that the operator chose; null: the advised one. */
-  readonly method: RepairMethod | null
-  /** The operator has typed that the old disk is back in place, after it was seen emptied. */
-  readonly oldDiskBack: boolean
-  /** The broker was down when it was read, and was not up since. Left out: no. */
-  readonly seenDown?: boolean
-  /** Steps that the operator has ticked off, of the method that is shown. Left out: none. */
-  readonly ticked?: ReadonlySet<StepId>
-  /** partitionName of those that the operator gave up by name. */
-  readonly writtenOff: ReadonlySet<string>
+export interface RepairState extends RepairChoices {
   /** As it was read last; null: it was not yet. */
   readonly repair: Repair | null
-  readonly reading: boolean
-  /** Why the last reading failed, one line; null: it did not. */
+  /** Why the last assessment has no such directory, one line. Null: it has. */
   readonly failure: string | null
 }
 
@@ -136,7 +125,7 @@ export interface ConsoleData {
   /** The command of a repair that runs, or the last one that ran; null: none was. */
   readonly command: CommandRun | null
   /** What is remembered of log directories; null: it was not looked at yet. */
-  readonly noted: readonly NotedDirectory[] | null
+  readonly noted: SeenCluster | null
   /** Why that cannot be kept for later, one line; null: it can. */
   readonly notingProblem: string | null
   /** Times of last records that the operator asked for, by `recordTimeKey`. */

@@ -1,6 +1,6 @@
 import type { DraftStorage } from '../../assessment/drafts/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
-import type { Repair, RepairTarget } from '../../assessment/repair/reading.js'
+import type { RepairTarget } from '../../assessment/repair/reading.js'
 import type { RepairMethod } from '../../assessment/repair/repair-step.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
@@ -11,7 +11,6 @@ import type { Question } from '../../recovery/drive/operator.js'
 import type { Performer } from '../../recovery/drive/performing.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
 import type { GuidePorts } from '../../recovery/guide/read-guide.js'
-import type { RunRecords } from '../../recovery/repair/run-records.js'
 import type { Watch } from '../../recovery/watch/watch.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
@@ -39,8 +38,6 @@ export interface ConsoleServices {
   readonly runs: Runs
   /** Starts work that no key has started, such as a component's effect. A failure becomes a notice. */
   inBackground(work: (control: ConsoleControl<ConsoleData>) => Promise<void>): void
-  /** What repairs are read with, and where their commands are recorded. */
-  readonly repairs: { readonly keeper: RepairKeeper; readonly records: RunRecords }
   /** ms */
   readonly requestTimeoutMs: number
   /** ms */
@@ -84,13 +81,4 @@ export interface Runs {
   ): Promise<void>
   /** No new batch is begun; the one in progress is finished and restored. @returns whether it is the first time that this is said */
   stop(): boolean
-}
-
-/** Reads the repair that is on the screen, again and again: so the screen is a watch, too. Sends nothing that writes. */
-export interface RepairKeeper {
-  /** Called often: reads the one that shows, when it is due. */
-  tick(control: ConsoleControl<ConsoleData>): void
-  /** Reads it now, after a reading that is in progress. Null: it could not be read; the state says why. */
-  readNow(control: ConsoleControl<ConsoleData>, target: RepairTarget): Promise<Repair | null>
-  stop(): void
 }

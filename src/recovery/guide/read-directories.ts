@@ -55,7 +55,7 @@ const BROKERS_AT_ONCE = 8
 
 /**
  * The reader's last phase, for views of log directories: adds `view.directories`, and records what the directories
- * hold. Sends nothing that writes. @param durationMs for the logs @throws NoSuchDirectoryError
+ * hold. Sends nothing that writes. @param durationMs for the logs
  */
 export async function withDirectories(
   cluster: DirectoryCluster,
@@ -94,6 +94,7 @@ export async function withDirectories(
   if (broker === null) return { ...withReading({}), incident: await save({}) }
 
   const dirs = contentsOf(withReading({}), broker, path).filter((dir) => path === null || dir.path === path)
+  if (dirs.length === 0) return withReading({})
   const led = dirs.flatMap(({ all }) => all.partitions.filter(({ leader }) => leader !== null))
   if (led.length > LOGS_READ) {
     const unread = counted(led.length - LOGS_READ, 'partition')

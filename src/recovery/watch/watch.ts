@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
-import { NoSuchDirectoryError } from '../../assessment/repair/contents.js'
 import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
@@ -11,7 +10,7 @@ import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { type DirectoryQuery, withDirectories } from '../guide/read-directories.js'
+import type { DirectoryQuery } from '../guide/read-directories.js'
 import { type GuideCluster, type GuideOptions, type GuidePorts, readAssessment } from '../guide/read-guide.js'
 import { rememberedGuide } from '../guide/remembered-guide.js'
 import { FollowedRecord, unwritten } from './followed-record.js'
@@ -339,9 +338,8 @@ export class Watch {
       if (assessment.view.isLive) await this.#updates.run(() => this.#take(assessment))
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
       const kept = isBusy ? this.#guide : null
-      const { alarms, directories } = assessment.view
-      this.#guide =
-        kept === null ? assessment : { ...kept, view: { ...kept.view, alarms, ...(directories && { directories }) } }
+      const { alarms } = assessment.view
+      this.#guide = kept === null ? assessment : { ...kept, view: { ...kept.view, alarms } }
       this.#problem = null
       this.#assessedAt = isBusy ? -1 : changes
       this.#wasBusy ||= isBusy
@@ -370,15 +368,14 @@ export class Watch {
     const { cluster, requestTimeoutMs: durationMs } = this.sources
     const ports = { ...this.sources.ports, memory, progress, choices: async () => this.#choices }
     const previous = this.#live === null ? {} : { previous: this.#live }
+    // A repair stays as it was while a step runs, like the steps.
+    const followed =
+      this.#directories === null || progress !== this.#record.progress ? {} : { directories: this.#directories }
     try {
-      const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous })
+      const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous, ...followed })
       // The record must not be shown an older state after a newer one: it would find the same wipe again.
       this.#isSnapshotOld ||= assessment.view.snapshot.readAt !== known.snapshot?.readAt
-      const query = this.#directories
-      if (query === null) return assessment
-      return await withDirectories(cluster, assessment, ports, query, durationMs).catch((error: unknown) =>
-        error instanceof NoSuchDirectoryError ? assessment : Promise.reject(error),
-      )
+      return assessment
     } catch (error) {
       const clusterId = this.#seen.snapshot?.clusterId
       // A step may have stopped the last broker that was up.

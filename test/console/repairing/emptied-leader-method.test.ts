@@ -4,14 +4,19 @@ import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import { clockText } from '../../../src/console/engine/layout/amounts.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
 import { chooseNextMethod } from '../../../src/console/screens/repair/repair-actions.js'
-import { createRepairKeeper } from '../../../src/console/screens/repair/repair-keeper.js'
-import { REPAIR_SCREEN, repairKey, repairParams } from '../../../src/console/screens/repair/repair-state.js'
+import {
+  REPAIR_SCREEN,
+  readRepairNow,
+  repairKey,
+  repairParams,
+} from '../../../src/console/screens/repair/repair-state.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryStore } from '../../memory-store.js'
 import { memoryPorts } from '../../repair/memory-ports.js'
+import { watchedCluster } from '../../repair/watched-cluster.js'
 import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 
 // Proves, on the demo's emptied leader, read as the console reads it: from the alarm to the return the method does not change unless the operator
@@ -44,7 +49,6 @@ beforeAll(async () => {
     oldDiskBack: false,
     writtenOff: new Set(),
     repair: null,
-    reading: false,
     failure: null,
   }
   data = { ...data, repairs: new Map([[repairKey(target), opened]]) }
@@ -80,19 +84,14 @@ const state = () => data.repairs.get(repairKey(target))!
 
 async function look() {
   const cluster = await connect(true)
-  const keeper = createRepairKeeper({
-    cluster,
-    ports,
-    requestTimeoutMs: 2_000,
-    refreshMs: 100,
-  })
-  const repair = await keeper.readNow(control, target)
-  keeper.stop()
+  const { live, stop } = watchedCluster(cluster, ports)
+  const repair = await readRepairNow(control, { live }, { choices: state() })
+  await stop()
   await cluster.close()
   expect(state().failure).toBeNull()
   return {
-    ...repair!,
-    statuses: Object.fromEntries(repair!.steps.map(({ id, status }) => [id, status])),
+    ...repair,
+    statuses: Object.fromEntries(repair.steps.map(({ id, status }) => [id, status])),
     text: new DrawnConsole(data, { columns: 120, rows: 60 }).show(REPAIR_SCREEN, repairParams(target)).text,
   }
 }

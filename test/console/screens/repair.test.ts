@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { CommandRun } from '../../../src/console/model/command-run.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
+import { dirRows } from '../../../src/console/screens/cluster/log-dirs-screen.js'
 import { alarmedDirectory } from '../../../src/console/screens/repair/alarm-repair.js'
 import { dirNotices } from '../../../src/console/screens/repair/dir-notices.js'
 import {
@@ -17,6 +18,7 @@ import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluste
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryPorts, readRepair } from '../../repair/memory-ports.js'
+import { failed, logDir, partition, snapshotOf } from '../../repair/night.js'
 import { emptiedLeaderNight } from '../../terminal/harness/emptied-leader-night.js'
 import { DrawnConsole, dataOf, type Frame } from './shown-scenario.js'
 
@@ -65,7 +67,6 @@ async function readPhases(): Promise<void> {
           ticked,
           writtenOff: new Set(),
           repair: await readRepair(cluster, { ...target, method, ticked }, ports),
-          reading: false,
           failure: null,
         })
       }
@@ -297,14 +298,34 @@ describe('what leads to a repair', () => {
 
   it('the list: failed ones first, those that nobody tells of now as they are remembered', () => {
     const seenAt = new Date(base.now.getTime() - 60_000)
-    const noted = [
-      { broker: 1, path: '/data/b', seenAt, replicas: 3, lost: null },
-      { broker: 2, path: '/data/b', seenAt, replicas: 1, lost: { since: seenAt, replicas: 1 } },
-      { broker: 3, path: '/data/gone', seenAt, replicas: 5, lost: { since: seenAt, replicas: 5 } },
+    const replicas = [{ topic: 'clicks', topicId: null, partition: 0, sizeBytes: 5, logEndOffset: null }]
+    const lost = { since: seenAt, exact: true, replicas }
+    const directories = [
+      { broker: 1, path: '/data/b', seenAt, replicas, lost: null },
+      { broker: 2, path: '/data/b', seenAt, replicas, lost },
+      { broker: 3, path: '/data/gone', seenAt, replicas, lost },
     ]
+    const noted = { brokers: [], directories }
     const { body } = new DrawnConsole({ ...base, noted }, { columns: 100, rows: 24 }).show('log-dirs')
     expect(body[1]).toMatch(/2 +\/data\/b +catching up/)
     expect(body[2]).toMatch(/3 +\/data\/gone +removed/)
     expect(body[3]).toMatch(/1 +\/data\/a +online/)
+  })
+})
+
+describe('what is offline because of a directory', () => {
+  const partitions = [partition({ offlineReplicas: [1, 2] }), partition({ partition: 1, offlineReplicas: [2] })]
+  const offlineIn = (part: Parameters<typeof snapshotOf>[0]) =>
+    dirRows({ watched: { ...base.watched, snapshot: snapshotOf({ partitions, ...part }) }, noted: null }).find(
+      ({ path }) => path === '/data/b',
+    )?.offline
+
+  it('the one failed directory of a running broker holds its offline replicas', () => {
+    expect(offlineIn({ logDirs: [logDir({ path: '/data/a' }), failed()] })).toEqual([partitions[0]])
+  })
+
+  it('is unknown for two failed ones, and for a broker that is down', () => {
+    expect(offlineIn({ logDirs: [failed('/data/a'), failed()] })).toBeNull()
+    expect(offlineIn({ logDirs: [failed()], brokers: [[1, 'down']] })).toBeNull()
   })
 })

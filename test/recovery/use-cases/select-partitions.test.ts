@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { selectPartitions } from '../../../src/assessment/plan/select-partitions.js'
-import type { ClusterSnapshot, LogDir, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
-import { offlineBecauseOf } from '../../../src/recovery/use-cases/offline-log-dirs.js'
+import type { ClusterSnapshot, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 
 function state(
   topic: string,
@@ -73,38 +72,5 @@ describe('selecting', () => {
       ['a', 'unknownPartition'],
       ['z', 'unknownTopic'],
     ])
-  })
-})
-
-describe('what is offline because of a failed log directory', () => {
-  const dir = (path: string, state: LogDir['state']): LogDir => ({
-    broker: 1,
-    path,
-    state,
-    cordoned: false,
-    error: null,
-    totalBytes: null,
-    usableBytes: null,
-    replicaCount: null,
-    replicas: null,
-  })
-  const up = { id: 1, host: 'h', port: 1, rack: null, state: 'up', error: null } as const
-  const partitions = [state('a', 0, null, [1, 2]), state('a', 1, 2, [2]), state('b', 0, 2, [1])]
-
-  test('the one failed directory of a live broker holds its offline replicas', () => {
-    const failed = dir('/b', 'offline')
-    const cluster = snapshot(partitions, { brokers: [up], logDirs: [dir('/a', 'online'), failed] })
-    expect(offlineBecauseOf(failed, cluster)).toEqual([
-      { topic: 'a', partition: 0 },
-      { topic: 'b', partition: 0 },
-    ])
-  })
-
-  test('two failed ones, or a broker that is down, cannot tell: null, not none', () => {
-    const failed = dir('/b', 'offline')
-    const two = snapshot(partitions, { brokers: [up], logDirs: [dir('/a', 'offline'), failed] })
-    expect(offlineBecauseOf(failed, two)).toBeNull()
-    const down = snapshot(partitions, { brokers: [{ ...up, state: 'down' }], logDirs: [failed] })
-    expect(offlineBecauseOf(failed, down)).toBeNull()
   })
 })

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeRunRecords, type RunRecord } from '../../../src/incident/repair-runs.js'
+import type { DriveEvent, Operator } from '../../../src/recovery/drive/operator.js'
+import { driveRepairCommand } from '../../../src/recovery/drive/repair-command.js'
 import { endText } from '../../../src/recovery/drive/run-command.js'
-import { runRepairCommand } from '../../../src/recovery/repair/run-repair-command.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { connectTo, simulators } from '../../cli/harness.js'
 import { memoryPorts, readRepair } from '../memory-ports.js'
@@ -23,26 +24,33 @@ test('a command is recorded while it runs, and once when it has ended', async ()
   const load = () => records.load(simulator.clusterId, 1, '/data/b')
   const run = async (script: string) => {
     let meanwhile: Promise<RunRecord[]> | null = null
-    const { notRecorded } = await runRepairCommand(
-      'start',
-      [process.execPath, '-e', script],
-      { reading, method: null },
-      { ...ports, runs: records },
-      {
-        timeLimitMs: 60_000,
-        signal: new AbortController().signal,
-        onLine: () => {
-          meanwhile = load()
-        },
+    const events: DriveEvent['type'][] = []
+    const operator: Operator = {
+      isPresent: false,
+      deliberates: false,
+      stop: new AbortController().signal,
+      ask: async () => null,
+      confirm: async () => 'yes',
+      progress({ type }) {
+        events.push(type)
+        if (type === 'output') meanwhile = load()
       },
-    )
-    expect(notRecorded).toBeNull()
+    }
+    await driveRepairCommand(operator, { ...ports, runs: records }, reading, {
+      command: { name: 'stop', argv: [process.execPath, '-e', script] },
+      timeLimitMs: 60_000,
+      method: null,
+      readOnly: false,
+      words: { step: 'stop', keep: 'keep', replace: 'replace', elect: 'elect' },
+      readAgain: async () => reading,
+    })
+    expect(events).not.toContain('warning')
     return (await meanwhile) ?? []
   }
   const meanwhile = await run('console.log("begun"); setTimeout(() => {}, 1000)')
-  expect(meanwhile).toMatchObject([{ step: 'start', end: { kind: 'notSeen' }, durationMs: null }])
+  expect(meanwhile).toMatchObject([{ step: 'stop', end: { kind: 'notSeen' }, durationMs: null }])
   expect(endText(meanwhile[0]!)).toMatch(/may still be running/)
-  expect(await load()).toMatchObject([{ step: 'start', end: { kind: 'exited', code: 0 } }])
+  expect(await load()).toMatchObject([{ step: 'stop', end: { kind: 'exited', code: 0 } }])
   await run('process.exit(3)')
   expect(await load()).toMatchObject([{ end: { code: 0 } }, { end: { code: 3 } }])
 })

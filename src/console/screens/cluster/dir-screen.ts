@@ -1,7 +1,7 @@
-import { findPartition } from '../../../kafka/cluster/partition-map.js'
-import { leaderText, type PartitionState, partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import { lastOf, listScreen } from '../../app/list-screen.js'
-import type { AppView, Screen } from '../../app/screen.js'
+import { leaderText, type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { NONE } from '../../../lib/shared-lists.js'
+import { listScreen } from '../../app/list-screen.js'
+import type { Screen } from '../../app/screen.js'
 import { span } from '../../engine/layout/line.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { openCompare } from '../compare/open-compare.js'
@@ -9,27 +9,15 @@ import { openRow } from '../listing/open-row.js'
 import { repairKey } from '../repair/repair-state.js'
 import { DIR_SCREEN, dirRows } from './log-dirs-screen.js'
 
-interface OfflineThere extends TopicPartition {
-  /** Null: it has none. */
-  readonly leader: PartitionState['leader']
-}
-
 /** The partitions whose replica is offline because of one directory. */
 export function dirScreen(): Screen<ConsoleData> {
-  const rows = lastOf<OfflineThere>()
-  return listScreen<ConsoleData, OfflineThere>({
+  return listScreen<ConsoleData, PartitionState>({
     id: DIR_SCREEN,
     title: 'Offline because of a log directory',
     key: partitionName,
     markable: false,
     sorts: [{ id: 'name', label: 'by name', compare: null }],
-    all({ data, view }: AppView<ConsoleData>) {
-      const offline = dirRows(data).find(({ dir }) => repairKey(dir) === view.params.dir)?.offline ?? []
-      const states = data.watched.snapshot?.partitions ?? []
-      return rows([data.watched.snapshot, data.noted, view.params.dir], () =>
-        offline.map((one) => ({ ...one, leader: findPartition(states, one)?.leader ?? null })),
-      )
-    },
+    all: ({ data, view }) => dirRows(data).find((dir) => repairKey(dir) === view.params.dir)?.offline ?? NONE,
     columns: () => [
       { title: 'partition', min: 20, want: 'rest', cut: 'middle', cell: partitionName },
       {

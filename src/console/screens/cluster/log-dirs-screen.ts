@@ -1,8 +1,7 @@
-import { findPartition } from '../../../kafka/cluster/partition-map.js'
-import type { ClusterSnapshot, LogDir, TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import type { NotedDirectory } from '../../../recovery/repair/note-directories.js'
-import { offlineBecauseOf } from '../../../recovery/use-cases/offline-log-dirs.js'
-import { type ListColumn, listScreen } from '../../app/list-screen.js'
+import { type ListedDirectory, listDirectories } from '../../../incident/directories.js'
+import { NOTHING_SEEN, type SeenCluster } from '../../../incident/seen-placements.js'
+import type { ClusterSnapshot, PartitionState } from '../../../kafka/cluster/snapshot.js'
+import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
 import { bytesText, clockText, wholeNumber } from '../../engine/layout/amounts.js'
 import { span } from '../../engine/layout/line.js'
@@ -23,16 +22,16 @@ function columnsFor(rows: readonly DirRow[], width: number): readonly ListColumn
   const state = widest(5, stateText)
   const path = Math.min(
     24,
-    widest(13, ({ dir }) => dir.path),
+    widest(13, (row) => row.path),
   )
   return [
-    { title: 'broker', min: 6, want: 6, align: 'right', cell: ({ dir }) => String(dir.broker) },
+    { title: 'broker', min: 6, want: 6, align: 'right', cell: ({ broker }) => String(broker) },
     {
       title: 'log directory',
       min: width < 76 ? 13 : path,
       want: 'rest',
       cut: 'middle',
-      cell: ({ dir }) => dir.path,
+      cell: (row) => row.path,
     },
     { title: 'state', min: state, want: state, cell: (row) => span(TOKENS[row.standing], stateText(row)) },
     { title: 'free', min: free, want: free, align: 'right', drop: 1, cell: freeText },
@@ -42,83 +41,70 @@ function columnsFor(rows: readonly DirRow[], width: number): readonly ListColumn
       want: 8,
       align: 'right',
       drop: 2,
-      cell: ({ dir }) => (dir.replicaCount === null ? '?' : wholeNumber(dir.replicaCount)),
+      cell: ({ dir }) => (dir?.replicaCount == null ? '?' : wholeNumber(dir.replicaCount)),
     },
     {
       title: 'offline here',
       min: 13,
       want: 13,
       align: 'right',
-      cell: ({ dir, offline }) => (offline === null ? '?' : dir.state === 'online' ? '-' : wholeNumber(offline.length)),
+      cell: ({ dir, offline }) =>
+        offline === null ? '?' : dir?.state === 'online' ? '-' : wholeNumber(offline.length),
     },
   ]
 }
 
-/** Every log directory, reported or remembered, with what is offline because of it. */
-interface DirRow {
-  readonly dir: LogDir
-  /** What is remembered of it; null: nothing. */
-  readonly noted: NotedDirectory | null
-  readonly standing: Standing
-  /** Null: not known. */
-  readonly offline: readonly TopicPartition[] | null
-  /** Of these, how many have no leader. */
-  readonly leaderless: number
+/** A reported or recorded log directory. */
+interface DirRow extends Omit<ListedDirectory, 'standing'> {
+  readonly path: string
+  /** returning: it has lost replicas that are not in sync again. gone: its broker answers without it. */
+  readonly standing: 'failed' | 'untold' | 'returning' | 'online' | 'brokerDown' | 'gone'
+  /** The partitions whose replicas are offline because of it. Null: unknown. */
+  readonly offline: readonly PartitionState[] | null
 }
 
-const NONE: readonly DirRow[] = []
-let known: {
-  readonly snapshot: ClusterSnapshot
-  readonly noted: ConsoleData['noted']
-  readonly rows: readonly DirRow[]
-} | null = null
+type Standing = DirRow['standing']
 
-/**
- * How a directory stands, as one reading shows it: `returning` has lost replicas that are not in sync again; the last three are remembered alone: their broker is
- * down, answers without it, or did not report.
- */
-type Standing = 'failed' | 'untold' | 'returning' | 'online' | 'brokerDown' | 'gone'
+const STANDINGS: Readonly<Record<ListedDirectory['standing']['kind'], Standing>> = {
+  online: 'online',
+  failed: 'failed',
+  missing: 'gone',
+  brokerDown: 'brokerDown',
+  answersError: 'untold',
+  notAllowed: 'untold',
+  notTold: 'untold',
+}
+
+const rows = lastOf<DirRow>()
 
 /** Failed ones first, then those that were not reported, and those on their way back. */
-export function dirRows({ watched, noted }: Pick<ConsoleData, 'watched' | 'noted'>): readonly DirRow[] {
-  const { snapshot } = watched
-  if (snapshot === null) return NONE
-  if (known === null || known.snapshot !== snapshot || known.noted !== noted) {
-    known = { snapshot, noted, rows: rowsFrom(snapshot, noted ?? []) }
-  }
-  return known.rows
+export function dirRows({ watched: { snapshot }, noted }: Pick<ConsoleData, 'watched' | 'noted'>): readonly DirRow[] {
+  return rows([snapshot, noted], () => (snapshot === null ? [] : rowsFrom(snapshot, noted ?? NOTHING_SEEN)))
 }
 
 /** Failed directories, with those that had failed before their broker went down: a stop repairs nothing. */
 export function failedDirRows(data: Pick<ConsoleData, 'watched' | 'noted'>): readonly DirRow[] {
   return dirRows(data).filter(
-    ({ standing, noted }) => standing === 'failed' || (standing === 'brokerDown' && noted?.lost != null),
+    ({ standing, recorded }) => standing === 'failed' || (standing === 'brokerDown' && recorded?.lost != null),
   )
 }
 
-function rowsFrom(snapshot: ClusterSnapshot, noted: readonly NotedDirectory[]): readonly DirRow[] {
-  const told = snapshot.logDirs ?? []
-  const remembered = new Map(noted.map((one) => [repairKey(one), one]))
-  const rows = told.map((dir): DirRow => {
-    const offline = offlineBecauseOf(dir, snapshot)
-    const leaderless = (offline ?? []).filter((one) => findPartition(snapshot.partitions, one)?.leader === null)
-    const before = remembered.get(repairKey(dir)) ?? null
-    remembered.delete(repairKey(dir))
-    const standing = { offline: 'failed', unknown: 'untold', online: before?.lost ? 'returning' : 'online' } as const
-    return { dir, noted: before, standing: standing[dir.state], offline, leaderless: leaderless.length }
+function rowsFrom(snapshot: ClusterSnapshot, seen: SeenCluster): DirRow[] {
+  const found = snapshot.brokers.flatMap((broker) => {
+    const listed = listDirectories(broker, snapshot, seen)
+    const failed = listed.filter(({ dir }) => dir !== null && dir.state !== 'online')
+    return listed.flatMap((one): DirRow | [] => {
+      const { path, recorded } = one
+      if (path === null) return []
+      const standing = STANDINGS[one.standing.kind]
+      if (standing === 'online') return { ...one, path, standing: recorded?.lost ? 'returning' : standing, offline: [] }
+      // The offline replicas of a running broker are those of its failed directories.
+      const isOnly = broker.state === 'up' && failed.length === 1 && failed[0] === one
+      const offline = isOnly ? snapshot.partitions.filter((state) => state.offlineReplicas.includes(broker.id)) : null
+      return { ...one, path, standing, offline }
+    })
   })
-  const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-  const telling = new Set(told.map(({ broker }) => broker))
-  for (const one of remembered.values()) {
-    const state = states.get(one.broker)
-    if (state === undefined) continue
-    const standing = telling.has(one.broker) ? 'gone' : state === 'down' ? 'brokerDown' : 'untold'
-    rows.push({ dir: untold(one), noted: one, standing, offline: null, leaderless: 0 })
-  }
-  return rows.sort(
-    (a, b) =>
-      ORDER[a.standing] - ORDER[b.standing] || a.dir.broker - b.dir.broker || (a.dir.path < b.dir.path ? -1 : 1),
-  )
+  return found.sort((a, b) => ORDER[a.standing] - ORDER[b.standing])
 }
 
 const ORDER: Readonly<Record<Standing, number>> = {
@@ -130,22 +116,7 @@ const ORDER: Readonly<Record<Standing, number>> = {
   online: 4,
 }
 
-/** A directory that is not reported now. */
-function untold({ broker, path }: NotedDirectory): LogDir {
-  return {
-    broker,
-    path,
-    state: 'unknown',
-    cordoned: false,
-    error: null,
-    totalBytes: null,
-    usableBytes: null,
-    replicaCount: null,
-    replicas: null,
-  }
-}
-
-function stateText({ dir, standing, noted }: Pick<DirRow, 'dir' | 'standing' | 'noted'>): string {
+function stateText({ dir, standing, recorded }: DirRow): string {
   switch (standing) {
     case 'failed':
       return 'FAILED'
@@ -154,15 +125,16 @@ function stateText({ dir, standing, noted }: Pick<DirRow, 'dir' | 'standing' | '
     case 'gone':
       return 'removed'
     case 'brokerDown':
-      return noted?.lost ? 'down, had FAILED' : 'broker down'
+      return recorded?.lost ? 'down, had FAILED' : 'broker down'
     case 'returning':
       return 'catching up'
     case 'online':
-      return dir.cordoned ? 'online, cordoned' : 'online'
+      return dir?.cordoned ? 'online, cordoned' : 'online'
   }
 }
 
-function freeText({ dir: { usableBytes, totalBytes } }: DirRow): string {
+function freeText({ dir }: DirRow): string {
+  const { usableBytes = null, totalBytes = null } = dir ?? {}
   if (usableBytes === null) return '?'
   return totalBytes === null ? bytesText(usableBytes) : `${bytesText(usableBytes)} of ${bytesText(totalBytes)}`
 }
@@ -171,11 +143,11 @@ export function logDirsScreen(): Screen<ConsoleData> {
   return listScreen<ConsoleData, DirRow>({
     id: LOG_DIRS_SCREEN,
     title: 'Log dirs',
-    key: ({ dir }) => repairKey(dir),
+    key: repairKey,
     markable: false,
     sorts: [
       { id: 'failed', label: 'failed first', compare: null },
-      { id: 'free', label: 'least free first', compare: (a, b) => freeOf(a.dir) - freeOf(b.dir) },
+      { id: 'free', label: 'least free first', compare: (a, b) => freeOf(a) - freeOf(b) },
     ],
     all: ({ data }) => dirRows(data),
     columns: columnsFor,
@@ -198,8 +170,8 @@ export function logDirsScreen(): Screen<ConsoleData> {
         LOG_DIRS_SCREEN,
         { label: 'diagnosis and repair of this directory, step by step', hint: 'repair' },
         (row, { data, control }) => {
-          const found = dirRows(data).find(({ dir }) => repairKey(dir) === row)
-          if (found !== undefined) openRepair(control, found.dir)
+          const found = dirRows(data).find((dir) => repairKey(dir) === row)
+          if (found !== undefined) openRepair(control, found)
         },
       ),
       {
@@ -210,7 +182,7 @@ export function logDirsScreen(): Screen<ConsoleData> {
         hintOrder: 20,
         scope: LOG_DIRS_SCREEN,
         enabled: ({ data, row }) => {
-          const found = dirRows(data).find(({ dir }) => repairKey(dir) === row)
+          const found = dirRows(data).find((dir) => repairKey(dir) === row)
           if (found === undefined) return false
           if (found.offline === null) return 'the replicas of this directory are unknown: enter shows what was recorded'
           return found.offline.length > 0 || 'no replica of this directory is offline'
@@ -223,8 +195,8 @@ export function logDirsScreen(): Screen<ConsoleData> {
   })
 }
 
-function freeOf({ usableBytes }: LogDir): number {
-  return usableBytes ?? Number.POSITIVE_INFINITY
+function freeOf({ dir }: DirRow): number {
+  return dir?.usableBytes ?? Number.POSITIVE_INFINITY
 }
 
 const TOKENS: Readonly<Record<Standing, Token>> = {
@@ -236,23 +208,23 @@ const TOKENS: Readonly<Record<Standing, Token>> = {
   online: 'plain',
 }
 
-function detailText({ dir, standing, noted, offline, leaderless }: DirRow): string {
-  const { broker, path, error, cordoned } = dir
+function detailText({ broker, path, dir, standing, recorded: noted, offline }: DirRow): string {
+  const { error = null, cordoned = false } = dir ?? {}
   const why = error === null ? '' : ` (${error})`
   const seen =
     noted?.replicas == null
       ? ''
-      : ` At ${clockText(noted.seenAt)} the directory held ${wholeNumber(noted.replicas)} replicas.`
+      : ` At ${clockText(noted.seenAt)} the directory held ${wholeNumber(noted.replicas.length)} replicas.`
   switch (standing) {
     case 'online':
       return cordoned ? `${path} on broker ${broker} is cordoned: it works, but takes no new replicas.` : ''
     case 'returning':
-      return `${path} is online, but its ${wholeNumber(noted?.lost?.replicas ?? 0)} lost replicas are not all in sync yet. Press enter for the steps.`
+      return `${path} is online, but its ${wholeNumber(noted?.lost?.replicas.length ?? 0)} lost replicas are not all in sync yet. Press enter for the steps.`
     case 'gone':
       return `Broker ${broker} no longer has ${path} in log.dirs.${seen} Press enter for the steps.`
     case 'brokerDown':
       return noted?.lost
-        ? `Broker ${broker} is down. ${path} FAILED before that (${clockText(noted.lost.since)}), with ${wholeNumber(noted.lost.replicas)} replicas. Press enter to repair it.`
+        ? `Broker ${broker} is down. ${path} FAILED before that (${clockText(noted.lost.since)}), with ${wholeNumber(noted.lost.replicas.length)} replicas. Press enter to repair it.`
         : `Broker ${broker} is down, so the state of ${path} is unknown.${seen}`
     case 'failed':
     case 'untold': {
@@ -261,6 +233,7 @@ function detailText({ dir, standing, noted, offline, leaderless }: DirRow): stri
           ? `Broker ${broker} reports ${path} offline${why}. Read the broker's log first.`
           : `Broker ${broker} did not report the state of ${path}${why}.`
       if (offline === null) return `${said}${seen} Press enter for what is known, and the repair.`
+      const leaderless = offline.filter(({ leader }) => leader === null).length
       const replicas = `${wholeNumber(offline.length)} ${offline.length === 1 ? 'replica is' : 'replicas are'} offline. Partitions without a leader: ${wholeNumber(leaderless)}.`
       return `${said} ${replicas} Press enter to repair the directory.`
     }

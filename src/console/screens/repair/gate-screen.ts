@@ -8,7 +8,7 @@ import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
-import { planForGate, takeBackWriteOffs, writeOff } from './repair-actions.js'
+import { planForGate, setWrittenOff, writeOff } from './repair-actions.js'
 import { REPAIR_GATE_SCREEN, repairOf } from './repair-state.js'
 
 type Context = ActionContext<ConsoleData>
@@ -80,7 +80,7 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
         enabled: (context) => chosen(context, rowsOf).length > 0 || 'select or mark a partition that blocks the start',
         run: async (context) => {
           const state = repairOf(context.data, context.view)
-          if (state !== null) await writeOff(context.control, services, state, chosen(context, rowsOf))
+          if (state !== null) await writeOff(context.control, state, chosen(context, rowsOf))
         },
       },
       {
@@ -92,9 +92,9 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
         hintOrder: 30,
         scope: REPAIR_GATE_SCREEN,
         enabled: ({ data, view }) => (repairOf(data, view)?.writtenOff.size ?? 0) > 0,
-        run: async ({ control, data, view }) => {
+        run: ({ control, data, view }) => {
           const state = repairOf(data, view)
-          if (state !== null) await takeBackWriteOffs(control, services, state)
+          if (state !== null) setWrittenOff(control, state, [])
         },
       },
     ],

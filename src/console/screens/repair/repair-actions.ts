@@ -10,7 +10,7 @@ import type { Sentence } from '../../engine/layout/sentence.js'
 import { type ConsoleData, confirmedIn, type RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { openPlan } from '../plan/draft/open-plan.js'
-import { changeRepair, withChoices } from './repair-state.js'
+import { changeRepair, withAssessment, withChoices } from './repair-state.js'
 
 type Control = ConsoleControl<ConsoleData>
 
@@ -93,12 +93,7 @@ export function planForGate(
 }
 
 /** The operator gives these up: they keep the gate shut no longer. Wants the name typed, or how many of which place. */
-export async function writeOff(
-  control: Control,
-  { repairs }: ConsoleServices,
-  state: RepairState,
-  partitions: readonly GateHold[],
-): Promise<void> {
+export async function writeOff(control: Control, state: RepairState, partitions: readonly GateHold[]): Promise<void> {
   const [first] = partitions
   if (first === undefined) return
   const text =
@@ -115,17 +110,11 @@ export async function writeOff(
     ],
   })
   if (typed === null) return
-  const names = partitions.map(partitionName)
-  changeRepair(control, state, (now) => ({ ...now, writtenOff: new Set([...now.writtenOff, ...names]) }))
-  await repairs.keeper.readNow(control, state)
+  setWrittenOff(control, state, [...state.writtenOff, ...partitions.map(partitionName)])
 }
 
-/** Takes all of it back. */
-export async function takeBackWriteOffs(
-  control: Control,
-  { repairs }: ConsoleServices,
-  state: RepairState,
-): Promise<void> {
-  changeRepair(control, state, (now) => ({ ...now, writtenOff: new Set() }))
-  await repairs.keeper.readNow(control, state)
+export function setWrittenOff(control: Control, target: RepairState, names: readonly string[]): void {
+  changeRepair(control, target, (now) =>
+    now.repair === null ? now : withAssessment({ ...now, writtenOff: new Set(names) }, now.repair.assessment),
+  )
 }

@@ -23,7 +23,7 @@ import {
   repairOf,
   repairParams,
 } from './repair-state.js'
-import { confirmAndRun } from './run-step.js'
+import { runRepairCommand } from './run-command.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -107,7 +107,7 @@ export function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
         'restart the broker with the same disk',
         '',
         60,
-        (state, { control }) => confirmAndRun(control, services, state, 'restart'),
+        (state, { control }) => runRepairCommand(control, services, state, 'restart'),
         true,
       ),
       {
@@ -128,7 +128,7 @@ async function doRow(state: RepairState, { control, row, ...view }: Context, ser
   else if (step?.id === 'elect') planForGate(control, services, state)
   else if (step?.id === 'gate') control.open(REPAIR_GATE_SCREEN, repairParams(state))
   else if (step?.command != null && view.data.place.repairCommands?.[step.command] !== undefined) {
-    await confirmAndRun(control, services, state, step.command)
+    await runRepairCommand(control, services, state, step.command)
   } else if (step !== null && mayTick(step)) tickRow(state, { control, row, ...view })
   else control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: found.key })
 }
@@ -230,21 +230,18 @@ function repairLines(view: AppView<ConsoleData>): Line[] {
 const INDENT = '     '
 
 function headLines(
-  { broker, path, repair, reading, failure }: RepairState,
-  { now }: ConsoleData,
+  { broker, path, repair, failure: own }: RepairState,
+  { now, watched, steps }: ConsoleData,
   width: number,
   ellipsis: string,
 ): Line[] {
-  const where = repair ?? undefined
-  const host = where?.host == null ? '' : ` (${where.host})`
-  const phase = where === undefined ? '' : `: ${PHASES[where.phase]}`
-  const bad = where !== undefined && where.phase !== 'nothing' && where.phase !== 'catchingUp'
+  const failure = own ?? watched.failure ?? steps.problem
+  const host = repair?.host == null ? '' : ` (${repair.host})`
+  const phase = repair === null ? '' : `: ${PHASES[repair.phase]}`
+  const bad = repair !== null && repair.phase !== 'nothing' && repair.phase !== 'catchingUp'
+  const readAt = repair?.assessment.view.snapshot.readAt
   const age =
-    where === undefined
-      ? reading || failure === null
-        ? 'reading'
-        : ''
-      : `read ${ageText(now.getTime() - where.assessment.view.snapshot.readAt.getTime())}`
+    readAt === undefined ? (failure === null ? 'reading' : '') : `read ${ageText(now.getTime() - readAt.getTime())}`
   const title: Line = [' ', span('title', `${path} on broker ${broker}${host}`), span(bad ? 'danger' : 'ok', phase)]
   const right: Line = [span('muted', age)]
   const fits = lineWidth(title) + lineWidth(right) < width
@@ -257,7 +254,7 @@ function headLines(
     ...(failure === null
       ? []
       : wrapSentence(`Not read: ${failure}`, width - 1).map((text): Line => [' ', span('warning', text)])),
-    ...(where?.assessment.steps.slice(0, 1) ?? []).map(
+    ...(repair?.assessment.steps.slice(0, 1) ?? []).map(
       ({ title: next, isUrgent }): Line => [
         ' ',
         span(isUrgent ? 'danger' : 'plain', cutEnd(`Next in the recovery: ${next}`, width - 1, ellipsis)),

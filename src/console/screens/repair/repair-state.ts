@@ -1,7 +1,17 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { repairOf as assessRepair, type RepairTarget, withChecklist } from '../../../assessment/repair/reading.js'
+import {
+  repairOf as assessRepair,
+  type Repair,
+  type RepairTarget,
+  withChecklist,
+} from '../../../assessment/repair/reading.js'
+import type { RepairChoices } from '../../../assessment/repair/repair-step.js'
+import { errorText } from '../../../lib/text/error-text.js'
+import type { DirectoryQuery } from '../../../recovery/guide/read-directories.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
+import type { ConsoleServices } from '../../model/services.js'
+import { topView } from '../../state/ui-state.js'
 
 /** Ids of the screens of a repair. */
 export const REPAIR_SCREEN = 'repair'
@@ -16,7 +26,7 @@ export function repairKey({ broker, path }: RepairTarget): string {
 }
 
 /** Which directory a view of a repair is about; null: it is none. */
-export function repairTarget({ params }: { readonly params: Readonly<Record<string, string>> }): RepairTarget | null {
+function repairTarget({ params }: { readonly params: Readonly<Record<string, string>> }): RepairTarget | null {
   const { broker, logDir } = params
   return broker === undefined || logDir === undefined ? null : { broker: Number(broker), path: logDir }
 }
@@ -47,7 +57,6 @@ export function openRepair(control: ConsoleControl<ConsoleData>, target: RepairT
       oldDiskBack: false,
       writtenOff: new Set(),
       repair: null,
-      reading: false,
       failure: null,
     }
     return { ...data, repairs: new Map(data.repairs).set(repairKey(target), opened) }
@@ -59,25 +68,63 @@ export function changeRepair(
   control: ConsoleControl<ConsoleData>,
   target: RepairTarget,
   change: (state: RepairState) => RepairState,
-  when: 'now' | 'soon' = 'now',
 ): void {
   control.update((data) => {
     const state = data.repairs.get(repairKey(target))
     if (state === undefined) return data
     return { ...data, repairs: new Map(data.repairs).set(repairKey(target), change(state)) }
-  }, when)
+  }, 'now')
+}
+
+function queryOf({ broker, path, writtenOff }: RepairChoices): DirectoryQuery {
+  // The console records the directories of the other brokers in the background.
+  return { broker, path, writtenOff, skipsOthers: true }
+}
+
+function isAbout({ view }: Assessment, { broker, path }: RepairTarget): boolean {
+  return view.directories?.broker === broker && view.directories.path === path
+}
+
+/** Called often: has the watcher read the directory whose repair is on the screen, and takes up its assessment. */
+export function followRepair(control: ConsoleControl<ConsoleData>, { live }: Pick<ConsoleServices, 'live'>): void {
+  const state = repairOf(control.data, topView(control.ui))
+  live.follow(state && queryOf(state))
+  const { guide } = control.data.steps
+  if (state === null || guide === null || !isAbout(guide, state)) return
+  const shown = state.repair?.assessment.view
+  if (shown && (guide.view.directories === shown.directories || guide.view.snapshot.readAt < shown.snapshot.readAt))
+    return
+  try {
+    changeRepair(control, state, (now) => withAssessment(now, guide))
+  } catch (error) {
+    const failure = errorText(error)
+    if (failure !== state.failure) changeRepair(control, state, (now) => ({ ...now, failure }))
+  }
+}
+
+/** The repair by a reading that begins now, for the check before a command. Rejects if there is none. */
+export async function readRepairNow(
+  control: ConsoleControl<ConsoleData>,
+  { live }: Pick<ConsoleServices, 'live'>,
+  { choices }: Pick<Repair, 'choices'>,
+): Promise<Repair> {
+  live.follow(queryOf(choices))
+  const assessment = await live.assessNow()
+  if (!isAbout(assessment, choices)) throw new Error('the directory could not be read again; nothing was run')
+  changeRepair(control, choices, (now) => withAssessment(now, assessment))
+  return control.data.repairs.get(repairKey(choices))?.repair ?? assessRepair(assessment, choices)
 }
 
 /** The state in a new assessment that has the directories of its broker. */
 export function withAssessment(state: RepairState, assessment: Assessment): RepairState {
   const repair = assessRepair(assessment, choicesOf(state), state.repair)
-  if (repair.phase !== 'emptyBack' && repair.phase !== 'nothing') return { ...state, repair }
+  if (repair.phase !== 'emptyBack' && repair.phase !== 'nothing') return { ...state, repair, failure: null }
   // The ticks were for a failure that is over. A log that is empty now refutes whatever was said of the old disk.
   const refuted = repair.phase === 'emptyBack' && {
     oldDiskBack: false,
     method: state.method === 'keep' ? null : state.method,
   }
-  return withChoices({ ...state, repair }, { ticked: new Set(), ...refuted })
+  return withChoices({ ...state, repair, failure: null }, { ticked: new Set(), ...refuted })
 }
 
 /** The state with other choices about its checklist. */

@@ -54,10 +54,10 @@ export function BrokersPanel({ view: { data, look }, width, height }: PanelPlace
 }
 
 function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
-  const failed = groupBy(failedDirRows(data), ({ dir }) => dir.broker)
+  const failed = groupBy(failedDirRows(data), ({ broker }) => broker)
   const alarmed = alarmedBrokers(data.outage?.alarms ?? [])
   return (data.watched.snapshot?.brokers ?? []).map((broker): BrokerStanding => {
-    const paths = failed.get(broker.id)?.map(({ dir }) => dir.path)
+    const paths = failed.get(broker.id)?.map(({ path }) => path)
     const { state } = broker
     if (paths !== undefined) {
       const text = `${glyphs.failed} ${state === 'up' ? '' : `${state}, `}${paths.join(', ')} failed`

@@ -1,0 +1,118 @@
+import type { RepairFacts } from '../../assessment/repair/facts.js'
+import { hasLostAllDisks } from '../../assessment/repair/gate.js'
+import type { Repair } from '../../assessment/repair/reading.js'
+import type { RepairMethod } from '../../assessment/repair/repair-step.js'
+import { type RunAsked, runCondition, runConfirmation, runRefusal } from '../../assessment/repair/run-refusal.js'
+import { disksIn } from '../../incident/disks.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { capitalized } from '../../lib/text/wording.js'
+import { declare } from './declare.js'
+import { runHostCommand } from './host-command.js'
+import type { HostCommand, Operator } from './operator.js'
+import type { CommandResult, KnownEnd } from './run-command.js'
+
+export interface RepairOrder extends RunAsked {
+  readonly command: HostCommand
+  /** ms */
+  readonly timeLimitMs: number
+  /** Shown with the confirmation. */
+  readonly notes?: readonly string[]
+  /** The repair by a reading that begins now. */
+  readAgain(): Promise<Repair>
+  /** The demo's work on the disk, once the command may run. */
+  prepare?(): Promise<void>
+}
+
+/** @throws RefusedError if the command must not run for this repair */
+export function refuseCommand(repair: Repair, order: RepairOrder): void {
+  const why = runRefusal(order.command.name, repair, order)
+  if (why !== null) throw new RefusedError('step', `${why}; nothing was run`)
+}
+
+/**
+ * Has a profile's command confirmed, checks it again and runs it, with its start and its end in the record.
+ * Null: it was not confirmed. @throws RefusedError
+ */
+export async function driveRepairCommand(
+  operator: Operator,
+  stores: IncidentStores,
+  shown: Repair,
+  order: RepairOrder,
+): Promise<CommandResult | null> {
+  const { command, timeLimitMs, notes = [] } = order
+  const { name, argv } = command
+  const { broker, path } = shown
+  refuseCommand(shown, order)
+  let repair = shown
+  let startedAt = new Date()
+  const failures: unknown[] = []
+  const failed = (error: unknown): void => void failures.push(error)
+  // A restart is how the start step is done where the directory is kept.
+  const run = { broker, path, step: name === 'restart' ? 'start' : name, argv }
+  const recordRun = async ({ end, durationMs }: KnownEnd): Promise<void> =>
+    stores.runs?.add(shown.assessment.view.snapshot.clusterId, { ...run, startedAt, end, durationMs })
+  const result = await runHostCommand(operator, {
+    command,
+    timeLimitMs,
+    phrase: runConfirmation(name, broker, shown.method),
+    notes: [runCondition(name, shown) ?? [], notes].flat(),
+    async begin() {
+      if (operator.deliberates && name !== 'checkDisk') repair = await order.readAgain()
+      refuseCommand(repair, order)
+      if (repair.method !== shown.method) {
+        throw new RefusedError('step', 'the method has changed: read the steps again; nothing was run')
+      }
+      // Only a start is confirmed with its disk. For other commands a method counts once it was chosen.
+      const starts = name === 'start' || name === 'restart'
+      await declareMethod(repair, starts ? order.method : repair.choices.method, stores).catch(failed)
+      if (name !== 'checkDisk') await expectChange(repair, name === 'start' ? 'start' : 'stop', stores).catch(failed)
+      await order.prepare?.()
+      startedAt = new Date()
+      // The command goes on if this program is killed.
+      await recordRun({ end: { kind: 'notSeen' }, durationMs: null }).catch(() => {})
+    },
+  })
+  if (result === null) return null
+  await recordRun(result).catch(failed)
+  if (name === 'restart') await expectChange(repair, 'start', stores).catch(failed)
+  if (failures.length > 0) {
+    operator.progress({ type: 'warning', text: `this run cannot be recorded: ${errorText(failures[0])}` })
+  }
+  return result
+}
+
+/** Declares what a stated method says about the directory, unless the record knows better. Rejects with one line. */
+export async function declareMethod(
+  { assessment, broker, path, phase, seenEmptiedAt, gate }: RepairFacts,
+  method: RepairMethod | null,
+  stores: IncidentStores,
+): Promise<void> {
+  if (method === null || (phase !== 'failed' && phase !== 'away')) return
+  if (seenEmptiedAt !== null || hasLostAllDisks(assessment.incident, broker)) return
+  const { failedDirs, pending } = disksIn(assessment.incident)(broker)
+  const disks = method === 'keep' ? 'intact' : 'emptied'
+  const before = pending.find(({ logDir }) => logDir === path)?.disks
+  // An old disk that was declared readable stays so when it is replaced.
+  if (before === disks || (before === 'readable' && disks === 'emptied')) return
+  if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
+  // "Emptied" would give up an only copy, which takes a write-off by name.
+  if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
+  // The path is the broker's own: whatever this machine has there is not its disk.
+  const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
+  await declare(assessment, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
+}
+
+/** Notes that the broker is about to stop or start for this repair, so that no one is asked what became of it. */
+async function expectChange(
+  { assessment, broker, path }: RepairFacts,
+  kind: 'stop' | 'start',
+  stores: IncidentStores,
+): Promise<void> {
+  const at = new Date()
+  const title = `${capitalized(kind)} broker ${broker} for the repair of ${path}.`
+  const own = { id: `repair-${at.getTime()}`, kind, title, reason: '', broker, partitions: [] }
+  const next = assessment.steps.find((step) => step.kind === kind && step.broker === broker) ?? own
+  await record(stores, assessment.view.snapshot.clusterId, { type: 'advised', next, at })
+}

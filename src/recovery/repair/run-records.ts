@@ -1,1 +1,0 @@
-export type { RunRecords } from '../../incident/repair-runs.js'
