@@ -51,7 +51,7 @@ export interface DirectoryReading {
  * answersError: another error, as for a directory that was moved away. missing: its broker answers without it.
  * notAllowed: this user may not ask. notTold: it was not reported for another reason.
  */
-export type DirectoryStanding =
+type DirectoryStanding =
   | { readonly kind: 'online'; readonly cordoned: boolean }
   | { readonly kind: 'failed' | 'missing' | 'brokerDown' }
   | { readonly kind: 'answersError'; readonly error: string }

@@ -6,7 +6,7 @@ import { NOTHING_SEEN, type SeenCluster, type SeenDirectory, type SeenReplica } 
 
 /** What was seen of one cluster's directories, as a file of ours. Replicas stand below their topic: there may be many. */
 
-export const PLACEMENTS_FORMAT = 1
+const PLACEMENTS_FORMAT = 1
 
 const number = z.int().min(0).nullable()
 const replicas = z.array(

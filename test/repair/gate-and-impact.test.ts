@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { assess } from '../../src/assessment/assessment.js'
 import { affectedPartitions, maybeWiped, onlyCopies } from '../../src/assessment/repair/affected-partitions.js'
-import { toElect } from '../../src/assessment/repair/gate.js'
-import { takeMethod } from '../../src/assessment/repair/method.js'
-import { shareCaughtUp, writtenOffIn } from '../../src/assessment/repair/progress.js'
-import { type Repair, repairOf } from '../../src/assessment/repair/reading.js'
-import { fillCommand } from '../../src/assessment/repair/repair-commands.js'
 import {
   costText,
   nextStep,
@@ -13,7 +8,12 @@ import {
   repairSteps,
   type StepId,
   type StepsInput,
-} from '../../src/assessment/repair/repair-step.js'
+} from '../../src/assessment/repair/checklist.js'
+import { toElect } from '../../src/assessment/repair/gate.js'
+import { takeMethod } from '../../src/assessment/repair/method.js'
+import { shareCaughtUp, writtenOffIn } from '../../src/assessment/repair/progress.js'
+import { type Repair, repairOf } from '../../src/assessment/repair/repair.js'
+import { fillCommand } from '../../src/assessment/repair/repair-commands.js'
 import { nothingText, returnedText } from '../../src/assessment/repair/run-refusal.js'
 import { progressToJson } from '../../src/cli/json/repair-json.js'
 import type { Remembered } from '../../src/incident/detectors/remembered.js'

@@ -1,5 +1,5 @@
-import { type Repair, type RepairTarget, repairOf } from '../../src/assessment/repair/reading.js'
-import type { RepairChoices } from '../../src/assessment/repair/repair-step.js'
+import type { RepairChoices } from '../../src/assessment/repair/checklist.js'
+import { type Repair, type RepairTarget, repairOf } from '../../src/assessment/repair/repair.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'

@@ -6,7 +6,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Assessment } from '../assessment.js'
 import type { Replica } from '../steps/partition.js'
 
-export type Role = 'ISR' | 'ELR' | 'last known ELR'
+type Role = 'ISR' | 'ELR' | 'last known ELR'
 
 /** A partition of the assessment, seen from the broker whose directory holds or held a replica of it. */
 export interface AffectedPartition {

@@ -86,7 +86,7 @@ export function factsOf(
   }
 }
 
-export function phaseOf(own: Contents, progress: ReturnProgress, wiped: readonly MaybeWiped[]): RepairPhase {
+function phaseOf(own: Contents, progress: ReturnProgress, wiped: readonly MaybeWiped[]): RepairPhase {
   const { kind } = own.directory.standing
   if (progress.broker !== 'up') return 'away'
   if (kind === 'failed' || kind === 'answersError') return 'failed'

@@ -1,7 +1,7 @@
 import { mayHaveRole, onlyCopies } from './affected-partitions.js'
+import type { RepairMethod } from './checklist.js'
 import { hasFailed } from './contents.js'
 import type { RepairFacts } from './facts.js'
-import type { RepairMethod } from './repair-step.js'
 
 /**
  * Why a way is taken. operator: it was named. gone: the directory is out of log.dirs already. emptied: its log was seen empty, so there is no old

@@ -1,13 +1,13 @@
 import { someNames } from '../../kafka/cluster/snapshot.js'
 import { capitalized, counted } from '../../lib/text/wording.js'
 import { upRefusal } from '../plan/election-refusal.js'
+import type { RepairMethod } from './checklist.js'
+import { gateFor } from './checklist.js'
 import type { RepairFacts } from './facts.js'
 import { gateLines, toElect } from './gate.js'
 import { type ReturnProgress, writtenOffIn } from './progress.js'
-import type { Repair } from './reading.js'
+import type { Repair } from './repair.js'
 import type { RepairCommandName } from './repair-commands.js'
-import type { RepairMethod } from './repair-step.js'
-import { gateFor } from './repair-step.js'
 
 export interface RunAsked {
   /** The method that the operator has named. Null: none, so the disk may be the old one or a new one. */

@@ -8,8 +8,8 @@ import { logDirToJson } from '../json/status-json.js'
 import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
+import { assessDirectories } from '../tasks/assess-directories.js'
 import { withCluster } from '../tasks/connected.js'
-import { assessDirectories } from '../tasks/read-directories.js'
 
 export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption> = (context, options) =>
   withCluster(context, options, async (connected) => {

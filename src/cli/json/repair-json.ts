@@ -1,8 +1,8 @@
+import { gateFor } from '../../assessment/repair/checklist.js'
 import type { RepairFacts } from '../../assessment/repair/facts.js'
 import type { Gate } from '../../assessment/repair/gate.js'
 import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
-import type { Repair } from '../../assessment/repair/reading.js'
-import { gateFor } from '../../assessment/repair/repair-step.js'
+import type { Repair } from '../../assessment/repair/repair.js'
 import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { CommandResult } from '../../recovery/drive/run-command.js'
 

@@ -1,4 +1,4 @@
-import type { RepairMethod } from '../../assessment/repair/repair-step.js'
+import type { RepairMethod } from '../../assessment/repair/checklist.js'
 import type { AllOption, ConnectionOptions, JsonOption } from './connection.js'
 import type { AcceptOption } from './recovery.js'
 import type { SalvageBeforeOption } from './salvage.js'

@@ -1,4 +1,4 @@
-import type { RepairTarget } from '../../assessment/repair/reading.js'
+import type { RepairTarget } from '../../assessment/repair/repair.js'
 import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
 import type { CommandResult } from '../../recovery/drive/run-command.js'
 

@@ -1,3 +1,4 @@
+import { REPAIR_METHODS, type RepairStep, repairWords, type StepAction } from '../../assessment/repair/checklist.js'
 import type { RepairFacts, RepairPhase } from '../../assessment/repair/facts.js'
 import { type Gate, gateLines } from '../../assessment/repair/gate.js'
 import {
@@ -7,8 +8,7 @@ import {
   shareCaughtUp,
   writtenOffIn,
 } from '../../assessment/repair/progress.js'
-import type { Repair } from '../../assessment/repair/reading.js'
-import { REPAIR_METHODS, type RepairStep, repairWords, type StepAction } from '../../assessment/repair/repair-step.js'
+import type { Repair } from '../../assessment/repair/repair.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { commandLines } from '../../lib/text/command-text.js'

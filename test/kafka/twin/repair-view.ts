@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
-import type { RepairMethod } from '../../../src/assessment/repair/repair-step.js'
-import { repairSteps } from '../../../src/assessment/repair/repair-step.js'
+import type { RepairMethod } from '../../../src/assessment/repair/checklist.js'
+import { repairSteps } from '../../../src/assessment/repair/checklist.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../../src/incident/seen-placements.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import type { ClusterStore } from '../../../src/lib/files/cluster-store.js'

@@ -1,4 +1,4 @@
-import type { RepairTarget } from '../../../assessment/repair/reading.js'
+import type { RepairTarget } from '../../../assessment/repair/repair.js'
 import type { Alarm } from '../../../incident/detectors/alarm.js'
 import { reportedLog } from '../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'

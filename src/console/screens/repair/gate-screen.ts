@@ -9,7 +9,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
 import { planForGate, setWrittenOff, writeOff } from './repair-actions.js'
-import { REPAIR_GATE_SCREEN, repairOf } from './repair-state.js'
+import { REPAIR_GATE_SCREEN, repairStateOf } from './repair-state.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -21,7 +21,7 @@ interface HoldRow {
 /** What keeps the gate of a repair shut, partition by partition; what no one else has can be written off by name. */
 export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
   const rows = lastOf<HoldRow>()
-  const gateOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.gate
+  const gateOf = ({ data, view }: AppView<ConsoleData>) => repairStateOf(data, view)?.repair?.gate
   return listScreen<ConsoleData, HoldRow>({
     id: REPAIR_GATE_SCREEN,
     title: 'What blocks the start',
@@ -50,7 +50,7 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
       },
     ],
     head({ data, view, body }) {
-      const repair = repairOf(data, view)?.repair
+      const repair = repairStateOf(data, view)?.repair
       if (repair == null) return []
       return gateText(repair).flatMap((text) => sentenceLines(text, body.columns, repair.gate.open ? 'ok' : 'danger'))
     },
@@ -65,7 +65,7 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
         hintOrder: 10,
         scope: REPAIR_GATE_SCREEN,
         run: ({ control, data, view }) => {
-          const state = repairOf(data, view)
+          const state = repairStateOf(data, view)
           if (state !== null) planForGate(control, services, state)
         },
       },
@@ -79,7 +79,7 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
         scope: REPAIR_GATE_SCREEN,
         enabled: (context) => chosen(context, rowsOf).length > 0 || 'select or mark a partition that blocks the start',
         run: async (context) => {
-          const state = repairOf(context.data, context.view)
+          const state = repairStateOf(context.data, context.view)
           if (state !== null) await writeOff(context.control, state, chosen(context, rowsOf))
         },
       },
@@ -91,9 +91,9 @@ export function gateScreen(services: ConsoleServices): Screen<ConsoleData> {
         hint: 'undo write-offs',
         hintOrder: 30,
         scope: REPAIR_GATE_SCREEN,
-        enabled: ({ data, view }) => (repairOf(data, view)?.writtenOff.size ?? 0) > 0,
+        enabled: ({ data, view }) => (repairStateOf(data, view)?.writtenOff.size ?? 0) > 0,
         run: ({ control, data, view }) => {
-          const state = repairOf(data, view)
+          const state = repairStateOf(data, view)
           if (state !== null) setWrittenOff(control, state, [])
         },
       },

@@ -1,5 +1,5 @@
+import { REPAIR_METHODS, type RepairMethod, type RepairStep } from '../../../assessment/repair/checklist.js'
 import { type GateHold, toElect, writeOffCosts } from '../../../assessment/repair/gate.js'
-import { REPAIR_METHODS, type RepairMethod, type RepairStep } from '../../../assessment/repair/repair-step.js'
 import { electRefusal } from '../../../assessment/repair/run-refusal.js'
 import { partitionsText } from '../../../assessment/steps/text.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'

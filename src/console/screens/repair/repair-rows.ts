@@ -1,6 +1,6 @@
-import type { Repair } from '../../../assessment/repair/reading.js'
+import { costNumbers, nextStep, type RepairStep, type StepAction } from '../../../assessment/repair/checklist.js'
+import type { Repair } from '../../../assessment/repair/repair.js'
 import { fillCommand } from '../../../assessment/repair/repair-commands.js'
-import { costNumbers, nextStep, type RepairStep, type StepAction } from '../../../assessment/repair/repair-step.js'
 import { nothingText } from '../../../assessment/repair/run-refusal.js'
 import { partitionsText } from '../../../assessment/steps/text.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'

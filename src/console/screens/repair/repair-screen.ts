@@ -1,12 +1,14 @@
+import { nextStep } from '../../../assessment/repair/checklist.js'
 import type { RepairPhase } from '../../../assessment/repair/facts.js'
-import type { Repair } from '../../../assessment/repair/reading.js'
-import { nextStep } from '../../../assessment/repair/repair-step.js'
+import type { Repair } from '../../../assessment/repair/repair.js'
 import { METHOD_TITLES, methodReasonText } from '../../../views/repair-lines.js'
+import { textScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'
 import { ageText, clockText } from '../../engine/layout/amounts.js'
 import { cutEnd } from '../../engine/layout/cut.js'
 import { type Line, lineWidth, selectedLine, span, spansOf, withRight } from '../../engine/layout/line.js'
+import { sentenceLines } from '../../engine/layout/sentence.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -20,8 +22,8 @@ import {
   REPAIR_RETURN_SCREEN,
   REPAIR_SCREEN,
   REPAIR_TEXT_SCREEN,
-  repairOf,
   repairParams,
+  repairStateOf,
 } from './repair-state.js'
 import { runRepairCommand } from './run-command.js'
 
@@ -29,99 +31,81 @@ type Context = ActionContext<ConsoleData>
 
 /** One failed directory: what is known, what its repair costs, and the steps in the safe order, each with how far it is. */
 export function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
-  const here = ({ data, view }: Context) => repairOf(data, view)
-  const action = (
-    id: string,
-    keys: readonly string[],
-    label: string,
-    hint: string,
-    hintOrder: number,
-    run: (state: RepairState, context: Context) => unknown,
-    changes?: true,
-  ) => ({
-    id: `repair.${id}`,
-    ...(changes === undefined ? {} : { changes }),
-    keys,
-    label,
-    hint,
-    hintOrder,
-    scope: REPAIR_SCREEN,
-    enabled: (context: Context) => here(context)?.repair != null || 'the directory has not been read yet',
-    run: (context: Context) => {
-      const state = here(context)
-      return state === null ? null : run(state, context)
-    },
-  })
+  const opens =
+    (screen: string) =>
+    (state: RepairState, { control }: Context) =>
+      control.open(screen, repairParams(state))
   return {
     id: REPAIR_SCREEN,
     title: 'Repair of a log directory',
     filters: false,
-    rows: (view) => rowsOf(rowsIn(view), repairOf(view.data, view.view)),
+    rows: (view) => rowsOf(rowsIn(view), repairStateOf(view.data, view.view)),
     render: (view) => body(repairLines(view), view.body),
     actions: [
-      action(
-        'do',
-        ['enter', 'right'],
-        'do this step, or show how to do it by hand',
-        'do',
-        10,
-        (state, context) => doRow(state, context, services),
-        true,
-      ),
-      action('text', ['i'], 'show all details of this row', 'details', 20, (state, { control, row }) => {
-        if (row !== null) control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: row })
-      }),
-      action(
-        'method',
-        ['w'],
-        'change the method: keep the directory, replace the disk, or remove it from log.dirs',
-        'other method',
-        30,
-        (state, { control }) => chooseNextMethod(control, state),
-      ),
-      action(
-        'gate',
-        ['t'],
-        'list the partitions that block the start, and write them off',
-        'blockers',
-        40,
-        (state, { control }) => control.open(REPAIR_GATE_SCREEN, repairParams(state)),
-      ),
-      action('next', ['n'], 'move to the next step', 'next step', 15, (_, context) => {
-        toNext(context)
-      }),
-      action(
-        'tick',
-        ['x'],
-        'tick off a step that you did by hand, or undo the tick',
-        'tick off',
-        18,
-        (state, context) => tickRow(state, context),
-      ),
-      action('return', ['v'], 'watch the replicas return', 'return', 50, (state, { control }) =>
-        control.open(REPAIR_RETURN_SCREEN, repairParams(state)),
-      ),
-      action(
-        'restart',
-        [],
-        'restart the broker with the same disk',
-        '',
-        60,
-        (state, { control }) => runRepairCommand(control, services, state, 'restart'),
-        true,
-      ),
       {
-        ...action('output', ['o'], 'show the output of the last command', 'output', 45, (state, { control }) =>
-          control.open(REPAIR_COMMAND_SCREEN, repairParams(state)),
+        ...action('do', 'do this step, or show how to do it by hand', (state, context) =>
+          doRow(state, context, services),
         ),
+        ...key('do', 10, 'enter', 'right'),
+        changes: true as const,
+      },
+      { ...action('text', 'show all details of this row', showDetails), ...key('details', 20, 'i') },
+      {
+        ...action('method', METHOD_LABEL, (state, { control }) => chooseNextMethod(control, state)),
+        ...key('other method', 30, 'w'),
+      },
+      {
+        ...action('gate', 'list the partitions that block the start, and write them off', opens(REPAIR_GATE_SCREEN)),
+        ...key('blockers', 40, 't'),
+      },
+      { ...action('next', 'move to the next step', (_, context) => toNext(context)), ...key('next step', 15, 'n') },
+      {
+        ...action('tick', 'tick off a step that you did by hand, or undo the tick', tickRow),
+        ...key('tick off', 18, 'x'),
+      },
+      { ...action('return', 'watch the replicas return', opens(REPAIR_RETURN_SCREEN)), ...key('return', 50, 'v') },
+      {
+        ...action('restart', 'restart the broker with the same disk', (state, { control }) =>
+          runRepairCommand(control, services, state, 'restart'),
+        ),
+        keys: [],
+        changes: true as const,
+      },
+      {
+        ...action('output', 'show the output of the last command', opens(REPAIR_COMMAND_SCREEN)),
+        ...key('output', 45, 'o'),
         enabled: ({ data }: Context) => data.command !== null,
       },
-    ].map(({ hint, ...rest }) => (hint === '' ? rest : { hint, ...rest })),
+    ],
   }
 }
 
+const METHOD_LABEL = 'change the method: keep the directory, replace the disk, or remove it from log.dirs'
+
+function action(id: string, label: string, run: (state: RepairState, context: Context) => unknown) {
+  return {
+    id: `repair.${id}`,
+    label,
+    scope: REPAIR_SCREEN,
+    enabled: ({ data, view }: Context) =>
+      repairStateOf(data, view)?.repair != null || 'the directory has not been read yet',
+    run(context: Context) {
+      const state = repairStateOf(context.data, context.view)
+      return state && run(state, context)
+    },
+  }
+}
+
+function key(hint: string, hintOrder: number, ...keys: readonly string[]) {
+  return { hint, hintOrder, keys }
+}
+
+function showDetails(state: RepairState, { control, row }: Context): void {
+  if (row !== null) control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: row })
+}
+
 async function doRow(state: RepairState, { control, row, ...view }: Context, services: ConsoleServices): Promise<void> {
-  const found = rowsIn(view).find(({ key }) => key === row)
+  const found = rowsIn(view).find((one) => one.key === row)
   if (found === undefined) return
   const { step } = found
   if (found.key === 'return' || step?.id === 'watch') control.open(REPAIR_RETURN_SCREEN, repairParams(state))
@@ -135,13 +119,13 @@ async function doRow(state: RepairState, { control, row, ...view }: Context, ser
 
 /** To the step that is next. */
 function toNext(context: Context): void {
-  const next = nextStep(repairOf(context.control.data, context.view)?.repair?.steps ?? [])
+  const next = nextStep(repairStateOf(context.control.data, context.view)?.repair?.steps ?? [])
   if (next !== undefined) context.control.changeList((list) => ({ ...list, cursor: next.id }))
 }
 
 /** The step under the cursor; then the cursor moves on. */
 function tickRow(state: RepairState, context: Context): void {
-  const step = rowsIn(context).find(({ key }) => key === context.row)?.step ?? null
+  const step = rowsIn(context).find((one) => one.key === context.row)?.step ?? null
   if (step === null || !mayTick(step)) {
     context.control.notice(
       'Only a step that is done by hand can be ticked off: the cluster shows the others.',
@@ -157,7 +141,7 @@ const NONE: readonly RepairRow[] = []
 const known = new WeakMap<object, readonly RepairRow[]>()
 
 function rowsIn({ data, view, look }: Pick<AppView<ConsoleData>, 'data' | 'view' | 'look'>): readonly RepairRow[] {
-  const state = repairOf(data, view)
+  const state = repairStateOf(data, view)
   if (state?.repair == null) return NONE
   let rows = known.get(state.repair)
   if (rows === undefined) {
@@ -200,7 +184,7 @@ function roomBelow(height: number): number {
 function repairLines(view: AppView<ConsoleData>): Line[] {
   const { data, body: size, list, look } = view
   const width = size.columns
-  const state = repairOf(data, view.view)
+  const state = repairStateOf(data, view.view)
   if (state === null) return [' This repair was not opened in this console.']
   const head = headLines(state, data, width, look.glyphs.ellipsis)
   const rows = rowsIn(view)
@@ -282,4 +266,31 @@ function topFor(window: ListWindow, block: { from: number; to: number }, height:
   const shown = Math.min(Math.max(window.top, block.to - height), block.from)
   window.top = Math.max(0, Math.min(shown, length - height))
   return window.top
+}
+
+/** All that is said of one row of a repair, line by line: every partition by its name. */
+export function repairTextScreen(): Screen<ConsoleData> {
+  return textScreen<ConsoleData>({
+    id: REPAIR_TEXT_SCREEN,
+    title: 'Details of a repair',
+    parts: ({ data, view }) => [repairStateOf(data, view)?.repair, view.params.of],
+    lines: (view, width) => rowIn(view)?.lines(width, true, view.data) ?? [],
+    head: (view) => sentenceLines(titleOf(view), view.body.columns, 'title'),
+    empty: 'not read yet',
+  })
+}
+
+function rowIn(view: AppView<ConsoleData>): RepairRow | undefined {
+  return rowsIn(view).find((row) => row.key === view.view.params.of)
+}
+
+function titleOf(view: AppView<ConsoleData>): string {
+  const row = rowIn(view)
+  return row?.step?.title ?? TITLES[row?.key ?? ''] ?? ''
+}
+
+const TITLES: Readonly<Record<string, string>> = {
+  known: 'What is known',
+  cost: 'What a restart costs',
+  return: 'The replicas',
 }

@@ -1,11 +1,6 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import {
-  repairOf as assessRepair,
-  type Repair,
-  type RepairTarget,
-  withChecklist,
-} from '../../../assessment/repair/reading.js'
-import type { RepairChoices } from '../../../assessment/repair/repair-step.js'
+import type { RepairChoices } from '../../../assessment/repair/checklist.js'
+import { type Repair, type RepairTarget, repairOf, withChecklist } from '../../../assessment/repair/repair.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import type { DirectoryQuery } from '../../../recovery/guide/read-directories.js'
 import type { ConsoleControl } from '../../app/screen.js'
@@ -32,7 +27,7 @@ function repairTarget({ params }: { readonly params: Readonly<Record<string, str
 }
 
 /** The repair that a view is about; null: none, or it was never opened. */
-export function repairOf(
+export function repairStateOf(
   data: ConsoleData,
   view: { readonly params: Readonly<Record<string, string>> },
 ): RepairState | null {
@@ -87,7 +82,7 @@ function isAbout({ view }: Assessment, { broker, path }: RepairTarget): boolean 
 
 /** Called often: has the watcher read the directory whose repair is on the screen, and takes up its assessment. */
 export function followRepair(control: ConsoleControl<ConsoleData>, { live }: Pick<ConsoleServices, 'live'>): void {
-  const state = repairOf(control.data, topView(control.ui))
+  const state = repairStateOf(control.data, topView(control.ui))
   live.follow(state && queryOf(state))
   const { guide } = control.data.steps
   if (state === null || guide === null || !isAbout(guide, state)) return
@@ -112,12 +107,12 @@ export async function readRepairNow(
   const assessment = await live.assessNow()
   if (!isAbout(assessment, choices)) throw new Error('the directory could not be read again; nothing was run')
   changeRepair(control, choices, (now) => withAssessment(now, assessment))
-  return control.data.repairs.get(repairKey(choices))?.repair ?? assessRepair(assessment, choices)
+  return control.data.repairs.get(repairKey(choices))?.repair ?? repairOf(assessment, choices)
 }
 
 /** The state in a new assessment that has the directories of its broker. */
 export function withAssessment(state: RepairState, assessment: Assessment): RepairState {
-  const repair = assessRepair(assessment, choicesOf(state), state.repair)
+  const repair = repairOf(assessment, choicesOf(state), state.repair)
   if (repair.phase !== 'emptyBack' && repair.phase !== 'nothing') return { ...state, repair, failure: null }
   // The ticks were for a failure that is over. A log that is empty now refutes whatever was said of the old disk.
   const refuted = repair.phase === 'emptyBack' && {

@@ -17,12 +17,12 @@ import type { Glyphs } from '../../engine/terminal/glyphs.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import { openCompare } from '../compare/open-compare.js'
 import { openRow } from '../listing/open-row.js'
-import { REPAIR_RETURN_SCREEN, repairOf } from './repair-state.js'
+import { REPAIR_RETURN_SCREEN, repairStateOf } from './repair-state.js'
 
 /** The way back: the broker, the directory, and each replica with its log end against its leader's. */
 export function returnScreen(): Screen<ConsoleData> {
   const rows = lastOf<ReplicaProgress>()
-  const progressOf = ({ data, view }: AppView<ConsoleData>) => repairOf(data, view)?.repair?.progress
+  const progressOf = ({ data, view }: AppView<ConsoleData>) => repairStateOf(data, view)?.repair?.progress
   return listScreen<ConsoleData, ReplicaProgress>({
     id: REPAIR_RETURN_SCREEN,
     title: 'Replicas of a repaired directory',
@@ -38,7 +38,7 @@ export function returnScreen(): Screen<ConsoleData> {
     },
     columns: () => COLUMNS,
     head: (view) => {
-      const state = repairOf(view.data, view.view)
+      const state = repairStateOf(view.data, view.view)
       const progress = progressOf(view)
       return state === null || progress === undefined ? [] : headLines(state, progress, view)
     },

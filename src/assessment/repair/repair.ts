@@ -1,8 +1,8 @@
 import type { Assessment } from '../assessment.js'
+import { type RepairChoices, type RepairStep, repairSteps } from './checklist.js'
 import { type Contents, contentsOf, hasFailed } from './contents.js'
 import { factsOf, type RepairFacts } from './facts.js'
 import { type TakenMethod, takeMethod } from './method.js'
-import { type RepairChoices, type RepairStep, repairSteps } from './repair-step.js'
 
 /** A log directory of a broker. */
 export interface RepairTarget {

@@ -32,7 +32,7 @@ export type StepId =
  * that is now. blocked: must not be done yet. unseen: what comes after it was seen, so it is not to be done any more; whether anyone did it was not
  * seen. already: it was so before this repair, and `seen` is the evidence. ticked: the operator says that it is done; that opens no gate.
  */
-export type StepStatus = 'done' | 'now' | 'byHand' | 'later' | 'blocked' | 'unseen' | 'already' | 'ticked'
+type StepStatus = 'done' | 'now' | 'byHand' | 'later' | 'blocked' | 'unseen' | 'already' | 'ticked'
 
 /** What to do in a step: this program's own command (words), a command on the broker's host, a line of its configuration, or in words. */
 export type StepAction =
