@@ -231,7 +231,7 @@ describe('a log directory that fails while the console is open', () => {
 
     screen.send('5')
     await screen.waitFor('Broker 1: a log directory is online again: /data/b')
-    await screen.waitFor(/RAN: start of broker 1: exit 0/)
+    await screen.waitFor(/RAN: Repair of \/data\/b: start of broker 1: exit 0/)
     await screen.waitFor(/SENT: Elected 1 of 1/)
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
@@ -301,7 +301,7 @@ describe('a command of a repair', () => {
     expect(readFileSync(join(started.home, 'ended'), 'utf8')).toContain('told to end')
     expect(await recordsOf(started)).toMatchObject([{ step: 'checkDisk', broker: 1, end: { kind: 'stopped' } }])
     screen.send('5')
-    await screen.waitFor('RAN: checkDisk of broker 1: stopped by you')
+    await screen.waitFor('RAN: Repair of /data/b: checkDisk of broker 1: stopped')
   })
 
   it.each([

@@ -126,7 +126,7 @@ export async function withDirectories(
 
 /**
  * The record with its directories, which are loaded only where one has failed or a broker is down. A new failure is
- * recorded, because its replicas cannot be told once the broker is stopped. Sends nothing, and never rejects.
+ * recorded, because nothing shows its replicas once the broker is stopped. Sends nothing, and never rejects.
  */
 export async function withFailedDirectories(
   { view: { snapshot }, incident }: Assessment,

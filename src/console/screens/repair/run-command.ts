@@ -53,7 +53,7 @@ export async function runRepairCommand(
     )
   }
   const onOutput = (line: string): void => show((run) => withLines(run, [line]))
-  await drive(control, services, { title: `${name} of broker ${broker}:`, width: 0, onOutput }, async (operator) => {
+  await drive(control, services, { title: `Repair of ${path}:`, width: 0, onOutput }, async (operator) => {
     const result = await driveRepairCommand(operator, services.guidePorts, repair, {
       command: { name, argv },
       timeLimitMs,
@@ -75,6 +75,6 @@ export async function runRepairCommand(
     if (result === null) return null
     show((run) => ({ ...run, result }))
     control.notice(`${name}: ${endText(result)}`, succeeded(result) ? 'ok' : 'danger')
-    return { isDone: succeeded(result), text: `${endText(result)}. ${commandText(argv)}` }
+    return { isDone: succeeded(result), text: `${name} of broker ${broker}: ${endText(result)}. ${commandText(argv)}` }
   })
 }
