@@ -207,7 +207,7 @@ function unexplained({ declared }: World, { state, replicas, isDoubtful }: Parti
 }
 
 /** Topics in which Kafka may elect any replica by itself, by name. */
-export interface UncleanTopics {
+interface UncleanTopics {
   readonly on: readonly string[]
   /** The setting was not read, or the controllers' own default decides and nothing shows what it is. */
   readonly unknown: readonly string[]

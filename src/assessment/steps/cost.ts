@@ -74,7 +74,7 @@ export function isCheaper(cost: Cost, other: Cost, lightest: Harm = 'elections')
 }
 
 /** The moment at which an offline partition gets its leader. */
-export interface Takeover {
+interface Takeover {
   /** The roles just before it. */
   readonly state: PartitionState
   readonly leader: Replica

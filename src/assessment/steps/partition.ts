@@ -179,7 +179,7 @@ export interface Unsaved {
 }
 
 /** A replica without its logs: it is the same in every partition of a class. */
-export type Traits = Omit<Replica, 'log' | 'held'>
+type Traits = Omit<Replica, 'log' | 'held'>
 
 /** A running broker that has to be stopped, and the replicas that it endangers. */
 interface Danger {

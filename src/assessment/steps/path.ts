@@ -116,7 +116,7 @@ const ALL_ORDERS = 5
 const PASSES = 4
 
 /** An order of starts, with what all offline partitions cost under it. */
-export interface StartOrder {
+interface StartOrder {
   readonly brokers: readonly number[]
   readonly cost: Cost
 }

@@ -56,7 +56,7 @@ const HOLD_MS = 30_000
 const SIMULATED_HOLD_MS = 3_000
 
 /** The brokers whose protective stop is not yet seen to hold. */
-export type Unheld = ReadonlySet<number>
+type Unheld = ReadonlySet<number>
 
 function holdMsOf({ view }: World): number {
   return view.holdMs ?? (view.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
@@ -74,7 +74,7 @@ export function unheldIn(world: World): Unheld {
   return new Set(holds.filter(isOpen).map(({ broker }) => broker))
 }
 
-export function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
+function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
   if (mustHold(action) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
   const isSeen = action.kind === 'wait' && action.until === 'held'
   if (isSeen) return new Set()
@@ -90,7 +90,7 @@ export function unheldFor(world: World, unheld: Unheld, starting: number): numbe
  * A start waits for the stops that it relies on. An election does not: it ends the danger, while a wait would give the
  * stopped broker time to return and be elected.
  */
-export function keepingHolds(world: World, unheld: Unheld, draft: Draft): Draft {
+function keepingHolds(world: World, unheld: Unheld, draft: Draft): Draft {
   const { action, accept = [] } = draft
   if (action.kind === 'start') {
     const broker = unheldFor(world, unheld, action.broker)

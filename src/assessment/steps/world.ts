@@ -23,8 +23,6 @@ import { runAtOnce } from '../../lib/slices.js'
 import { type Choices, checkedChoice, NO_CHOICES } from './choices.js'
 import { classKey, type Partition, type PartitionClass, type Replica } from './partition.js'
 
-export type { Replica }
-
 export interface Host {
   readonly id: number
   readonly state: BrokerState
