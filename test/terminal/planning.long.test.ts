@@ -37,23 +37,16 @@ describe('the whole job', () => {
       const started = await night(loadNamedScenario('night-shift'))
       const before = started.assignments()
       const screen = await started.open({ columns, rows })
-      await screen.waitFor(/ B .* 8\b/)
-      // What a leader that an alarm says to stop would lead is in no group that can be elected, and is refused where it is planned.
-      await moveTo(screen, /^> +D /)
-      screen.send('p')
-      await screen.waitFor('1 to elect')
-      screen.send('a')
-      await screen.waitFor('An ALARM is active for broker 6')
-      screen.send(':take out what\r')
-      await screen.waitFor('nothing to elect')
-      screen.send('1')
-      await screen.waitFor(/^> +D /m)
-      screen.send('g')
-      await screen.waitFor(/^> +! +ALARM/m)
+      await screen.waitFor(/ B .* 15\b/)
       await moveTo(screen, /^> +B /)
       screen.send('p')
       await screen.waitFor('"gone 1 2"')
       screen.send('gone 1 2\r')
+      await screen.waitFor('9 to elect')
+      // What a leader that an alarm says to stop would lead is refused where it is planned.
+      screen.send('a')
+      await screen.waitFor('An ALARM is active for broker 6')
+      screen.send(':take out what\r')
       await screen.waitFor('8 to elect')
       screen.send('C')
       await screen.waitFor('2 of 3 consumer groups')
@@ -91,11 +84,14 @@ describe('the whole job', () => {
 
       const [report = ''] = readdirSync(join(started.home, 'reports'))
       expect(statSync(join(started.home, 'reports', report)).mode & 0o777).toBe(0o600)
-      expect(JSON.parse(readFileSync(join(started.home, 'reports', report), 'utf8')).summary).toEqual({ elected: 8 })
+      expect(JSON.parse(readFileSync(join(started.home, 'reports', report), 'utf8')).summary).toEqual({
+        elected: 8,
+        skipped: 6,
+      })
       screen.send('q')
       expect((await screen.exited).code).toBe(0)
       await screen.waitFor((lines) => lines.join('\n').includes('8 of 74 partitions offline'))
-      await screen.waitFor((lines) => lines.join('\n').includes('last recovery: 8 elected; report'))
+      await screen.waitFor((lines) => lines.join('\n').includes('last recovery: 8 elected, 6 skipped; report'))
     },
   )
 })

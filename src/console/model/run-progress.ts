@@ -112,7 +112,7 @@ export function afterDriveEvent(run: RunUnderWay, event: DriveEvent, now: Date):
 }
 
 /** After an event of the salvage, before the election. */
-export function afterSalvageEvent(run: RunUnderWay, event: SalvageEvent): RunUnderWay {
+function afterSalvageEvent(run: RunUnderWay, event: SalvageEvent): RunUnderWay {
   if (run.salvage === null) return run
   // Also of a second take, which goes on where the first has left something out.
   const begins = event.type === 'started' ? { report: null, incomplete: null } : {}

@@ -91,7 +91,7 @@ function refuseUnfit(guide: Assessment, inspection: Inspection, source: string):
  * Compares the inspected logs of a broker's unavailable replicas with their leaders'. It records nothing.
  * `mounts`: where this machine reads the directories. Empty: it cannot.
  */
-export async function diskReadOf(
+async function diskReadOf(
   guide: Assessment,
   inspection: Inspection,
   mounts: readonly string[],

@@ -74,7 +74,7 @@ test('a step by hand is awaited, also after the connection was lost', async () =
   const night = await played(loadNamedScenario('wait-for-the-return'))
   const first = recoverOnTerminal(night)
   await first.answer('Answer (', 'intact')
-  await first.answer('Paths of its log directories', '')
+  await first.answer('Paths of the log directories', '')
   await first.shows('Waiting until the cluster shows it')
   first.kill('SIGHUP')
   expect(await first.exit).toBe(129)
