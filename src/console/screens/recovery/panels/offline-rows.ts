@@ -46,7 +46,7 @@ function rowsOf({ outage, steps }: ConsoleData): OfflineRow[] {
     const need = neededStep(steps.guide, partition)
     const isAtRisk = atRisk.has(partition)
     let at = firstOfTopic
-    while (at < rows.length && (rows[at]?.need !== need || rows[at]?.isAtRisk !== isAtRisk)) at += 1
+    while (at < rows.length && (rows[at]?.need?.step !== need?.step || rows[at]?.isAtRisk !== isAtRisk)) at += 1
     const row = rows[at]
     if (row === undefined) rows.push({ partition, count: 1, need, isAtRisk })
     else row.count += 1

@@ -10,7 +10,6 @@ import { type Line, span, withRight } from '../../../engine/layout/line.js'
 import { sentenceLines } from '../../../engine/layout/sentence.js'
 import type { Token } from '../../../engine/terminal/theme.js'
 import type { ConsoleData } from '../../../model/console-data.js'
-import { recoveredBy } from '../../../model/recovering-steps.js'
 import { cursorOf } from '../../../state/list-state.js'
 import type { PanelPlace } from './panel-place.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
@@ -76,7 +75,9 @@ function standing(step: Step, { steps, stepRun }: ConsoleData): readonly [Token,
     return [step.isUrgent ? 'danger' : 'title', 'now']
   }
   if (steps.isCurrent && step.isUrgent) return ['danger', 'urgent']
-  const { length } = recoveredBy(step)
+  const { action, partitions } = step
+  const elected = action.kind === 'elect' || action.kind === 'recreate' ? partitions.length : 0
+  const length = action.kind === 'start' ? action.recovers + action.emptied.length : elected
   return ['muted', length === 0 ? '' : `recovers ${count(length)}`]
 }
 
