@@ -36,11 +36,14 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
 }
 
 const groupB: Way = async (job) => {
-  await job.waitFor(/ B .* 8\b/)
+  await job.waitFor(/ B .* 15\b/)
   await moveTo(job, /^> +B /)
-  await press(['\r', /waiting partitions +1 of 8/])(job)
+  await press(['\r', /waiting partitions +1 of 15/])(job)
 }
-const planOfB: Way = ways(groupB, press(['P', 'Type "gone 1 2"'], ['gone 1 2\r', '8 to elect']))
+const planOfB: Way = ways(
+  groupB,
+  press(['P', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect'], [':take out what\r', '8 to elect']),
+)
 
 const rehearsalOfB: Way = ways(planOfB, press(['t', '8 partitions as the plan predicts']))
 

@@ -220,7 +220,7 @@ describe('state Z', () => {
     expect(started.leaderOf('audit', 0)).toBe(-1)
 
     screen.send('1')
-    await screen.waitFor(/^\W+B .*waiting: a missing replica/m)
+    await screen.waitFor(/^\W+B .*waiting: a broker has to start/m)
     screen.send('!')
     await screen.waitFor(/Start broker 4/)
     await screen.waitFor((lines) => !/DANGER|Elect .* (15 partitions|ledger)/.test(lines.join('\n')))

@@ -33,10 +33,10 @@ function still(name: string) {
 const flat = (lines: readonly string[]) => unboxed(lines).join(' ').replace(/\s+/g, ' ')
 
 async function openB(screen: ScreenProgram): Promise<void> {
-  await screen.waitFor(/ B .* 8\b/)
+  await screen.waitFor(/ B .* 15\b/)
   await moveTo(screen, /^> +B /)
   screen.send('\r')
-  await screen.waitFor(/waiting partitions +1 of 8/)
+  await screen.waitFor(/waiting partitions +1 of 15/)
 }
 
 describe('the first screen', () => {
@@ -46,7 +46,7 @@ describe('the first screen', () => {
     [60, 20],
   ])('at %ix%i: the alarm before all, counts, groups, and that nothing was sent', async (columns, rows) => {
     const screen = await (await night(still('night-shift'))).open({ columns, rows })
-    const lines = await screen.waitFor(/ B .* 8 /)
+    const lines = await screen.waitFor(/ B .* 15 /)
     expect(lines[0]).toMatch(/^! Broker 6 \(127.0.0.1\) is up with an EMPTY log/)
     const text = flat(lines)
     expect(text).toContain('Press ! for the steps.')
@@ -56,7 +56,7 @@ describe('the first screen', () => {
     )
     expect(text).toContain('Internal: __consumer_offsets 2 (affects consumer groups).')
     expect(text).toContain('Nothing has been sent.')
-    expect(text).toMatch(/ B wait.* 8 1,833 \+ \?/)
+    expect(text).toMatch(/ B wait.* 15 7,315 \+ \?/)
   })
 
   it('begins on the alarm; groups open, and esc leads back to the same row', async () => {
@@ -87,23 +87,23 @@ describe('the first screen', () => {
     screen.resize(59, 19)
     await screen.waitFor('Too small: 59x19')
     screen.resize(80, 24)
-    await screen.waitFor(/waiting partitions +1 of 8/)
+    await screen.waitFor(/waiting partitions +1 of 15/)
   })
 })
 
 describe('lists', () => {
   it('filter by every word that shows, also inverted, on both screens', async () => {
     const screen = await (await night(still('night-shift'))).open()
-    await screen.waitFor(/ B .* 8\b/)
+    await screen.waitFor(/ B .* 15\b/)
     await moveTo(screen, /^> +B /)
     screen.send('/2 down')
-    await screen.waitFor(/ B .* 5 of 8 /)
+    await screen.waitFor(/ B .* 12 of 15 /)
     screen.send('\r\r')
-    await screen.waitFor(/waiting partitions +1 of 5 of 8 \(filter 2 down\)/)
+    await screen.waitFor(/waiting partitions +1 of 12 of 15 \(filter 2 down\)/)
     screen.send('/\x15!orders\r')
-    await screen.waitFor(/1 of 6 of 8 \(filter !orders\)/)
+    await screen.waitFor(/1 of 13 of 15 \(filter !orders\)/)
     screen.send('/\x15wait for broker 3\r')
-    await screen.waitFor(/1 of 1 of 8/)
+    await screen.waitFor(/1 of 1 of 15/)
     await screen.waitFor((lines) => lines.join('\n').includes('payments-0'))
   })
 
@@ -118,7 +118,7 @@ describe('lists', () => {
     screen.send('\x1b')
     await screen.waitFor('waiting partitions, by topic')
     screen.send('t')
-    await screen.waitFor(/waiting partitions +1 of 8/)
+    await screen.waitFor(/waiting partitions +1 of 15/)
   })
 
   it('marks follow their partition, and what left the list is neither planned nor replaced by its neighbour', async () => {
@@ -161,7 +161,7 @@ describe('lists', () => {
     await screen.waitFor('Type "gone 2"')
     screen.send('gone 2\r')
     await screen.waitFor('1 to elect')
-    await screen.waitFor((lines) => flat(lines).includes('1 of 8 (marked in waiting partitions); gone 2'))
+    await screen.waitFor((lines) => flat(lines).includes('1 of 15 (marked in waiting partitions); gone 2'))
   })
 })
 
@@ -171,7 +171,7 @@ describe('Compare', () => {
     await openB(screen)
     await moveTo(screen, /^> +orders-0 /)
     screen.send('\r')
-    await screen.waitFor('[6 of 8 waiting partitions]')
+    await screen.waitFor('[13 of 15 waiting partitions]')
     await screen.waitFor((lines) =>
       flat(lines).includes('> 4 (rank) broker 3: 11,900-12,649 (750); broker 1: ? 750 + ?'),
     )
@@ -190,10 +190,12 @@ describe('Compare', () => {
     await screen.waitFor('Decided: taken out')
     screen.send('=')
     await screen.waitFor('A plan would elect broker 4')
+    // A choice moves a partition to another group, and its undoing moves it back.
+    await screen.waitFor('[13 of 15 waiting partitions]')
     screen.send('n')
-    await screen.waitFor('[7 of 8 waiting partitions]')
+    await screen.waitFor('[14 of 15 waiting partitions]')
     screen.send('NN')
-    await screen.waitFor('[5 of 8 waiting partitions]')
+    await screen.waitFor('[12 of 15 waiting partitions]')
     screen.send('h')
     await screen.waitFor(/^> +clickstream-57 /m)
   })
@@ -203,7 +205,7 @@ describe('Compare', () => {
     await openB(screen)
     await moveTo(screen, /^> +orders-0 /)
     screen.send('\r')
-    await screen.waitFor('[6 of 8 waiting partitions]')
+    await screen.waitFor('[13 of 15 waiting partitions]')
     screen.send('iT')
     await screen.waitFor('This makes broker 4 read 1 log from disk')
     await screen.waitFor((lines) => flat(lines).includes('broker 3 has a failed log directory (/data/b)'))
@@ -221,9 +223,9 @@ describe('Compare', () => {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: OSC 52
     const copied = /\x1b\]52;c;([A-Za-z0-9+/=]+)\x07/.exec(screen.raw)?.[1] ?? ''
     const text = Buffer.from(copied, 'base64').toString()
-    expect(text).toContain('__consumer_offsets-3')
+    expect(text).toContain('__consumer_offsets-1')
     expect(text).toContain('IF THIS LEADS')
-    expect(text).toContain('high watermark 640')
+    expect(text).toContain('high watermark 8,0')
   })
 })
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
-import { partitionsBar } from '../../../src/console/screens/partitions/partitions-bar.js'
+import { partitionsBar } from '../../../src/console/screens/partitions/about-lines.js'
 
 const look = (screenReader: boolean) =>
   lookFor({ colours: false, attributes: false, unicode: false, addressable: true, screenReader })

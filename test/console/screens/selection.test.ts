@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { selectionIn, wholeOf } from '../../../src/console/screens/listing/planning.js'
+import { selectionIn, wholeOf } from '../../../src/console/screens/listing/list-actions.js'
 import { newList } from '../../../src/console/state/list-state.js'
 import { createRows } from '../../../src/console/state/rows.js'
 

@@ -1,11 +1,17 @@
 import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../incident/detectors/replaced-disks.js'
-import { type Broker, controllerRole, type LogDir, SHOWN_WITH_BROKERS } from '../../../kafka/cluster/snapshot.js'
-
+import {
+  type Broker,
+  type BrokerState,
+  controllerRole,
+  type LogDir,
+  SHOWN_WITH_BROKERS,
+} from '../../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../../lib/groups.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
 import { type Line, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
+import { factLines, sentenceLines } from '../../engine/layout/sentence.js'
 import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { brokerStepsText, stepNumber } from '../../steps/step-lines.js'
@@ -13,7 +19,6 @@ import { openRow } from '../listing/open-row.js'
 import { scopeParams } from '../listing/partition-lists.js'
 import { controllersText, countsOf, offlineCounts } from '../partitions/counts.js'
 import { GROUP_SCREEN } from '../partitions/overview-screen.js'
-import { rackMap } from './rack-map.js'
 
 const BROKERS_SCREEN = 'brokers'
 
@@ -243,4 +248,44 @@ function problemLines({ outage, watched }: ConsoleData, width: number): Line[] {
   return [...new Set(told)].flatMap((text) =>
     wrapSentence(`Not read: ${text}`, width - 2, '  ').map((line): Line => [' ', span('warning', line)]),
   )
+}
+
+/** A broker as the map shows it. */
+export interface MappedBroker {
+  readonly id: number
+  readonly rack: string | null
+  readonly state: BrokerState
+  readonly failedDirs: boolean
+}
+
+type Standing = Exclude<BrokerState, 'up'> | 'failedDir' | 'up'
+
+const WORDS: Readonly<Record<Standing, string>> = {
+  up: 'up',
+  failedDir: 'disk failed',
+  down: 'down',
+  fenced: 'fenced',
+  unreachable: 'unreachable',
+}
+
+/** Brokers by rack, each with its state. Nothing where no rack is known. */
+export function rackMap(brokers: readonly MappedBroker[], width: number): Line[] {
+  if (brokers.every(({ rack }) => rack === null)) return []
+  return [...groupBy([...brokers].sort(byRack), ({ rack }) => rack ?? '')].flatMap(([rack, members]) => {
+    const facts = members.map((broker, index) => {
+      const name = index > 0 ? '' : rack === '' ? 'No rack: ' : `Rack ${rack}: `
+      const standing = standingOf(broker)
+      return span(standing === 'up' ? 'plain' : 'offline', `${name}broker ${broker.id} ${WORDS[standing]}`)
+    })
+    return factLines(facts, width, ', ')
+  })
+}
+
+function byRack(a: MappedBroker, b: MappedBroker): number {
+  const [left, right] = [a.rack ?? '', b.rack ?? '']
+  return left === right ? a.id - b.id : left < right ? -1 : 1
+}
+
+function standingOf({ state, failedDirs }: MappedBroker): Standing {
+  return state === 'up' && failedDirs ? 'failedDir' : state
 }

@@ -1,6 +1,13 @@
 import type { ComparedReplica, Comparison, VersusBest } from '../../../assessment/comparison/comparison.js'
 import { seenEmptyAway } from '../../../incident/detectors/seen-empty.js'
-import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  leaderText,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr } from '../../../kafka/replication/in-sync.js'
 import type { PredictedWinner } from '../../../kafka/replication/predicted-winner.js'
 import { partialEpochsText } from '../../../kafka/replication/truncation.js'
 import { capitalized } from '../../../lib/text/wording.js'
@@ -14,13 +21,11 @@ import { type Line, type Span, selectedLine, span } from '../../engine/layout/li
 import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { keptStopped } from '../../steps/step-lines.js'
-import { choiceText, sinceText } from '../listing/partition-cells.js'
-import { partitionNotes } from '../listing/partition-notes.js'
+import { missingText } from '../listing/led-columns.js'
+import { choiceText, partitionNotes, sinceText } from '../listing/partition-cells.js'
 import { recordTimeText } from '../listing/record-times.js'
 import type { Compared } from './compared.js'
-import { ledLines } from './led-lines.js'
-import { pastLines } from './past-lines.js'
-import { rulerLines } from './ruler-lines.js'
+import { pastLines, rulerLines } from './ruler-lines.js'
 import { startLines, whatIfLines } from './what-if-lines.js'
 
 export interface CompareParts {
@@ -309,4 +314,21 @@ function namesIn(partitions: readonly TopicPartition[]): ReadonlySet<string> {
   const known = names.get(partitions) ?? new Set(partitions.map(partitionName))
   names.set(partitions, known)
   return known
+}
+
+/** A partition that has a leader: there is nothing to compare, but which replicas are missing. */
+function ledLines(state: PartitionState, snapshot: ClusterSnapshot | null, width: number): Line[] {
+  const { leader, leaderEpoch, isr, replicas } = state
+  const led = leader === null ? 'has no leader' : `has a leader: ${leaderText(leader)}`
+  const missing = missingText(state, new Map(snapshot?.brokers.map((broker) => [broker.id, broker])))
+  const refuses = snapshot !== null && isUnderMinIsr(state, snapshot)
+  return [
+    ...sentenceLines(
+      `${partitionName(state)} ${led}, epoch ${leaderEpoch}, ISR ${isr.join(' ')}. No election is needed.`,
+      width,
+      'ok',
+    ),
+    ...(missing === '' ? [] : sentenceLines(`Of replicas ${replicas.join(' ')} not in sync: ${missing}.`, width)),
+    ...(refuses ? sentenceLines('The partition is under min ISR: writes with acks=all fail.', width, 'warning') : []),
+  ]
 }

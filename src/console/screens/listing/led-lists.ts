@@ -1,4 +1,9 @@
-import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, type LedStanding, ledStanding } from '../../../kafka/replication/in-sync.js'
 import { groupBy } from '../../../lib/groups.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'
@@ -6,7 +11,6 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import { createScopedRows, type Rows } from '../../state/rows.js'
 import type { ViewEntry } from '../../state/ui-state.js'
-import { nameMatcher } from './name-matcher.js'
 
 /** Partitions that have a leader: those under min ISR, and all others. */
 export type LedGroup = 'underMinIsr' | 'others'
@@ -130,5 +134,29 @@ function createScopes(): (snapshot: ClusterSnapshot, scope: LedScope) => readonl
       )
     known.set(key, found)
     return found
+  }
+}
+
+/**
+ * Whether a partition's name has `needle` (lower case) in it. Each topic's name is looked at once, as its partitions follow each other: 200,000 are
+ * gone through between a key and its frame.
+ */
+export function nameMatcher(needle: string): (partition: TopicPartition) => boolean {
+  const dash = needle.lastIndexOf('-')
+  const digits = needle.slice(dash + 1)
+  const isNumber = /^\d*$/.test(digits)
+  let last: string | null = null
+  let inTopic = false
+  let beforeNumber = false
+  return ({ topic, partition }) => {
+    if (topic !== last) {
+      last = topic
+      const name = topic.toLowerCase()
+      inTopic = name.includes(needle)
+      // "s-1" is found in "orders-12".
+      beforeNumber = isNumber && (dash < 0 || name.endsWith(needle.slice(0, dash)))
+    }
+    if (inTopic || !beforeNumber) return inTopic
+    return dash < 0 ? String(partition).includes(digits) : String(partition).startsWith(digits)
   }
 }

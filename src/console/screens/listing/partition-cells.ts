@@ -1,13 +1,20 @@
-import type { DraftChoice } from '../../../assessment/drafts/draft.js'
-import { plannedByHand } from '../../../assessment/drafts/draft.js'
+import { type DraftChoice, plannedByHand } from '../../../assessment/drafts/draft.js'
 import { codeWords } from '../../../assessment/plan/code-words.js'
-import type { PlannedPartition } from '../../../assessment/plan/plan.js'
-import type { ReplicaRead } from '../../../kafka/cluster/replica-log.js'
+import { isPlanned, type PlannedPartition, type SkippedPartition } from '../../../assessment/plan/plan.js'
+import { wordedBy } from '../../../assessment/plan-of.js'
+import { diskLog, type ReplicaRead } from '../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../../../kafka/replication/planning-context.js'
 import { isEmptyLog } from '../../../kafka/replication/rank.js'
-import { lossText } from '../../../lib/text/wording.js'
+import { capitalized, lossText } from '../../../lib/text/wording.js'
 import type { OfflinePartition, OfflineSince } from '../../../recovery/watch/outage.js'
+import { electionOf } from '../../../recovery/watch/selection-plan.js'
+import { levelCell } from '../../components/levels.js'
+import type { Look } from '../../components/look.js'
 import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
+import type { ConsoleData } from '../../model/console-data.js'
+import { stepNumber } from '../../steps/step-lines.js'
+import { codeExplanation, type ToldIn } from '../plan/draft/group-words.js'
 
 /** The texts of one row of a list of partitions. */
 export interface PartitionCells {
@@ -108,4 +115,65 @@ export function choiceText(choice: DraftChoice | undefined): string | null {
     case 'takenOut':
       return 'taken out'
   }
+}
+
+/** What the cells mean; beside the list that has them. */
+export const LOGS_LEGEND = 'logs: a bar for each replica, full: as long as the longest'
+
+/** Columns of the screen from which on the lists show them. */
+const WIDE = 110
+
+/** A picture beside numbers: only where no column gives way to it, and where it is looked at. */
+export function showsLogLengths(width: number, { profile }: Pick<Look, 'profile'>): boolean {
+  return width >= WIDE && !profile.screenReader
+}
+
+/** How long each replica's log is, in the order of the assignment; `?`: not read. */
+export function logLengths({ state, evidence }: OfflinePartition, { glyphs }: Pick<Look, 'glyphs'>): string {
+  const read = new Map<number, number>()
+  for (const replica of evidence?.replicas ?? []) {
+    const log = replica.kind === 'read' ? replica : diskLog(replica)?.log
+    if (log !== undefined) read.set(log.broker, log.logEndOffset - log.logStartOffset)
+  }
+  const longest = Math.max(1, ...read.values())
+  return state.replicas
+    .map((broker) => {
+      const length = read.get(broker)
+      return length === undefined ? glyphs.unknown : levelCell(length / longest, glyphs)
+    })
+    .join('')
+}
+
+/** The step that decides a partition, what its election is warned of, and the next key: sentences, the weightiest first. */
+export function partitionNotes(partition: OfflinePartition, data: ConsoleData, where: ToldIn): string[] {
+  const { draft, outage, steps } = data
+  if (partition.evidence === null) return ['Its logs are being read.']
+  const choice = draft?.entries.get(partitionName(partition))?.choice
+  const chosen = choiceText(choice)
+  const step = steps.isCurrent ? steps.guide?.verdicts.of(partition)?.step : null
+  const decided = outage === null ? null : electionOf(partition, choice, outage)
+  const word = outage?.assessment == null ? null : wordedBy(outage.assessment)
+  return [
+    ...(chosen === null ? [] : [sentence(chosen)]),
+    ...(partition.outdated ? ['The partition has changed, and its logs are being read again.'] : []),
+    ...(step == null ? [] : [`Step ${stepNumber(steps, step)} decides this partition: ${step.title}`]),
+    ...(decided === null || word === null
+      ? []
+      : isPlanned(decided)
+        ? word(decided).warnings.map(({ text }) => sentence(text))
+        : skippedNotes(decided, where)),
+  ]
+}
+
+function skippedNotes({ code, reason }: SkippedPartition, where: ToldIn): string[] {
+  const acceptable = ACCEPTABLE_CODES.find((one) => one === code)
+  // What no one can overrule says its own next step.
+  if (acceptable === undefined) return [`${capitalized(codeWords(code))}: ${reason}.`]
+  const { what, next } = codeExplanation(acceptable, where)
+  return [`${capitalized(codeWords(code))}: ${what}`, sentence(reason), next]
+}
+
+function sentence(text: string): string {
+  const first = capitalized(text)
+  return /[.!?]$/.test(first) ? first : `${first}.`
 }

@@ -10,8 +10,7 @@ import { type Line, plainText, type Span, span } from '../../engine/layout/line.
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
-import { logLengths, showsLogLengths } from './log-lengths.js'
-import { choiceText, lossCell, partitionCells } from './partition-cells.js'
+import { choiceText, logLengths, lossCell, partitionCells, showsLogLengths } from './partition-cells.js'
 import { recordTimeText } from './record-times.js'
 
 export interface PartitionTable {

@@ -14,12 +14,11 @@ import type { PartitionLists } from '../listing/partition-lists.js'
 import { partitionTable } from '../listing/partition-table.js'
 import { groupName } from '../plan/draft/group-words.js'
 import { sentSoFar } from '../plan/run/sent-so-far.js'
-import { aboutLines, lessonLines } from './about-lines.js'
+import type { Level } from './about-lines.js'
+import { aboutLines, lessonLines, startBlock } from './about-lines.js'
 import { type GroupLines, groupBlock } from './group-block.js'
 import { healthLines } from './health-lines.js'
-import type { Level } from './overview-level.js'
 import { chosenRow, type OverviewRow, passing, passingLed } from './overview-rows.js'
-import { startBlock } from './start-block.js'
 
 type View = AppView<ConsoleData>
 

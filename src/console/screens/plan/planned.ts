@@ -2,7 +2,7 @@ import { textScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { PlanRow } from './draft/plan-rows.js'
-import { rowDetails } from './draft/row-details.js'
+import { rowDetails } from './draft/plan-rows.js'
 import { PLANNED_SCREEN } from './plan-actions.js'
 
 /** All that is said of one partition of the plan, in whole sentences. */

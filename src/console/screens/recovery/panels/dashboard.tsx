@@ -7,10 +7,9 @@ import type { ConsoleServices } from '../../../model/services.js'
 import { useAccount } from '../../account/follow-account.js'
 import { BrokersPanel } from './brokers-panel.js'
 import { NowPanel, nowOf } from './now-panel.js'
-import { OfflinePanel } from './offline-panel.js'
+import { OfflinePanel, ReplicasPanel } from './offline-panel.js'
 import { offlineRows } from './offline-rows.js'
 import { PROGRESS_HEIGHT, ProgressPanel } from './progress-panel.js'
-import { ReplicasPanel } from './replicas-panel.js'
 import { StepsPanel } from './steps-panel.js'
 
 /** Columns from which the steps have a panel beside them. */

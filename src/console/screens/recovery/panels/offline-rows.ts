@@ -3,10 +3,10 @@ import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import type { OfflinePartition } from '../../../../recovery/watch/outage.js'
 import { lastOf } from '../../../app/list-screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
-import { type NumberedStep, neededStep } from '../../../model/recovering-steps.js'
 import { cursorOf, type ListState } from '../../../state/list-state.js'
 import type { Rows } from '../../../state/rows.js'
 import { listOf, type UiState, type ViewEntry } from '../../../state/ui-state.js'
+import { type NumberedStep, neededStep } from '../../../steps/step-lines.js'
 
 /** The offline partitions of one topic that need the same step. */
 export interface OfflineRow {
