@@ -38,6 +38,7 @@ export class NightConsole {
   readonly ports = memoryPorts()
   readonly #night: WatchedNight
   readonly #console: RunningConsole<ConsoleData>
+  readonly #live
   readonly #screens
   readonly #stop: () => void
   #handlers: TerminalHandlers | null = null
@@ -48,6 +49,7 @@ export class NightConsole {
     Object.assign(this.ports, { canInspect: (broker: Broker) => inspectCommandOf(profile, broker) !== null })
     this.#night = night
     const live = night.watch({ method, ports: this.ports })
+    this.#live = live
     const readers = { watcher: night.watcher, live }
     const target = { broker: 1, address: '127.0.0.1:9092', forwards: true, alterVersion: 1, electVersion: 2 }
     const runs: Runs = {
@@ -191,6 +193,7 @@ export class NightConsole {
   /** The cluster as the night has it now is read, and what follows from it is there. */
   async read(): Promise<void> {
     this.#night.show(true)
+    this.#live.look()
     await settled(() => false)
   }
 

@@ -44,11 +44,11 @@ describe('the first screen of the default night', () => {
     expect(text).toMatch(/Online █+░+ 58 of 74 partitions Records 0 cut/)
   })
 
-  it('names for every offline partition the step that recovers it', () => {
+  it('names for every offline partition the step that decides it', () => {
     const { guide } = data.steps
     const needs = new Map(data.outage!.partitions.map((one) => [partitionName(one), neededStep(guide, one)?.step]))
     expect([...needs].filter(([, step]) => step === undefined)).toEqual([])
-    expect(needs.get('ledger-0')?.title).toBe('Elect broker 4 for ledger-0.')
+    expect(needs.get('ledger-0')?.title).toBe('Stop broker 6.')
     expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 2 })
     expect(needs.get('payments-0')).toMatchObject({ kind: 'start', broker: 3 })
     expect(offlineRows(data).rows.reduce((sum, { count }) => sum + count, 0)).toBe(16)
