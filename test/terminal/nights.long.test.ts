@@ -64,16 +64,15 @@ describe('a rack outage', () => {
     const before = started.assignments()
     const screen = await started.open()
     await screen.waitFor('1,200 OFFLINE of 1,800, in 4 topics')
-    await screen.waitFor(/ A .* 700 /)
     await screen.waitFor((lines) => lines.join('\n').includes('6 of 9 up, DOWN 7 8 9'))
-    await screen.waitFor(/ B .* 490 /)
-    await screen.waitFor(/ C {2}.*contested 10 +10$/m)
+    // Each has a replica on a missing broker, which the steps start first.
+    await screen.waitFor(/ B .* 1,200 /)
     await screen.waitFor(/DO NOW +Save /)
 
-    // Marked: some that 8 led last, some that 7 did.
+    // Marked: some that wait for 8, and some for 7.
     await moveTo(screen, /^> +B /)
     screen.send('\r')
-    await screen.waitFor(/waiting partitions .* of 490/)
+    await screen.waitFor(/waiting partitions .* of 1,200/)
     screen.send('/payments\r')
     await screen.waitFor('(filter payments)')
     for (const row of [
@@ -88,15 +87,15 @@ describe('a rack outage', () => {
       await screen.waitFor(`${count} marked`)
     }
     const marks = marked(screen)
-    expect(marks.map((name) => kinds.get(name)?.kind).sort()).toEqual(['waitFor7', 'waitFor7', 'waitFor8', 'waitFor8'])
+    expect(marks.map((name) => kinds.get(name)?.kind.at(-1)).sort()).toEqual(['7', '7', '8', '8'])
     const stays = marks.filter((name) => kinds.get(name)?.kind === 'waitFor7')
     screen.send('k')
     await screen.waitFor(new RegExp(`^>\\* ${stays[1]} `, 'm'))
 
-    // A and B, if 7 and 8 are gone; then the cursor on one that stays, some way down.
+    // A and B, if the rack is gone; then the cursor on one that stays, some way down.
     screen.send('b')
-    await screen.waitFor('Type "gone 7 8"')
-    screen.send('gone 7 8\r')
+    await screen.waitFor('Type "gone 7 8 9"')
+    screen.send('gone 7 8 9\r')
     await screen.waitFor('1,190 to elect')
     await screen.waitFor('[4]Plan')
     const [here = ''] = of('waitFor7')
@@ -116,11 +115,11 @@ describe('a rack outage', () => {
     screen.send('1')
     await screen.waitFor('900 OFFLINE of 1,800')
     await screen.waitFor('7 of 9 up, DOWN 7 9')
-    await screen.waitFor(/ B .* 190 /)
-    await screen.waitFor(/ A .* 700 /)
+    await screen.waitFor(/ B .* 660 /)
+    await screen.waitFor(/ A .* 240 /)
     await screen.waitFor(/^> {2}B /m)
     screen.send('\r')
-    await screen.waitFor(/of 190 \(filter payments\).* 4 marked/)
+    await screen.waitFor(/of 660 \(filter payments\).* 4 marked/)
     expect(marked(screen)).toEqual(stays)
     expect(screen.text()).toMatch(new RegExp(`^>\\* ${stays[1]} `, 'm'))
     screen.send('p')
@@ -176,7 +175,10 @@ describe('a rack outage', () => {
     const reports = readdirSync(join(started.home, 'reports')).sort()
     expect(
       reports.map((name) => JSON.parse(readFileSync(join(started.home, 'reports', name), 'utf8')).summary),
-    ).toEqual([{ elected: 650 }, { elected: 240 }])
+    ).toEqual([
+      { elected: 650, skipped: 10 },
+      { elected: 240, skipped: 10 },
+    ])
     expect(RACK_OUTAGE.offline).toBe(1_200)
   })
 })
@@ -247,8 +249,8 @@ describe('a plan that two consoles share', () => {
     const started = await night(sharedNight())
     const before = started.assignments()
     const small = await started.open({ columns: 60, rows: 20 })
-    await small.waitFor(/ A .* 18\b/)
-    await small.waitFor(/ B .* 1\b/)
+    await small.waitFor(/ A .* 13\b/)
+    await small.waitFor(/ B .* 6\b/)
     small.send('b')
     await small.waitFor('Type "gone 4"')
     small.send('gone 4\r')
