@@ -117,7 +117,7 @@ export class LogSchedule {
     })
   }
 
-  /** Never rejects. The assessment finds out whether a new leader has overtaken these logs. */
+  /** Never rejects. The assessment detects whether a new leader has overtaken these logs. */
   async #read(due: readonly Tracked[]): Promise<readonly PartitionEvidence[]> {
     const { cluster, durationMs } = this.sources
     const problems: string[] = []

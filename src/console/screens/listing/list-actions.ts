@@ -191,11 +191,7 @@ export async function planPartitions(
 }
 
 /** Group A alone, or with B. */
-export async function planGroups(
-  control: Control,
-  services: ConsoleServices,
-  ids: readonly ('A' | 'B')[],
-): Promise<void> {
+async function planGroups(control: Control, services: ConsoleServices, ids: readonly ('A' | 'B')[]): Promise<void> {
   const { outage } = control.data
   const groups = outage?.groups.filter(({ id }) => ids.some((wanted) => wanted === id)) ?? []
   const partitions = groups.flatMap((group) => group.partitions)
