@@ -2,15 +2,16 @@ import { beforeAll, beforeEach, expect, test } from 'vitest'
 import { LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import type { TestCluster } from './harness/cluster.js'
 import { type EmptiedLeader, reachEmptiedLeader } from './harness/emptied-leader.js'
+import { clusterWithLateAssignments } from './harness/late-assignments.js'
 import { listOffset } from './harness/raw-reads.js'
-import { reusedCluster } from './harness/reused-cluster.js'
 
 // In an emptied leader the emptied broker has to be stopped at once: by SIGTERM or by SIGKILL? Neither touches the partition. But the controller hears of a
 // SIGTERM, and of a SIGKILL only when the session has run out: until then any touch still makes the emptied broker leader.
 
+const startCluster = clusterWithLateAssignments()
 let kafka: TestCluster
 beforeAll(async () => {
-  kafka = await reusedCluster()
+  kafka = await startCluster({ version: '4.4.0' })
 })
 beforeEach(async () => {
   await kafka.start(...kafka.brokers.filter(({ isRunning }) => !isRunning).map(({ id }) => id))

@@ -18,10 +18,12 @@ export interface ControllerCut {
 }
 
 /**
- * A way to cut brokers off from the controller: they reach it by a proxy on 127.0.0.2, all others directly. The proxy has the controller's own port, so that
- * the endpoint that the controller advertises, by name, leads each where it should.
+ * Has these brokers reach the controller through a proxy on 127.0.0.2, and all others directly. The proxy needs the
+ * controller's own port, so that the endpoint that the controller advertises, by name, leads each where it should.
  */
-export async function controllerCut(brokers: readonly number[]): Promise<ControllerCut> {
+export async function routeThroughProxy(
+  brokers: readonly number[],
+): Promise<{ port: number; options: ControllerCut['options'] }> {
   const [port] = await freePorts(1)
   if (port === undefined) throw new Error('no port for the controller')
   const folder = temporaryFolder()
@@ -30,6 +32,19 @@ export async function controllerCut(brokers: readonly number[]): Promise<Control
   const others = `127.0.0.1 localhost\n127.0.0.1 ${hostname()}\n`
   await writeFile(hosts.direct, `127.0.0.1 ${CONTROLLER}\n${others}`)
   await writeFile(hosts.proxied, `127.0.0.2 ${CONTROLLER}\n${others}`)
+  return {
+    port,
+    options: {
+      controllerAt: { host: CONTROLLER, port },
+      systemProperties: { 'jdk.net.hosts.file': hosts.direct },
+      brokerSystemProperties: (id) => (brokers.includes(id) ? { 'jdk.net.hosts.file': hosts.proxied } : {}),
+    },
+  }
+}
+
+/** A way to cut brokers off from the controller. */
+export async function controllerCut(brokers: readonly number[]): Promise<ControllerCut> {
+  const { port, options } = await routeThroughProxy(brokers)
   const sockets = new Set<Socket>()
   const proxy = createServer((inside) => {
     const outside = connect(port, '127.0.0.1')
@@ -54,13 +69,5 @@ export async function controllerCut(brokers: readonly number[]): Promise<Control
     proxy.close()
     for (const socket of sockets) socket.destroy()
   }
-  return {
-    options: {
-      controllerAt: { host: CONTROLLER, port },
-      systemProperties: { 'jdk.net.hosts.file': hosts.direct },
-      brokerSystemProperties: (id) => (brokers.includes(id) ? { 'jdk.net.hosts.file': hosts.proxied } : {}),
-    },
-    cut,
-    close: cut,
-  }
+  return { options, cut, close: cut }
 }

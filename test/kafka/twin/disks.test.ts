@@ -1,15 +1,16 @@
 import { afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { TestCluster } from '../harness/cluster.js'
-import { reusedCluster } from '../harness/reused-cluster.js'
+import { clusterWithLateAssignments } from '../harness/late-assignments.js'
 import type { TwinTopic } from './twin.js'
 import { Twins } from './twins.js'
 
 // Twin tests (see twins.ts): disks that are replaced or fail. An emptied leader, all that sets it off, and the way out.
 
+const startCluster = clusterWithLateAssignments()
 let kafka: TestCluster
 let twins: Twins | null = null
 beforeAll(async () => {
-  kafka = await reusedCluster()
+  kafka = await startCluster({ version: '4.4.0' })
 })
 afterEach(async () => {
   await twins?.dispose()
@@ -17,33 +18,22 @@ afterEach(async () => {
 })
 
 const at = (topic: string, partition = 0) => ({ topic, partition })
-const ATTEMPTS = 3
 
-/**
- * Broker 1 alone has everything, is stopped, and returns with an empty disk; 2 is up with the best log that is left, 3 is down.
- * On real brokers a matter of milliseconds (harness/emptied-leader.ts): so it looks, and tries again with new topics.
- */
+/** Broker 1 alone has everything, is stopped, and returns with an empty disk; 2 is up with the best log that is left, 3 is down. */
 async function openWithEmptiedLeaders(
   topics: readonly TwinTopic[],
 ): Promise<{ both: Twins; names: readonly string[] }> {
-  for (let attempt = 1; ; attempt++) {
-    const named = attempt === 1 ? topics : topics.map((topic) => ({ ...topic, name: `${topic.name}-${attempt}` }))
-    const both = await Twins.open(kafka, named)
-    twins = both
-    await both.write(4)
-    await both.kill(3)
-    await both.write(4)
-    await both.kill(2)
-    await both.write(4)
-    await both.stop(1)
-    await both.replaceDisks(1)
-    await both.start(2)
-    await both.start(1)
-    const views = await Promise.all(named.map(({ name }) => kafka.describe(name)))
-    if (views.every(([view]) => view?.leader === -1)) return { both, names: named.map(({ name }) => name) }
-    if (attempt === ATTEMPTS) throw new Error(`state Z was not reached: ${JSON.stringify(views)}`)
-    await both.dispose()
-  }
+  const both = await open(topics)
+  await both.write(4)
+  await both.kill(3)
+  await both.write(4)
+  await both.kill(2)
+  await both.write(4)
+  await both.stop(1)
+  await both.replaceDisks(1)
+  await both.start(2)
+  await both.start(1)
+  return { both, names: topics.map(({ name }) => name) }
 }
 
 describe('state Z: the last known leader is alive, but emptied', () => {
