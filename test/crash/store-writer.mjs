@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs'
 const [root, folder, broker, updates] = process.argv.slice(2)
 const { lockFileBriefly } = await import(`${root}/dist/lib/files/folder-lock.js`)
 const { systemProcesses } = await import(`${root}/dist/lib/files/process-table.js`)
-const { nodeSeenEmptyStorage } = await import(`${root}/dist/incident/detectors/node-seen-empty-storage.js`)
+const { nodeSeenEmptyStorage } = await import(`${root}/dist/incident/detectors/seen-empty-file.js`)
 if (updates === 'hang') await lockFileBriefly(folder, 'seen-empty-c.json', systemProcesses)
 writeSync(1, 'ready\n')
 await new Promise((resolve) => process.stdin.once('data', resolve))
