@@ -21,7 +21,7 @@ export interface PlanRequest {
   readonly accepted: ReadonlySet<AcceptableCode>
   /** Which leaders suit best among equal logs; left out: none is preferred. */
   readonly placement?: Placement
-  /** Leaders chosen by hand, by partitionName. */
+  /** Leaders named for this plan, by partitionName. They come before those that were chosen in the console. */
   readonly choices?: ReadonlyMap<string, LeaderChoice>
   /** Partitions that have a leader are shown with their logs, too. */
   readonly readLed?: boolean
@@ -63,9 +63,16 @@ export function planOf(
     now: snapshot.readAt,
     planId,
     spread: { ...leadershipOf(snapshot), placement },
-    ...(choices && { choices }),
+    choices: new Map([...draftedLeaders(guide), ...(choices ?? [])]),
   })
   return { plan: wordedPlan(plan, guide), snapshot, capabilities, context, guide }
+}
+
+/** The leaders that were chosen in the console, as far as they still fit the logs. */
+function draftedLeaders({ choices, verdicts }: Assessment): [string, LeaderChoice][] {
+  return (choices.entries.size === 0 ? [] : verdicts.all).flatMap(({ state, choice }): [string, LeaderChoice][] =>
+    choice?.kind === 'leader' ? [[partitionName(state), { designatedLeader: choice.broker, by: 'hand' }]] : [],
+  )
 }
 
 /** The logs that hold no more than the others, whatever their role: seen empty, or `repaired` with an empty disk. */

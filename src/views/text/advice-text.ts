@@ -46,13 +46,3 @@ export function alarmText(alarms: readonly Alarm[]): TextLine[] {
     ...commands.map((command): TextLine => ({ text: `    ${command}`, look: 'command' })),
   ])
 }
-
-/** Which disks to save before their brokers start, each with the command that does it. */
-export function unreadDisksText(disks: readonly UnreadDisk[]): TextLine[] {
-  return saveDisksSteps(disks).flatMap(({ text, words }) => [
-    text,
-    ...(words.length === 0
-      ? []
-      : [{ text: `  ${commandText([...startedAs('kafka-recovery'), ...words])}`, look: 'command' } as const]),
-  ])
-}

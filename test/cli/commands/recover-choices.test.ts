@@ -7,7 +7,7 @@ import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { contextOf } from '../in-process.js'
 import { played, unwrapped } from '../played.js'
 
-test('status and recover follow a leader that the console has saved in its draft', async () => {
+test('status, plan and recover follow a leader that the console has saved in its draft', async () => {
   const night = await played(loadNamedScenario('longest-is-not-best'))
   await night.run('declare', '--broker', '3', '--disks', 'gone')
   expect((await night.run('status')).stdout).toMatch(/Elect broker 2 for orders-0/)
@@ -18,6 +18,9 @@ test('status and recover follow a leader that the console has saved in its draft
   if (chosen.kind === 'refused') throw new Error(chosen.reason)
   await nodeDraftStorage(inStateFolder('drafts')).save(chosen.draft, new Date())
   expect((await night.run('status')).stdout).toMatch(/Elect broker 1 for orders-0/)
+
+  const plan = JSON.parse((await night.run('plan', 'orders-0', '--json')).stdout)
+  expect(plan.partitions).toMatchObject([{ designatedLeader: 1, byHand: true, verdict: 'ready' }])
 
   const refused = await night.run('recover', '--yes')
   expect(unwrapped(refused.stdout)).toMatch(/chosen by hand.*committedLoss/)

@@ -12,7 +12,7 @@ import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/s
 import { clusterContext } from '../../../src/kafka/replication/planning-context.js'
 import type { ReplicaLog } from '../../../src/simulator/model/replica-log.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
-import { unreadDisksText } from '../../../src/views/text/advice-text.js'
+import { saveDisksSteps } from '../../../src/views/text/advice-text.js'
 import { plainText } from '../../../src/views/text/lines.js'
 import { notRead, planningContext } from '../scenario-evidence.js'
 import { PlayedNight } from './played-night.js'
@@ -89,8 +89,8 @@ async function electAll(night: PlayedNight): Promise<readonly PlannedPartition[]
 }
 
 async function advice(night: PlayedNight): Promise<string> {
-  return unreadDisksText((await night.situation(night.snapshot())).unreadDisks)
-    .map(plainText)
+  return saveDisksSteps((await night.situation(night.snapshot())).unreadDisks)
+    .flatMap(({ text, words }) => [text, words.join(' ')])
     .join('\n')
 }
 
