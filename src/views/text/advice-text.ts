@@ -1,10 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { ConnectionOptions } from '../../cli/options/connection.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
-import { saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
-import { commandText } from '../../lib/text/command-text.js'
-import { startedAs } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { dangerLines, labelled, nextStepLines, screenWidth } from './steps-text.js'
 

@@ -43,3 +43,5 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
     starts: startAdvice(offline, context, new Set(seenEmpty.map(({ broker }) => broker))),
   }
 }
+
+export const NO_LOGS: LogsOfReading = { evidenceOf: () => undefined, offline: () => [] }

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import type { Declaration } from '../../../src/incident/detectors/declarations.js'
-import { type LogsOfReading, NO_LOGS } from '../../../src/incident/detectors/held-logs.js'
+import { type LogsOfReading } from '../../../src/incident/detectors/held-logs.js'
+import { NO_LOGS } from './detected.js'
 import {
   NOTHING_REMEMBERED,
   type Remembered,

@@ -12,8 +12,7 @@ import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/s
 import { clusterContext } from '../../../src/kafka/replication/planning-context.js'
 import type { ReplicaLog } from '../../../src/simulator/model/replica-log.js'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
-import { saveDisksSteps } from '../../../src/views/text/advice-text.js'
-import { plainText } from '../../../src/views/text/lines.js'
+import { saveDisksSteps } from '../../../src/incident/detectors/unread-disks-advice.js'
 import { notRead, planningContext } from '../scenario-evidence.js'
 import { PlayedNight } from './played-night.js'
 
