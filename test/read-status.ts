@@ -1,14 +1,14 @@
 import type { Plan } from '../src/assessment/plan/plan.js'
 import type { Selection } from '../src/assessment/plan/select-partitions.js'
+import { statusOf } from '../src/assessment/status.js'
 import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../src/incident/record.js'
-import { type GuideCluster, type GuidePorts, readAssessment } from '../src/recovery/guide/read-guide.js'
-import { type PlanningOptions, readPlan, readSavedPlan } from '../src/recovery/read-plan.js'
-import { statusOf } from '../src/recovery/use-cases/read-status.js'
+import { type ClusterToRead, type RecordPorts, readAssessment } from '../src/recovery/read/read-assessment.js'
+import { type PlanningOptions, readPlan, readSavedPlan } from '../src/recovery/read/read-plan.js'
 import { memoryStore } from './memory-store.js'
 
 /** An incident record that lasts as long as these ports. */
-export function portsInMemory(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED)): GuidePorts {
+export function portsInMemory(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED)): RecordPorts {
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),
@@ -19,14 +19,14 @@ export function portsInMemory(memory: SeenEmptyStorage = memoryStore(NOTHING_REM
 }
 
 /** What `status` reads. */
-export async function readStatus(cluster: GuideCluster, durationMs: number, memory?: SeenEmptyStorage) {
-  const guide = await readAssessment(cluster, portsInMemory(memory), { durationMs })
-  return { ...statusOf(guide.view), steps: guide.steps, guide }
+export async function readStatus(cluster: ClusterToRead, durationMs: number, memory?: SeenEmptyStorage) {
+  const assessment = await readAssessment(cluster, portsInMemory(memory), { durationMs })
+  return { ...statusOf(assessment.view), steps: assessment.steps, assessment }
 }
 
 /** What `plan` reads. */
 export function planRecovery(
-  cluster: GuideCluster,
+  cluster: ClusterToRead,
   selection: Selection,
   options: PlanningOptions & { memory?: SeenEmptyStorage },
 ) {
@@ -34,6 +34,6 @@ export function planRecovery(
 }
 
 /** What `elect --plan` reads. */
-export function planFromFile(cluster: GuideCluster, saved: Plan, method: PlanningOptions['method']) {
+export function planFromFile(cluster: ClusterToRead, saved: Plan, method: PlanningOptions['method']) {
   return readSavedPlan(cluster, portsInMemory(), saved, { durationMs: 30_000, method, accepted: new Set() })
 }

@@ -14,8 +14,8 @@ export const STARTS_PROGRAMS: readonly string[] = [
   'test/console/applying/runs.test.ts',
   'test/console/applying/save-first.test.ts',
   'test/console/screens/compare-empty.test.ts',
-  'test/recovery/journal/process-table.test.ts',
-  'test/recovery/runbook/guard-script.test.ts',
+  'test/election/journal/process-table.test.ts',
+  'test/election/runbook/guard-script.test.ts',
   'test/repair/use-cases/read-repair.test.ts',
   'test/repair/use-cases/run-repair-command.test.ts',
 ]

@@ -17,10 +17,10 @@ export function idleBrokers({ view, incident, steps }: Assessment): number[] {
 }
 
 /** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
-export function leftBrokersText(guide: Assessment): string | null {
-  const { brokers, partitions } = guide.view.snapshot
-  const disks = disksIn(guide.incident)
-  const idle = idleBrokers(guide)
+export function leftBrokersText(assessment: Assessment): string | null {
+  const { brokers, partitions } = assessment.view.snapshot
+  const disks = disksIn(assessment.incident)
+  const idle = idleBrokers(assessment)
   const gone = brokers
     .filter(({ id, state }) => state === 'down' && !disks(id).returns)
     .map(({ id }) => id)

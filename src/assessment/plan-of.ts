@@ -34,18 +34,18 @@ export interface Planned {
   readonly capabilities: Capabilities
   readonly context: PlanningContext
   /** Of the whole cluster: alarms do not stop at the partitions that were chosen. */
-  readonly guide: Assessment
+  readonly assessment: Assessment
 }
 
 /** The election of the selected partitions, from the logs of an assessment. Pure. */
 export function planOf(
-  guide: Assessment,
+  assessment: Assessment,
   capabilities: Capabilities,
   selection: Selection,
   { strategy, method, accepted, placement = NO_PLACEMENT, choices, readLed = false }: PlanRequest,
   planId: string,
 ): Planned {
-  const { snapshot, logs, planning } = guide.view
+  const { snapshot, logs, planning } = assessment.view
   const { found, missing } = selectPartitions(selection, snapshot)
   const context = { ...planning, elections: electionsBy(method, capabilities), strategy, accepted }
   const plan = makePlan({
@@ -63,9 +63,9 @@ export function planOf(
     now: snapshot.readAt,
     planId,
     spread: { ...leadershipOf(snapshot), placement },
-    choices: new Map([...draftedLeaders(guide), ...(choices ?? [])]),
+    choices: new Map([...draftedLeaders(assessment), ...(choices ?? [])]),
   })
-  return { plan: wordedPlan(plan, guide), snapshot, capabilities, context, guide }
+  return { plan: wordedPlan(plan, assessment), snapshot, capabilities, context, assessment }
 }
 
 /** The leaders that were chosen in the console, as far as they still fit the logs. */

@@ -32,11 +32,11 @@ import { type Planned, type PlanRequest, wordedPlan } from './plan-of.js'
  */
 export function savedPlanOf(
   saved: Plan,
-  guide: Assessment,
+  assessment: Assessment,
   capabilities: Capabilities,
   { method, accepted }: Pick<PlanRequest, 'method' | 'accepted'>,
 ): Planned {
-  const { snapshot, planning } = guide.view
+  const { snapshot, planning } = assessment.view
   const context: PlanningContext = {
     ...planning,
     elections: electionsBy(method === 'auto' ? saved.method : method, capabilities),
@@ -64,13 +64,13 @@ export function savedPlanOf(
   })
   const { placement } = saved
   const whole = { ...plan, ...(placement === undefined ? {} : { placement }), partitions: redone.filter(isPlanned) }
-  const present = wordedPlan(whole, guide)
+  const present = wordedPlan(whole, assessment)
   return {
     plan: { ...present, skipped: present.skipped.map((one) => withPresentReason(one, snapshot)) },
     snapshot,
     capabilities,
     context,
-    guide,
+    assessment,
   }
 }
 
@@ -92,8 +92,8 @@ export interface PlanChange extends TopicPartition {
 }
 
 /** What of a plan does not hold any more, by what the cluster shows now. Empty: all is as planned. */
-export function changesSince({ plan, guide }: Pick<Planned, 'plan' | 'guide'>): PlanChange[] {
-  const { snapshot, logs, planning } = guide.view
+export function changesSince({ plan, assessment }: Pick<Planned, 'plan' | 'assessment'>): PlanChange[] {
+  const { snapshot, logs, planning } = assessment.view
   const { missing } = selectPartitions({ kind: 'named', partitions: plan.partitions }, snapshot)
   return plan.partitions.flatMap((entry) => {
     const { topic, partition } = entry

@@ -1,4 +1,4 @@
-import { emptyDraft } from '../assessment/drafts/draft.js'
+import { emptyDraft } from '../assessment/plan/draft.js'
 import type { Watcher } from '../kafka/cluster/watcher.js'
 import type { Watch } from '../recovery/watch/watch.js'
 import type { ConsoleData, Place } from './model/console-data.js'

@@ -5,8 +5,8 @@ import type { MethodChoice } from '../assessment/plan/election-method.js'
 import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
 import { watchCluster } from '../kafka/cluster/watcher.js'
 import { errorText } from '../lib/text/error-text.js'
-import { nodeDraftStorage } from '../recovery/drafts/node-draft-storage.js'
-import { DirectoryWatch } from '../recovery/guide/watch-directories.js'
+import { nodeDraftStorage } from '../recovery/draft-store.js'
+import { DirectoryWatch } from '../recovery/watch/watch-directories.js'
 import { type ConsoleEnd, runConsole } from './app/run-console.js'
 import { appActions } from './app-actions.js'
 import { headerOf } from './console-header.js'
@@ -36,7 +36,7 @@ export interface OpenOptions {
   readonly salvagesFolder: string
   /** Which brokers were seen with empty logs, from run to run, as the command line keeps it. */
   readonly memory: SeenEmptyStorage
-  readonly guidePorts: ConsoleServices['guidePorts']
+  readonly recordPorts: ConsoleServices['recordPorts']
   readonly stepTools: ConsoleServices['stepTools']
   readonly method: MethodChoice
   /** ms */
@@ -61,11 +61,11 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     fullReadMs: FULL_READ_MS,
     clock: monotonicTimers,
   })
-  const { journals, memory, guidePorts } = options
+  const { journals, memory, recordPorts } = options
   const live: Watch = new Watch({
     cluster,
     watcher,
-    ports: guidePorts,
+    ports: recordPorts,
     method,
     durationMs: recoveryDurationMs,
     requestTimeoutMs,
@@ -86,7 +86,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     recoveryDurationMs,
     reportsFolder,
     memory,
-    guidePorts,
+    recordPorts,
     salvagesFolder,
     watcher,
     stepTools,
@@ -139,7 +139,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     lookForJournals()
   }
   const directories: DirectoryWatch = new DirectoryWatch(
-    { cluster, watcher, ports: guidePorts, timers: monotonicTimers },
+    { cluster, watcher, ports: recordPorts, timers: monotonicTimers },
     changed,
   )
   const stopWatching = watcher.subscribe(changed)

@@ -255,7 +255,7 @@ function placeOf(buffer: Buffer, offset: number): string {
 }
 
 /** A text in which names of fields were put into quotes, and the way back to the places of the original. */
-export interface QuotedNames {
+interface QuotedNames {
   readonly text: string
   /** Column of the original for one of `text`, both from 0; lines are the same in both. */
   originalColumn(line: number, column: number): number

@@ -1,13 +1,13 @@
 import { servedLosses } from '../assessment/plan/loss-summary.js'
 import { countsInWords } from '../election/apply/report.js'
-import type { KeptReport } from '../election/history/list-runs.js'
-import { electedOf } from '../incident/detectors/unread-disks-memory.js'
+import { electedOf } from '../election/note-election.js'
 import { newlyWatched } from '../incident/observe-partitions.js'
 import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../incident/record.js'
 import { type IncidentTotals, totalsOf } from '../incident/totals.js'
 import { byTopicPartition, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { count } from '../lib/text/wording.js'
+import type { KeptReport } from '../recovery/history/list-runs.js'
 
 export interface AccountEntry {
   readonly at: Date

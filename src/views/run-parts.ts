@@ -10,14 +10,14 @@ import {
   outcomeLossText,
   RESULT_WORDS,
 } from '../election/apply/report.js'
-import { foldersOf, type KeptRun } from '../election/history/kept-run.js'
+import { electedOf } from '../election/note-election.js'
 import type { UnreadDisk } from '../incident/detectors/unread-disks.js'
 import { saveDisksSteps } from '../incident/detectors/unread-disks-advice.js'
-import { electedOf } from '../incident/detectors/unread-disks-memory.js'
 import { knownLog, type ReplicaRead } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { unknownLossText } from '../kafka/replication/loss.js'
 import { commandText } from '../lib/text/command-text.js'
+import { terminalText } from '../lib/text/terminal-text.js'
 import {
   capitalized,
   count,
@@ -27,6 +27,7 @@ import {
   secondsText,
   utcText,
 } from '../lib/text/wording.js'
+import { foldersOf, type KeptRun } from '../recovery/history/kept-run.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 
 /** One table of what is said about an election; text and Markdown are made of the same. Cells are not escaped. */
@@ -213,4 +214,33 @@ function lossRemark(replica: ReplicaRead, decided: Decided, hadLeader: boolean):
   const lost = decided.loss.perReplica.find(({ broker }) => broker === replica.broker)
   if (lost === undefined) return null
   return lost.offsets === null ? 'its loss is unknown' : `loses ${counted(lost.offsets, 'offset')}`
+}
+
+/** The parts as GitHub Flavored Markdown: the first is the document's title. */
+export function runMarkdown(parts: readonly RunPart[]): string[] {
+  return parts.flatMap(({ title, heads, rows }, index) => [
+    ...(index === 0 ? [] : ['']),
+    `${index === 0 ? '#' : '##'} ${markdownText(title)}`,
+    '',
+    tableRow(heads),
+    tableRow(
+      heads.map(() => '---'),
+      String,
+    ),
+    ...rows.map((row) => tableRow(row)),
+  ])
+}
+
+function tableRow(cells: readonly string[], cellText = markdownText): string {
+  return `| ${cells.map(cellText).join(' | ')} |`
+}
+
+/**
+ * Text that Markdown shows as it is, in a cell of a table: names and errors come from the cluster. No HTML, link, picture, entity or emphasis begins in it, and
+ * no address in it becomes a link by itself.
+ */
+export function markdownText(text: string): string {
+  return terminalText(text)
+    .replace(/[\\`*_{}[\]<>|~&#!$]/g, '\\$&')
+    .replace(/:(?=\/\/)|(?<=www)\.|@/gi, (character) => `&#${character.charCodeAt(0)};`)
 }

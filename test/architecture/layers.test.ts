@@ -22,7 +22,7 @@ const LAYERS = [
 const ONLY: readonly (readonly [RegExp, RegExp])[] = [
   // The simulator implements Kafka's rules independently, so that tests can compare the two.
   [/^src\/simulator\//, /^src\/(simulator|lib|kafka\/(protocol|records))\//],
-  [/^src\/(incident|assessment|salvage|recovery|views|console)\/|^src\/election\/(?!rehearsal)/, /^src\/(?!simulator)/],
+  [/^src\/(incident|assessment|election|salvage|views|console)\/|^src\/recovery\/(?!rehearsal)/, /^src\/(?!simulator)/],
 ]
 
 /** The one folder that may import each of these packages. */
@@ -31,11 +31,8 @@ const HOMES: readonly (readonly [RegExp, string])[] = [
   [/^(ink|react|@inkjs)(\/|$)/, 'src/console/'],
 ]
 
-/** The steps are a function of their input: nothing in them reads a file or a socket. */
-const PURE = 'src/assessment/steps/'
-
-/** Imports that are still to be turned around, one in each line. */
-const WRONG_WAY = new Set(readFileSync('test/architecture/wrong-way.txt', 'utf8').split('\n'))
+/** The assessment is a function of its input: nothing in it reads a file or a socket. */
+const PURE = 'src/assessment/'
 
 const layerOf = (path: string) => path.split('/')[1] ?? ''
 
@@ -74,13 +71,13 @@ describe('the layers of the sources', () => {
 
   it('import only those before them', () => {
     const forbidden = [...parsed].flatMap(([path, { files, packages }]) => forbiddenImports(path, files, packages))
-    expect(forbidden.filter((line) => !WRONG_WAY.has(line))).toEqual([])
+    expect(forbidden).toEqual([])
   })
 
   it('have no cycle between their folders', () => {
     const imported = new Map<string, Set<string>>()
     for (const [path, { files }] of parsed) {
-      const others = files.filter((file) => !WRONG_WAY.has(`${path} imports ${file}`)).map(dirname)
+      const others = files.map(dirname)
       const folder = dirname(path)
       imported.set(folder, new Set([...(imported.get(folder) ?? []), ...others.filter((other) => other !== folder)]))
     }

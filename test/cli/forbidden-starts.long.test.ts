@@ -9,7 +9,7 @@ import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { memoryStore } from '../memory-store.js'
 import { planRecovery, readStatus } from '../read-status.js'
-import { OPTIONS } from '../recovery/live/watched-night.js'
+import { OPTIONS } from '../recovery/watch/watched-night.js'
 import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
 
 // Broker 6 of night-shift has an empty log of ledger-0. Once it is stopped, only the memory knows that its start wipes.
@@ -83,7 +83,7 @@ test('no screen advises the start of a broker that was seen empty', async () => 
   const shown = frames.map(({ text }) => text).join('\n')
   expect(shown).toMatch(/Do NOT start brokers [\d, ]+ and 6 yet/)
   expect(advisedStarts(frames[0]?.text.replace(/ THEN .*/s, '') ?? '')).not.toContain(6)
-  const ids = data.steps.guide?.steps.map(({ id }) => id) ?? []
+  const ids = data.steps.assessment?.steps.map(({ id }) => id) ?? []
   expect(ids).toContain('elect')
   expect(ids.indexOf('start-6')).toBeGreaterThan(ids.indexOf('elect'))
 })
@@ -102,7 +102,7 @@ test('status --json says to save an unread disk before its broker starts, and a 
   })
 
   const status = await readStatus(cluster, 10_000, memory)
-  const { start } = statusToJson(status.guide, null, [])
+  const { start } = statusToJson(status.assessment, null, [])
   expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])
   const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, { ...OPTIONS, memory })
   expect(plan.skipped).not.toEqual([])

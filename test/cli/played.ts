@@ -5,8 +5,8 @@ import { onTestFinished, vi } from 'vitest'
 import type { Step } from '../../src/assessment/steps/step.js'
 import { demoOperator } from '../../src/cli/tasks/demo-operator.js'
 import { driveSession } from '../../src/cli/tasks/driving.js'
-import { withGuide } from '../../src/cli/tasks/guide-session.js'
 import { withOperator } from '../../src/cli/tasks/operator.js'
+import { withSession } from '../../src/cli/tasks/session.js'
 import { Driver } from '../../src/recovery/drive/driver.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
@@ -77,13 +77,13 @@ export async function played(given: object, ...connection: readonly string[]): P
       const said: string[] = []
       const context = contextOf('kafka-recovery', false, said, said)
       const limits = { timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: 0, folders }
-      return withGuide(context, options, (session) =>
+      return withSession(context, options, (session) =>
         withOperator(context, { yes: true }, async (printing) => {
           const playing = { ...demoOperator({ simulator, scenario, folder }, printing), ...operator }
           const driver = new Driver(driveSession(session, limits), playing)
           for (;;) {
             const reading = await session.read()
-            const [step] = reading.guide.steps
+            const [step] = reading.assessment.steps
             const goesOn = step !== undefined && (await before(step)) && (await driver.take(step, reading)) === 'next'
             if (!goesOn) return said.join('\n')
           }

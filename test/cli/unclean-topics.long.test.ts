@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { uncleanNight } from '../recovery/missing-brokers/unclean-night.js'
+import { uncleanNight } from '../incident/detectors/unclean-night.js'
 import { documentOf, ownFolder, recovery, simulators } from './harness.js'
 
 ownFolder()

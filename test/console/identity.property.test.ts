@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { planToElect } from '../../src/console/model/opened-plan.js'
 import { PARTITION_MARKS } from '../../src/console/screens/listing/partition-lists.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
-import { WatchedNight } from '../recovery/live/watched-night.js'
+import { WatchedNight } from '../recovery/watch/watched-night.js'
 import { RUNS, runs } from '../runs.js'
 import { NightConsole } from './app/night-console.js'
 

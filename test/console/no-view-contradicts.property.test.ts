@@ -23,8 +23,8 @@ import { memoryPorts, watchOn } from './steps-on.js'
 /** What the lists, the plan and Compare say against the steps. */
 function contradictions(data: ConsoleData): string[] {
   const { outage, steps: advised } = data
-  if (outage === null || advised.guide === null || !advised.guide.view.isLive) return []
-  const { steps, incident } = advised.guide
+  if (outage === null || advised.assessment === null || !advised.assessment.view.isLive) return []
+  const { steps, incident } = advised.assessment
   const plan = planOfAll(outage)
   const starts = steps.filter(({ kind }) => kind === 'start')
   const elections = steps.flatMap(({ action }) => (action.kind === 'elect' ? action.leaders : []))
@@ -88,10 +88,10 @@ test('no view contradicts a step', { timeout: 90_000 + 3_000 * SEEDS.length }, a
         },
         async declare(answer) {
           const { broker, disks, logDir } = answer
-          const { guide } = live.current().steps
+          const { assessment } = live.current().steps
           const statement = { broker, disks, logDirs: logDir === null ? [] : [logDir], isOldDiskBack: false }
           // The console has its own record, from which some of the robot's answers do not follow.
-          if (guide !== null) await declare(guide, statement, ports).catch(() => {})
+          if (assessment !== null) await declare(assessment, statement, ports).catch(() => {})
           return program.declare(answer)
         },
         async close() {

@@ -2,7 +2,7 @@ import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../src/incident/de
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import type { DeclarePorts } from '../../src/recovery/drive/statement.js'
-import type { GuidePorts } from '../../src/recovery/guide/read-guide.js'
+import type { RecordPorts } from '../../src/recovery/read/read-assessment.js'
 import { Watch, type Watched, type WatchSources } from '../../src/recovery/watch/watch.js'
 import { memoryStore } from '../memory-store.js'
 
@@ -14,7 +14,7 @@ export const UNCLEAN_OFF: TopicConfig = {
 }
 
 /** An incident record in memory, on a machine without journals or mounted disks. */
-export function memoryPorts(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED)): GuidePorts & DeclarePorts {
+export function memoryPorts(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED)): RecordPorts & DeclarePorts {
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),

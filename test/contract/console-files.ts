@@ -9,7 +9,7 @@ import { moduleLoader } from './release-modules.js'
 export async function writeConsoleFiles(root: string, work: string): Promise<void> {
   const load = moduleLoader(root)
   const { parseElectFile } = await load('election/files/elect-file.js', 'recovery/files/elect-file.js')
-  const { nodeDraftStorage } = await load('recovery/drafts/node-draft-storage.js')
+  const { nodeDraftStorage } = await load('recovery/draft-store.js', 'recovery/drafts/node-draft-storage.js')
   const { plan } = await parseElectFile(readFileSync(join(work, 'plan.json')), 'plan.json')
   const choices = [
     { kind: 'leader', planned: plan.partitions[0] },

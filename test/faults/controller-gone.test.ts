@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { type PendingMove, RequestFailedError } from '../../src/kafka/cluster/cluster.js'
 import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
-import { FakeCluster } from '../recovery/apply/fake-cluster.js'
-import { offlinePartition, outcomeFor, planOf, run } from '../recovery/apply/recovery-bench.js'
-import { VirtualClock } from '../recovery/apply/virtual-clock.js'
+import { FakeCluster } from '../election/apply/fake-cluster.js'
+import { offlinePartition, outcomeFor, planOf, run } from '../election/apply/recovery-bench.js'
+import { VirtualClock } from '../election/apply/virtual-clock.js'
 
 /** Loses its controller at the first election that it carries out: any broker still tells who leads, no one tells of reassignments. */
 class WithoutController extends FakeCluster {

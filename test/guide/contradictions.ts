@@ -1,5 +1,5 @@
 import type { Assessment } from '../../src/assessment/assessment.js'
-import type { Draft } from '../../src/assessment/drafts/draft.js'
+import type { Draft } from '../../src/assessment/plan/draft.js'
 import { planOf } from '../../src/assessment/plan-of.js'
 import type { Step } from '../../src/assessment/steps/step.js'
 import type { Verdict } from '../../src/assessment/steps/verdicts.js'

@@ -17,10 +17,10 @@ import { declare } from '../../src/recovery/drive/declare.js'
 import { joinInspection } from '../../src/recovery/drive/join-inspection.js'
 import { performStep } from '../../src/recovery/drive/perform.js'
 import type { Performer } from '../../src/recovery/drive/performing.js'
-import { type GuidePorts, readAssessment } from '../../src/recovery/guide/read-guide.js'
-import { rememberedGuide } from '../../src/recovery/guide/remembered-guide.js'
+import { assessFromRecord } from '../../src/recovery/read/from-record.js'
+import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
+import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
 import { memoryStore } from '../memory-store.js'
-import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { modelCluster } from './model-cluster.js'
 import { withModelControllers } from './model-controllers.js'
 import { inspectionOf } from './model-inspection.js'
@@ -61,12 +61,12 @@ export async function modelProgram(
   const read = (): Promise<Assessment> =>
     readLive().catch(async (error: unknown) => {
       if (!(error instanceof NoBrokerReachableError)) throw error
-      const remembered = await rememberedGuide(ports, clusterId, clock.now())
+      const remembered = await assessFromRecord(ports, clusterId, clock.now())
       if (remembered === null) throw new Stuck('no broker answers, and no incident is open', '')
       return remembered
     })
 
-  const perform = async (guide: Assessment, step: Step, isKilled: boolean): Promise<void> => {
+  const perform = async (assessment: Assessment, step: Step, isKilled: boolean): Promise<void> => {
     let onKill = (): void => {}
     const killed = new Promise<null>((resolve) => {
       onKill = () => resolve(null)
@@ -81,11 +81,10 @@ export async function modelProgram(
       readOnly: false,
       requestTimeoutMs: TIMEOUT_MS,
       maxBytesPerSecond: null,
-      accepted: new Set(step.accept),
       stop: new AbortController().signal,
       onEvent() {},
     }
-    const outcome = await Promise.race([performStep(guide, step, performer), killed])
+    const outcome = await Promise.race([performStep(assessment, step, performer), killed])
     world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
   }
 
@@ -106,25 +105,25 @@ export async function modelProgram(
       await declare(await read(), { broker, disks, logDirs, isOldDiskBack: false }, { ...ports, identify })
     },
     async inspect(broker, disks) {
-      const guide = await read()
+      const assessment = await read()
       world.clock.advance(1_000)
       const joining = { ...ports, cluster, clock, requestTimeoutMs: TIMEOUT_MS }
       // Without a broker or a controller, a disk that holds no partition of the record is refused.
-      await joinInspection(guide, inspectionOf(world, broker, disks), joining).catch((error: unknown) => {
-        if (guide.view.isLive || !(error instanceof RefusedError)) throw error
+      await joinInspection(assessment, inspectionOf(world, broker, disks), joining).catch((error: unknown) => {
+        if (assessment.view.isLive || !(error instanceof RefusedError)) throw error
       })
       world.story.push(`  inspected [${disks.map(({ path }) => path)}]`)
     },
     async run({ id }, isKilled) {
       // As the command does, it reads again and does only a step that is still ready.
-      const guide = await read()
-      const step = guide.steps.find((one) => one.id === id && one.state === 'ready')
+      const assessment = await read()
+      const step = assessment.steps.find((one) => one.id === id && one.state === 'ready')
       if (step === undefined) return void world.story.push('  no longer advised')
       world.story.push(`  ${JSON.stringify(step.action).replaceAll('"', '')}`)
-      const outcome = salvages.perform(guide, step, clock.now(), isKilled)
+      const outcome = salvages.perform(assessment, step, clock.now(), isKilled)
       if (outcome?.begun !== undefined) await record(ports, clusterId, outcome.begun)
 
-      if (outcome === null) await perform(guide as Assessment, step, isKilled)
+      if (outcome === null) await perform(assessment as Assessment, step, isKilled)
       else if (!isKilled) {
         const result = outcome.isDone ? 'done' : 'failed'
         world.story.push(`  ${outcome.text}`)
@@ -148,7 +147,7 @@ export async function modelProgram(
   }
 }
 
-type StateFolder = GuidePorts & { readonly journals: { storage: MemoryStorage; processes: FakeProcesses } }
+type StateFolder = RecordPorts & { readonly journals: { storage: MemoryStorage; processes: FakeProcesses } }
 
 function stateFolder(salvages: ModelSalvages): StateFolder {
   const journals = { storage: new MemoryStorage(), processes: new FakeProcesses() }

@@ -41,13 +41,13 @@ export class ModelSalvages {
   }
 
   /** Null: the step moves no records. */
-  perform(guide: Assessment, step: Step, at: Date, isKilled = false): Performed | null {
+  perform(assessment: Assessment, step: Step, at: Date, isKilled = false): Performed | null {
     const { action } = step
-    if (action.kind === 'copy') return this.#copy(guide, action, at, isKilled)
+    if (action.kind === 'copy') return this.#copy(assessment, action, at, isKilled)
 
-    if (action.kind === 'inspect') return this.#inspect(guide, action, at)
+    if (action.kind === 'inspect') return this.#inspect(assessment, action, at)
     if (action.kind === 'save') return this.#save(step, action, at)
-    return action.kind === 'produce' ? this.#produce(guide, step, action, at) : null
+    return action.kind === 'produce' ? this.#produce(assessment, step, action, at) : null
   }
 
   /** A disk that its broker uses is not mounted. */
@@ -79,7 +79,7 @@ export class ModelSalvages {
   }
 
   /** A killed copy has replaced the first half of its logs. */
-  #copy(guide: Assessment, action: Extract<Action, { kind: 'copy' }>, at: Date, isKilled: boolean): Performed {
+  #copy(assessment: Assessment, action: Extract<Action, { kind: 'copy' }>, at: Date, isKilled: boolean): Performed {
     const { broker, dirs, from, logs } = action
     const [sources, targets] = [this.#mounted(from.mounts), this.#mounted(dirs)]
     for (const copied of isKilled ? logs.slice(0, Math.ceil(logs.length / 2)) : logs) {
@@ -89,7 +89,7 @@ export class ModelSalvages {
       for (const { unfilled } of this.world.disksOf(broker)) unfilled.delete(partition)
     }
     const begun: IncidentEvent = { type: 'logsReplaced', broker, partitions: logs, folder: '/copy', at }
-    const { events } = this.#inspect(guide, { kind: 'inspect', broker, mounts: dirs }, at)
+    const { events } = this.#inspect(assessment, { kind: 'inspect', broker, mounts: dirs }, at)
     const tried: IncidentEvent = { type: 'copyTried', broker, partitions: logs, at }
     return { isDone: true, text: `Copied ${logs.length} logs.`, begun, events: [...events, tried] }
   }

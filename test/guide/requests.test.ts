@@ -4,7 +4,7 @@ import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
-import { type GuidePorts, readAssessment } from '../../src/recovery/guide/read-guide.js'
+import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { broker, log, offline } from '../../src/simulator/scenarios/parts.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
@@ -41,7 +41,7 @@ async function usualIncident() {
     replicaLogInfoApiKey: null,
   })
   onTestFinished(() => cluster.close())
-  const ports: GuidePorts = {
+  const ports: RecordPorts = {
     memory: memoryStore(NOTHING_REMEMBERED),
     progress: memoryStore(NO_PROGRESS),
     servers: [],

@@ -1,17 +1,11 @@
 import { marked } from 'marked'
 import { expect, test } from 'vitest'
-import type { KeptReport } from '../../src/election/history/list-runs.js'
 import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/record.js'
+import type { KeptReport } from '../../src/recovery/history/list-runs.js'
 import { accountOf } from '../../src/views/account.js'
 import { accountParts, accountSummary } from '../../src/views/account-parts.js'
-import { runMarkdown } from '../../src/views/run-markdown.js'
-import {
-  BEGAN,
-  minutesIn,
-  SAMPLE_PROGRESS,
-  START_STEP,
-  watchedPartition,
-} from '../recovery/incident/sample-progress.js'
+import { runMarkdown } from '../../src/views/run-parts.js'
+import { BEGAN, minutesIn, SAMPLE_PROGRESS, START_STEP, watchedPartition } from '../incident/record/sample-progress.js'
 import { elected } from './elected.js'
 
 const OPEN: Progress = { ...NO_PROGRESS, id: BEGAN.toISOString() }

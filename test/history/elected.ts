@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll } from 'vitest'
-import type { KeptRun } from '../../src/election/history/kept-run.js'
+import type { KeptRun } from '../../src/recovery/history/kept-run.js'
 import type { SalvageReport } from '../../src/salvage/events.js'
-import { FakeCluster } from '../recovery/apply/fake-cluster.js'
-import { offlinePartition, planOf, run } from '../recovery/apply/recovery-bench.js'
-import { VirtualClock } from '../recovery/apply/virtual-clock.js'
+import { FakeCluster } from '../election/apply/fake-cluster.js'
+import { offlinePartition, planOf, run } from '../election/apply/recovery-bench.js'
+import { VirtualClock } from '../election/apply/virtual-clock.js'
 
 export const SAVED: SalvageReport = {
   folder: '/saved',

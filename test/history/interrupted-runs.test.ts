@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { interruptedRuns } from '../../src/election/history/interrupted-runs.js'
-import type { EarlierRun } from '../../src/election/history/list-runs.js'
-import { interruptedSince } from '../../src/election/history/read-history.js'
+import { interruptedRuns } from '../../src/recovery/history/interrupted-runs.js'
+import type { EarlierRun } from '../../src/recovery/history/list-runs.js'
+import { interruptedSince } from '../../src/recovery/history/read-history.js'
 import { type End, journalsAfter } from './journals.js'
 
 async function listed(end: End, reportedAt?: string) {

@@ -1,7 +1,7 @@
 import { openJournals } from '../../src/election/journal/found.js'
 import { startJournal, takeOverJournal } from '../../src/election/journal/journal.js'
 import type { HolderState } from '../../src/lib/files/process-table.js'
-import { MemoryStorage } from '../recovery/journal/memory-storage.js'
+import { MemoryStorage } from '../election/journal/memory-storage.js'
 
 export type End = 'killed' | 'running' | 'restored' | 'finished'
 

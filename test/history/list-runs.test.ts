@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { describe, expect, it } from 'vitest'
-import { keepRun } from '../../src/election/history/keep-run.js'
-import { earlierRuns, findRun, readRun } from '../../src/election/history/list-runs.js'
 import { disksLeftUnread } from '../../src/incident/detectors/unread-disks.js'
+import { keepRun } from '../../src/recovery/history/kept-run.js'
+import { earlierRuns, findRun, readRun } from '../../src/recovery/history/list-runs.js'
 import { runParts, runTitle } from '../../src/views/run-parts.js'
 import { elected, reportsFolder, SAVED } from './elected.js'
 

@@ -7,13 +7,12 @@ import {
   isPending,
 } from '../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
-import { mergeProgress } from '../../src/incident/merge-progress.js'
-import { mergeRemembered } from '../../src/incident/merge-remembered.js'
+import { mergeProgress, mergeRemembered } from '../../src/incident/merge.js'
 import { NO_PROGRESS, type Progress, type SeenLog } from '../../src/incident/record.js'
 import type { SeenCluster } from '../../src/incident/seen-placements.js'
 import { mergePlacements } from '../../src/incident/seen-placements.js'
 import { mergeRanges } from '../../src/kafka/replication/ranges.js'
-import { minutesIn, SAMPLE_PROGRESS, watchedPartition } from '../recovery/incident/sample-progress.js'
+import { minutesIn, SAMPLE_PROGRESS, watchedPartition } from '../incident/record/sample-progress.js'
 
 const small = fc.integer({ min: 1, max: 3 })
 const at = small.map(minutesIn)

@@ -4,8 +4,8 @@ import { runPlan } from '../../src/election/apply/apply-plan.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { ALL_RPCS } from '../../src/kafka/protocol/rpc/all.js'
 import { systemClock } from '../../src/lib/clock.js'
+import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
 import { planRecovery } from '../read-status.js'
-import { FakeProcesses, MemoryStorage } from '../recovery/journal/memory-storage.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 
 // RECORD_MESSAGES=1 npx vitest run --project kafka test/kafka/record-messages.test.ts

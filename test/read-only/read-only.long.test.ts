@@ -20,8 +20,8 @@ import {
   WRITES,
 } from '../cli/harness.js'
 import { memoryPorts } from '../console/steps-on.js'
+import { OPTIONS, RESTORE_OPTIONS } from '../election/apply/recovery-bench.js'
 import { planRecovery } from '../read-status.js'
-import { OPTIONS, RESTORE_OPTIONS } from '../recovery/apply/recovery-bench.js'
 import { batch } from '../salvage/made-salvage.js'
 
 // Read-only holds where requests leave, anyone who asks: front ends and use cases refuse before, but nothing depends on it. So each writing use case
@@ -139,7 +139,7 @@ describe('use cases that were told nothing of it', () => {
       terms: { refused: [], wanted: [], isAccepted: () => false },
       saving: null,
       recoveryDurationMs: 5_000,
-      read: async () => planned.guide,
+      read: async () => planned.assessment,
     }
     const stop = new AbortController().signal
     const { report } = await runElection(ports, election, {

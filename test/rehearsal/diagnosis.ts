@@ -24,5 +24,5 @@ export async function diagnosisOf(cluster: Cluster, durationMs: number) {
     { kind: 'allOffline' },
     { durationMs, strategy: 'rank', method: 'auto', accepted: new Set() },
   )
-  return { status: essenceOf(statusToJson(status.guide, null, [])), plan: essenceOf(planToJson(plan)) }
+  return { status: essenceOf(statusToJson(status.assessment, null, [])), plan: essenceOf(planToJson(plan)) }
 }

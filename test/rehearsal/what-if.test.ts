@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { openCopy } from '../../src/election/rehearsal/open-copy.js'
-import { rehearse } from '../../src/election/rehearsal/rehearse.js'
-import type { ChangeResult } from '../../src/election/rehearsal/what-if/apply-change.js'
-import { parseChange } from '../../src/election/rehearsal/what-if/change.js'
 import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
+import { openCopy } from '../../src/recovery/rehearsal/open-copy.js'
+import { rehearse } from '../../src/recovery/rehearsal/rehearse.js'
+import type { ChangeResult } from '../../src/recovery/rehearsal/what-if/apply-change.js'
+import { parseChange } from '../../src/recovery/rehearsal/what-if/change.js'
 import { checkScenario, type Scenario } from '../../src/simulator/scenario.js'
 import { failedDirectory } from '../../src/simulator/scenarios/lessons.js'
-import { changeLines } from '../../src/views/text/what-if-text.js'
+import { changeLines } from '../../src/views/text/rehearsal-text.js'
 import { planRecovery } from '../read-status.js'
 
 const open: (() => Promise<void>)[] = []

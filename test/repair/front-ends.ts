@@ -21,11 +21,11 @@ import type { RepairCommands } from '../../src/kafka/config/profile-schema.js'
 import { Profiles } from '../../src/kafka/config/profiles.js'
 import { stateFolders } from '../../src/kafka/config/state-folder.js'
 import { RefusedError } from '../../src/lib/refused.js'
-import { nodeGuidePorts } from '../../src/recovery/guide/node-ports.js'
+import { localPorts } from '../../src/recovery/local-ports.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { startSimulator } from '../../src/simulator/simulator.js'
+import { scriptContext } from '../assessment/policy/front-ends.js'
 import { dataOf } from '../console/screens/shown-scenario.js'
-import { scriptContext } from '../recovery/confirm/front-ends.js'
 import { watchedCluster } from './watched-cluster.js'
 
 // One step of a repair, asked of both front ends on one simulated cluster: whether it is done, or why it is refused.
@@ -114,13 +114,13 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     replicaLogInfoApiKey: 93,
   })
   const memory = seenEmptyIn(servers.split(','))
-  const guidePorts = nodeGuidePorts({
+  const recordPorts = localPorts({
     folder: join(folder, 'seen'),
     memory,
     journals: journalsIn(undefined),
     servers: [],
   })
-  const { live, stop } = watchedCluster(cluster, guidePorts)
+  const { live, stop } = watchedCluster(cluster, recordPorts)
   onTestFinished(async () => {
     await stop()
     await cluster.close()
@@ -155,7 +155,7 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
   } as unknown as ConsoleControl<ConsoleData>
   const services = {
     cluster,
-    guidePorts,
+    recordPorts,
     live,
     runs: createRuns(),
     stepTools: { demo: null },

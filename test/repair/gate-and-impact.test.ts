@@ -28,7 +28,7 @@ import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../src/kaf
 import { impactLines } from '../../src/views/repair-lines.js'
 import { progressText } from '../../src/views/text/repair-text.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
-import { guideOfNight } from './night-guide.js'
+import { observedNight } from './night-guide.js'
 
 const CHOICES: RepairChoices = { broker: 1, path: '/data/b', method: null, writtenOff: new Set() }
 
@@ -47,8 +47,8 @@ const brokerConfig = (metadataLogDir = '/meta', logDirs: readonly string[] = ['/
   processRoles: ['broker'],
 })
 
-const impactIn = (snapshot: ClusterSnapshot, read: Parameters<typeof guideOfNight>[3]) =>
-  repairOf(guideOfNight(snapshot, [], NOTHING_REMEMBERED, read), CHOICES).impact
+const impactIn = (snapshot: ClusterSnapshot, read: Parameters<typeof observedNight>[3]) =>
+  repairOf(observedNight(snapshot, [], NOTHING_REMEMBERED, read), CHOICES).impact
 
 const config = (minInsyncReplicas: number): TopicConfig => ({
   minInsyncReplicas,
@@ -214,7 +214,7 @@ describe('the steps', () => {
     })
     const logs = partitions.map((state) => evidenceOf(state, ends))
     const read = { seen: lostWith(partitions), mode, config }
-    const repair = repairOf(guideOfNight(snapshot, logs, { ...NOTHING_REMEMBERED, unreadDisks }, read), CHOICES)
+    const repair = repairOf(observedNight(snapshot, logs, { ...NOTHING_REMEMBERED, unreadDisks }, read), CHOICES)
     const input: StepsInput = { ...repair, method: 'replace', isStarted: false, phase, choices: part, ...rest }
     return { ...input, steps: repairSteps(input), input }
   }
@@ -238,7 +238,7 @@ describe('the steps', () => {
           [2, 'up'],
         ],
       })
-      const assessment = guideOfNight(
+      const assessment = observedNight(
         snapshot,
         [],
         { ...NOTHING_REMEMBERED, unreadDisks },
@@ -435,7 +435,7 @@ describe('the way back', () => {
     const read = (end: number, ms: number, previous: Repair | null, state = behind) => {
       const snapshot = snapshotOf({ partitions: [state], logDirs: [logDir()], at: ms })
       const logs = [evidenceOf(state, { 1: end, 2: 1000 })]
-      return repairOf(guideOfNight(snapshot, logs, NOTHING_REMEMBERED, { seen: lostWith([state]) }), CHOICES, previous)
+      return repairOf(observedNight(snapshot, logs, NOTHING_REMEMBERED, { seen: lostWith([state]) }), CHOICES, previous)
     }
     const first = read(100, 0, null)
     expect(first.progress.replicas).toMatchObject([{ state: 'catchingUp', offsetsPerSecond: null, remainingMs: null }])
@@ -460,7 +460,7 @@ describe('another replica that is down', () => {
         [2, 'down'],
       ],
     })
-    return repairOf(guideOfNight(snapshot, [evidenceOf(state, {})], remembered), CHOICES)
+    return repairOf(observedNight(snapshot, [evidenceOf(state, {})], remembered), CHOICES)
   }
 
   test('may have a copy, until its disks are declared gone', () => {
@@ -495,7 +495,7 @@ describe('maybe wiped', () => {
         [2, 'down'],
       ],
     })
-    const assessment = guideOfNight(snapshot, [evidenceOf(state, { 1: end })])
+    const assessment = observedNight(snapshot, [evidenceOf(state, { 1: end })])
     return maybeWiped(assessment, affectedPartitions(assessment, 1, held))
   }
   const leads = partition({ leader: 1, isr: [1], elr: [], lastKnownElr: [] })
@@ -553,7 +553,7 @@ describe('a return with partitions that were written off', () => {
   const lonely = partition({ partition: 7, replicas: [1] })
   const repairWith = (writtenOff: ReadonlySet<string>, partitions = [back, lonely]) => {
     const snapshot = snapshotOf({ partitions, logDirs: [logDir()] })
-    const assessment = guideOfNight(snapshot, [], NOTHING_REMEMBERED, { seen: lostWith(partitions) })
+    const assessment = observedNight(snapshot, [], NOTHING_REMEMBERED, { seen: lostWith(partitions) })
     return repairOf(assessment, { ...CHOICES, writtenOff })
   }
   const texts = (repair: Repair) => [

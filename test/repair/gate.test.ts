@@ -11,7 +11,7 @@ import { effectOfReturn, isHarmful } from '../../src/kafka/replication/return-ef
 import { offlinePartitions } from '../recovery/evidences.js'
 import { notRead } from '../recovery/scenario-evidence.js'
 import { evidenceOf, partition, snapshotOf } from './night.js'
-import { guideOfNight } from './night-guide.js'
+import { observedNight } from './night-guide.js'
 
 const BROKERS: [number, BrokerState][] = [
   [1, 'down'],
@@ -19,7 +19,7 @@ const BROKERS: [number, BrokerState][] = [
 ]
 
 function assessed(logs: readonly PartitionEvidence[], remembered = NOTHING_REMEMBERED): Assessment {
-  return guideOfNight(snapshotOf({ partitions: logs.map(({ state }) => state), brokers: BROKERS }), logs, remembered)
+  return observedNight(snapshotOf({ partitions: logs.map(({ state }) => state), brokers: BROKERS }), logs, remembered)
 }
 
 /** For /data/b, which held all partitions of the assessment. */
@@ -50,7 +50,7 @@ test('through an open gate, an emptied broker leads no partition over replicas w
         const effect = effectOfReturn(evidence, { broker, stop, disk: 'emptied' }, away)
         return effect.kind === 'leads' && effect.broker === broker && isHarmful(effect, evidence)
       })
-      if (wipes) expect(gatesIn(guideOfNight(snapshot, [evidence]), { broker }).gate.open).toBe(false)
+      if (wipes) expect(gatesIn(observedNight(snapshot, [evidence]), { broker }).gate.open).toBe(false)
     }),
     { seed: 22, numRuns: 500 },
   )

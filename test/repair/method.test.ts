@@ -9,13 +9,13 @@ import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-pl
 import type { PartitionState } from '../../src/kafka/cluster/snapshot.js'
 import { methodReasonText } from '../../src/views/repair-lines.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
-import { guideOfNight } from './night-guide.js'
+import { observedNight } from './night-guide.js'
 
 // Proves that the method of a repair stays what it is unless the operator, or a fact that is named, changes it; and that what it depends on most, that the
 // directory was seen emptied, is not forgotten by the repair's own election.
 
 const lonely = partition({ replicas: [1] })
-const DIRECTORY = guideOfNight(snapshotOf({ logDirs: [failed()] }), []).view.directories!.all[0]!
+const DIRECTORY = observedNight(snapshotOf({ logDirs: [failed()] }), []).view.directories!.all[0]!
 const facts = fc.record({
   phase: fc.constantFrom<MethodFacts['phase']>(
     'nothing',
@@ -134,7 +134,7 @@ describe('the method of a repair', () => {
 describe('a directory that failed', () => {
   const affected = (...states: readonly PartitionState[]) =>
     affectedPartitions(
-      guideOfNight(
+      observedNight(
         snapshotOf({ partitions: states.toSorted((a, b) => a.partition - b.partition) }),
         states.map((state) => evidenceOf(state, { 2: 90 })),
       ),

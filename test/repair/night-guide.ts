@@ -11,7 +11,7 @@ import { type ClusterSnapshot, partitionName } from '../../src/kafka/cluster/sna
 import { planningContext } from '../recovery/scenario-evidence.js'
 
 /** The assessment of a snapshot with these logs, read with its directories. `seen`: those of the record. */
-export function guideOfNight(
+export function observedNight(
   snapshot: ClusterSnapshot,
   logs: readonly PartitionEvidence[],
   remembered = NOTHING_REMEMBERED,

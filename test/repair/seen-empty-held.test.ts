@@ -5,7 +5,7 @@ import type { SeenEmpty } from '../../src/incident/detectors/seen-empty.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import { logDir, partition, snapshotOf } from './night.js'
-import { guideOfNight } from './night-guide.js'
+import { observedNight } from './night-guide.js'
 
 // Proves which directory of a broker that is away is taken for the one that was seen emptied: where its placements are known that one alone; else whatever
 // may be it, so that no start is let through which has its empty log lead.
@@ -39,7 +39,7 @@ const halfNoted: SeenCluster = {
 }
 
 function emptied(seen: SeenEmpty[], placements: SeenCluster, broker = 1): string[] {
-  const assessment = guideOfNight(away, [], { ...NOTHING_REMEMBERED, seenEmpty: seen }, { seen: placements })
+  const assessment = observedNight(away, [], { ...NOTHING_REMEMBERED, seenEmpty: seen }, { seen: placements })
   const { partitions: empty = [], elected = [] } = seen[0] ?? {}
   return PATHS.filter((path) => {
     const { isEmptied, all } = contentsOf(assessment, broker, path).find((dir) => dir.path === path)!

@@ -75,7 +75,7 @@ function offlineLine({ offline, partitions }: CoordinatorsRead, topic: string, w
 }
 
 /** Where a group goes on reading once this log leads. */
-export type Resumption =
+type Resumption =
   /** A client that checks leader epochs (KIP-320; Kafka's own does) goes back to this offset. */
   | { readonly kind: 'offset'; readonly offset: number }
   /** auto.offset.reset decides, which is a setting of the consumer: to the start or the end of the log, or an error. Offsets; end exclusive. */

@@ -1,6 +1,6 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
-import type { Draft, DraftChoice } from '../drafts/draft.js'
+import type { Draft, DraftChoice } from '../plan/draft.js'
 import { changedSince } from '../plan/stale.js'
 
 /** What the operator has decided by hand. A `Draft` is one. */

@@ -1,3 +1,4 @@
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
 import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/planning-context.js'
@@ -22,7 +23,7 @@ export function stepPlanning(planning: PlanningContext): PlanningContext {
   return { ...planning, accepted: ALL_ACCEPTED }
 }
 
-export function leaderChoice(designatedLeader: number): LeaderChoice {
+function leaderChoice(designatedLeader: number): LeaderChoice {
   return { designatedLeader, by: 'hand', accepted: ALL_ACCEPTED }
 }
 
@@ -34,9 +35,22 @@ export function planOf(
 ): DecidedPartition | null {
   if (evidence === null) return null
   const planning = stepPlanning(view.planning)
-  const isByRank =
-    leader === null || (choice?.kind !== 'leader' && rankReplicas(evidence, planning).eligible[0]?.broker === leader)
-  return planPartition(evidence, planning, isByRank ? undefined : leaderChoice(leader))
+  const isChosen = choice?.kind === 'leader'
+  return planPartition(
+    evidence,
+    planning,
+    leader === null ? undefined : overruling(evidence, planning, leader, isChosen),
+  )
+}
+
+/** A step's leader counts as chosen by hand if the operator named it, or if the rank does not put it first. */
+export function overruling(
+  evidence: PartitionEvidence,
+  planning: PlanningContext,
+  leader: number,
+  isChosen: boolean,
+): LeaderChoice | undefined {
+  return isChosen || rankReplicas(evidence, planning).eligible[0]?.broker !== leader ? leaderChoice(leader) : undefined
 }
 
 /** By the replicas, which a forecast save leaves as they are. */

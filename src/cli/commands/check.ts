@@ -1,14 +1,15 @@
-import { readAssessment } from '../../recovery/guide/read-guide.js'
-import { checkCluster } from '../../recovery/use-cases/check-cluster.js'
+import { checkCluster } from '../../recovery/read/check-cluster.js'
+import { readAssessment } from '../../recovery/read/read-assessment.js'
 import { closingLines } from '../../views/text/advice-text.js'
 import { checkText } from '../../views/text/check-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { checkToJson } from '../json/check-json.js'
-import type { ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
-import { guidePortsOf } from '../tasks/guide-session.js'
+import { recordPortsOf } from '../tasks/session.js'
 
 export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, options) =>
   withCluster(context, options, async (connected) => {
@@ -16,15 +17,15 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     const { output } = context
     const cluster = forWholeRead()
     const checked = await context.interruption.whileReading(checkCluster(cluster))
-    const guide = await context.interruption.whileReading(
-      readAssessment(cluster, guidePortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
+    const assessment = await context.interruption.whileReading(
+      readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
     )
-    if (output.json) output.document(checkToJson(checked, guide.view.alarms))
+    if (output.json) output.document(checkToJson(checked, assessment.view.alarms))
     else {
       output.text([
         clusterHeading(checked.snapshot, name, readOnly),
         ...checkText(checked, output.columns),
-        ...closingLines(guide, connected.connection, output.columns),
+        ...closingLines(assessment, connected.connection, output.columns),
       ])
     }
     return checked.permissions.every(({ granted }) => granted !== false) ? EXIT.done : EXIT.failed

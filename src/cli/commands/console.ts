@@ -1,18 +1,18 @@
 import { join } from 'node:path'
 import type { Place } from '../../console/model/console-data.js'
-import type { DemoHands } from '../../console/model/services.js'
+import type { DemoHands, StepTools } from '../../console/model/services.js'
 import { type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { commandLines } from '../../lib/text/command-text.js'
-import { connectionWords, startedAs } from '../../views/text/command-line.js'
-import { type ConnectionOptions, namesCluster } from '../options/connection.js'
+import { type ConnectionOptions, connectionWords, startedAs } from '../../views/text/command-line.js'
+import { namesCluster } from '../options/connection.js'
 import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, whileConnected } from '../tasks/connected.js'
-import { stepToolsFor } from '../tasks/console-steps.js'
-import { DEMO_PORTS, guidePortsOf } from '../tasks/guide-session.js'
 import { seenFolder } from '../tasks/journals.js'
+import { accountIn } from '../tasks/read-account.js'
+import { DEMO_PORTS, recordPortsOf } from '../tasks/session.js'
 
 export interface ScreenOptions {
   readonly refreshMs?: number
@@ -78,7 +78,7 @@ export async function consoleOn(
     reportsFolder: folders.reports,
     salvagesFolder: folders.salvages,
     memory,
-    guidePorts: { ...guidePortsOf(connected), ...(demo === null ? {} : DEMO_PORTS) },
+    recordPorts: { ...recordPortsOf(connected), ...(demo === null ? {} : DEMO_PORTS) },
     stepTools: stepToolsFor(
       connected,
       {
@@ -186,4 +186,17 @@ function startOpening(context: CommandContext, options: ConsoleOptions, profile:
   // Shown on the screen; after that only those who wait for `ended` hear of it.
   ended.catch((error: unknown) => tell(messageOf(error)))
   return { reached, open, ended }
+}
+
+/** What the console needs of this machine's folders, and of a demo. */
+export function stepToolsFor(
+  { recordFolder }: Connected,
+  folders: StepTools['folders'],
+  demo: DemoHands | null = null,
+): StepTools {
+  return {
+    folders,
+    demo,
+    account: (clusterId, progress) => accountIn({ reports: folders.reports, seen: recordFolder }, clusterId, progress),
+  }
 }

@@ -4,12 +4,13 @@ import type { DiskState } from '../../incident/detectors/declarations.js'
 import { surelyEmptyOn } from '../../incident/detectors/seen-empty.js'
 import { declare } from '../../recovery/drive/declare.js'
 import type { Statement } from '../../recovery/drive/statement.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { nextStepLines } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
-import type { ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { withGuide } from '../tasks/guide-session.js'
+import { withSession } from '../tasks/session.js'
 
 export interface DeclareOptions extends ConnectionOptions, JsonOption {
   readonly broker: number
@@ -22,13 +23,15 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
   const { broker, disks, logDir: logDirs = [], oldDiskBack: isOldDiskBack = false } = options
   if (isOldDiskBack && disks !== 'intact') throw new CliError(EXIT.usage, '--old-disk-back goes with --disks intact')
   const statement = { broker, disks, logDirs, isOldDiskBack }
-  return withGuide(context, options, async (session) => {
+  return withSession(context, options, async (session) => {
     const { output } = context
-    const { declarations: declared, text } = await declare((await session.read()).guide, statement, session.ports)
-    const { guide, connection } = await session.read()
+    const { declarations: declared, text } = await declare((await session.read()).assessment, statement, session.ports)
+    const { assessment, connection } = await session.read()
     // An answer that only says where the disk can be read makes no claim about the broker's logs.
     const dispute =
-      declared.length === 0 || declared.some(({ mounts }) => mounts.length > 0) ? null : disputeText(statement, guide)
+      declared.length === 0 || declared.some(({ mounts }) => mounts.length > 0)
+        ? null
+        : disputeText(statement, assessment)
     if (dispute !== null) output.note(`warning: ${dispute}`)
     if (output.json) {
       const declarations = declared.map(({ disks: state, logDir, mounts, at }) => ({
@@ -38,9 +41,9 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
         mounts,
         at,
       }))
-      output.document({ declarations, steps: stepsToJson(guide) })
+      output.document({ declarations, steps: stepsToJson(assessment) })
     } else {
-      const next = nextStepLines(guide, connection, output.columns)
+      const next = nextStepLines(assessment, connection, output.columns)
       output.text([text, ...(next.length === 0 ? ['No recovery step is left.'] : next)])
     }
     return EXIT.done

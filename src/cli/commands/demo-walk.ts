@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
+import { statusOf } from '../../assessment/status.js'
 import { reportOf } from '../../election/apply/report.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
@@ -7,37 +8,31 @@ import { totalsOf } from '../../incident/totals.js'
 import { Driver, type Performed } from '../../recovery/drive/driver.js'
 import type { Operator } from '../../recovery/drive/operator.js'
 import { planOfStep } from '../../recovery/drive/perform-elect.js'
-import { statusOf } from '../../recovery/use-cases/read-status.js'
 import { accountOf } from '../../views/account.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { endLines, offlineIn } from '../../views/text/recover-text.js'
 import { factLines } from '../../views/text/status-screen.js'
 import { labelled, screenWidth } from '../../views/text/steps-text.js'
 import { comparedIn, replicasToJson } from '../json/replicas-json.js'
 import { statusToJson } from '../json/status-json.js'
 import { stepsToJson } from '../json/steps-json.js'
-import type { ConnectionOptions } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { demoOperator, type Stage } from '../tasks/demo-operator.js'
 import { driveSession } from '../tasks/driving.js'
-import { DEMO_PORTS, type GuideSession, liveGuideOf, withGuide } from '../tasks/guide-session.js'
 import { say, withOperator } from '../tasks/operator.js'
+import { DEMO_PORTS, liveAssessmentOf, type Session, withSession } from '../tasks/session.js'
 
 /** `recover` on a simulated cluster, with an operator who plays the part. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {
-  const played = (session: GuideSession): Promise<number> =>
+  const played = (session: Session): Promise<number> =>
     withOperator(context, { yes: true, isCompact: true }, (printing) =>
       play(context, session, stage, demoOperator(stage, printing)),
     )
-  return withGuide(context, connection, played, stage.folder, DEMO_PORTS)
+  return withSession(context, connection, played, stage.folder, DEMO_PORTS)
 }
 
-async function play(
-  { output }: CommandContext,
-  session: GuideSession,
-  stage: Stage,
-  operator: Operator,
-): Promise<number> {
+async function play({ output }: CommandContext, session: Session, stage: Stage, operator: Operator): Promise<number> {
   const { simulator, scenario, folder } = stage
   const folders = {
     salvages: join(folder, 'salvages'),
@@ -55,11 +50,11 @@ async function play(
     tell(`${failLogDir.path} on broker ${failLogDir.broker} fails now.`)
   }
   const first = await session.read()
-  const before = liveGuideOf(first)
+  const before = liveAssessmentOf(first)
   say(output, ...factLines(statusOf(before.view), before, width), '')
 
   const { reading, turn } = await driver.toEnd(first)
-  const after = liveGuideOf(reading)
+  const after = liveAssessmentOf(reading)
   // The salvages are removed with the demo's folder.
   const account = { ...accountOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }
   say(output, '')

@@ -3,34 +3,33 @@ import type { Planned } from '../../assessment/plan-of.js'
 import { brokersChangedSince, changesSince } from '../../assessment/saved-plan.js'
 import { type ElectFile, parseElectFile } from '../../election/files/elect-file.js'
 import { planToJson } from '../../election/files/plan-json.js'
-import type { Change } from '../../election/rehearsal/what-if/change.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
-import { withoutLed } from '../../recovery/read-plan.js'
+import { withoutLed } from '../../recovery/read/read-plan.js'
+import type { Change } from '../../recovery/rehearsal/what-if/change.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import { closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { nextLines } from '../../views/text/command-line.js'
-import { noteProblems, noteReported } from '../../views/text/noted.js'
-import { afterDryRun, electWords } from '../../views/text/plan-commands.js'
 import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
 import { ageText, requestsText, staleText } from '../../views/text/preview-text.js'
 import { isAcknowledged, termsText } from '../../views/text/terms-text.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import { type ConsumersOption, RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { noteProblems, noteReported } from '../process/notes.js'
 import { termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
-import { consumersOf } from '../tasks/consumers.js'
 import { electPlan } from '../tasks/elect.js'
 import { electWhenBetter } from '../tasks/elect-when-better.js'
 import { leadersNamed } from '../tasks/named-partitions.js'
-import { exitOfPlan, planFor, planningOptions, savedPlanFor } from '../tasks/plan.js'
+import { consumersOf, exitOfPlan, planFor, planningOptions, requestsFor, savedPlanFor } from '../tasks/plan.js'
+import { afterDryRun, electWords } from '../tasks/plan-commands.js'
 import { rehearseAndReport } from '../tasks/rehearse.js'
-import { requestsFor } from '../tasks/requests.js'
 import { noteExtraFields } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 
@@ -83,7 +82,7 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
       isUnfinished && path !== undefined
         ? { why: 'continue with what was not attempted', words: electWords(path, planned.plan.partitions, options) }
         : null
-    await printStepAfterElection(context, connected, planned.guide, rest)
+    await printStepAfterElection(context, connected, planned.assessment, rest)
     return exit
   })
 }
@@ -151,7 +150,7 @@ async function dryRun(
 ): Promise<number> {
   const { output, interruption } = context
   const { name, readOnly } = connected
-  const { plan, snapshot, guide } = planned
+  const { plan, snapshot, assessment } = planned
   const all = options.all === true
   const changes = file.kind === 'plan' ? changesSince(planned) : []
   const stale = changes.map((one) => ({ ...one, code: 'stale', text: one.reason }))
@@ -160,7 +159,7 @@ async function dryRun(
   const requests = await interruption.whileReading(requestsFor(connected, plan, terms))
   noteReported(output, [...leftOf(plan).map(skipRemark), ...stale], all, !output.json)
   if (output.json) for (const line of termsText(terms)) output.note(line)
-  if (output.json) noteDanger(output, connected, guide)
+  if (output.json) noteDanger(output, connected, assessment)
   if (output.json)
     output.document({
       plan: planToJson(plan),
@@ -170,7 +169,7 @@ async function dryRun(
     })
   else {
     const outdated = stale.length > 0 || (file.kind === 'plan' && brokersChangedSince(plan, snapshot).length > 0)
-    const steps = afterDryRun(plan, guide, options.plan ?? null, outdated, options)
+    const steps = afterDryRun(plan, assessment, options.plan ?? null, outdated, options)
     output.text([
       clusterHeading(snapshot, name, readOnly),
       ...ageLines(file, planned),
@@ -179,7 +178,7 @@ async function dryRun(
       ...termsText(terms, all),
       ...staleText(stale, plan.partitions.length, { width: output.columns, all }),
       ...requestsText(requests, { all, acknowledged: isAcknowledged(terms) }),
-      ...closingLines(guide, connected.connection, output.columns),
+      ...closingLines(assessment, connected.connection, output.columns),
       ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
     ])
   }

@@ -1,6 +1,6 @@
 import type { Account } from '../../views/account.js'
 import { accountParts } from '../../views/account-parts.js'
-import { runMarkdown } from '../../views/run-markdown.js'
+import { runMarkdown } from '../../views/run-parts.js'
 import { runText } from '../../views/text/run-text.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'

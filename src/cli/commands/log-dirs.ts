@@ -1,11 +1,12 @@
 import type { Directory } from '../../incident/directories.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { runLines } from '../../views/text/command-line.js'
 import { logDirsText } from '../../views/text/log-dirs-text.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/text/steps-text.js'
 import { logDirToJson } from '../json/status-json.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { assessDirectories } from '../tasks/assess-directories.js'
@@ -15,11 +16,11 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
   withCluster(context, options, async (connected) => {
     const { name, readOnly, connection } = connected
     const { output } = context
-    const guide = await assessDirectories(context, connected, {})
-    const { snapshot } = guide.view
-    const directories = guide.view.directories?.all ?? []
+    const assessment = await assessDirectories(context, connected, {})
+    const { snapshot } = assessment.view
+    const directories = assessment.view.directories?.all ?? []
     if (output.json) {
-      for (const line of dangerLines(guide, screenWidth(output.columns))) output.note(line)
+      for (const line of dangerLines(assessment, screenWidth(output.columns))) output.note(line)
       output.document({ logDirs: directories.flatMap(directoryToJson), problems: snapshot.problems })
       return exitOf(directories)
     }
@@ -35,7 +36,7 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
       const words = ['repair', '--broker', String(failed.broker), ...(several > 1 ? [] : ['--log-dir', failed.path])]
       output.text(['What its repair costs, and how it is done:', ...runLines(connection, words, output.columns)])
     }
-    output.text(nextStepLines(guide, connection, output.columns))
+    output.text(nextStepLines(assessment, connection, output.columns))
     return exitOf(directories)
   })
 

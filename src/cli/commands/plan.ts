@@ -5,21 +5,19 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { nextLines } from '../../views/text/command-line.js'
-import { noteReported } from '../../views/text/noted.js'
-import { afterPlan } from '../../views/text/plan-commands.js'
 import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
 import { requestsText } from '../../views/text/preview-text.js'
 import { isAcknowledged, termsText } from '../../views/text/terms-text.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { ConsumersOption, PlacementOptions, RecoveryOptions, SelectionOptions } from '../options/recovery.js'
 import type { CommandHandler } from '../process/context.js'
+import { noteReported } from '../process/notes.js'
 import { termsOf } from '../tasks/confirm-election.js'
 import { withCluster } from '../tasks/connected.js'
-import { consumersOf } from '../tasks/consumers.js'
-import { notePlacement, placementGiven } from '../tasks/placement.js'
-import { exitOfPlanned, planFor } from '../tasks/plan.js'
-import { requestsFor } from '../tasks/requests.js'
+import { consumersOf, exitOfPlanned, notePlacement, placementGiven, planFor, requestsFor } from '../tasks/plan.js'
+import { afterPlan } from '../tasks/plan-commands.js'
 import { writeRunbook } from '../tasks/runbook.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger } from '../tasks/steps-around.js'
@@ -48,7 +46,7 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
   return withCluster(context, options, async (connected) => {
     const selection = await selectionIn(context, connected, given)
     const planned = await planFor(context, connected, selection, options, { placement })
-    const { plan, snapshot, guide } = planned
+    const { plan, snapshot, assessment } = planned
     noteAmbiguousNames(context, given, snapshot)
     notePlacement(context, placement, snapshot)
     const all = options.all === true
@@ -65,7 +63,7 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
     }
     noteReported(output, leftOf(plan).map(skipRemark), all, !asJson)
     if (asJson) for (const line of termsText(terms)) output.note(line)
-    if (asJson) noteDanger(output, connected, guide)
+    if (asJson) noteDanger(output, connected, assessment)
     const old = viewIsOld(snapshot)
     if (asJson)
       output.document({
@@ -76,14 +74,14 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
         ...(consumers === null ? {} : { consumers: consumers.impact }),
       })
     else {
-      const steps = afterPlan(plan, guide, file, { options, names: args }, options)
+      const steps = afterPlan(plan, assessment, file, { options, names: args }, options)
       output.text([
         clusterHeading(snapshot, connected.name, connected.readOnly),
         ...planText(plan, { width: output.columns, all }, terms),
         ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
         ...termsText(terms, all),
         ...(requests === null ? [] : requestsText(requests, { all, acknowledged: isAcknowledged(terms) })),
-        ...closingLines(guide, connected.connection, output.columns),
+        ...closingLines(assessment, connected.connection, output.columns),
         ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),
       ])
     }

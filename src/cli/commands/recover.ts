@@ -4,18 +4,19 @@ import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { Driver, type Turn } from '../../recovery/drive/driver.js'
 import type { Operator } from '../../recovery/drive/operator.js'
 import { writesToCluster } from '../../recovery/drive/perform.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import type { TextLine } from '../../views/text/lines.js'
 import { endLines, isServed, stoppedLines } from '../../views/text/recover-text.js'
 import { headingOf, lossLines } from '../../views/text/status-screen.js'
 import { labelled, nextStepLines, screenWidth, wholePathLines } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
-import { type GuideSession, hasBroker, type SessionRead, withGuide } from '../tasks/guide-session.js'
 import { say, withOperator } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
+import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly dryRun?: boolean
@@ -38,14 +39,14 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.dryRun === true && options.step !== undefined) {
     throw new CliError(EXIT.usage, '--dry-run prints the whole path, and does not go with --step')
   }
-  return withGuide(context, options, (session) =>
+  return withSession(context, options, (session) =>
     withOperator(context, options, (operator) => drive(context, session, operator, options)),
   )
 }
 
 async function drive(
   context: CommandContext,
-  session: GuideSession,
+  session: Session,
   operator: Operator,
   options: RecoverOptions,
 ): Promise<number> {
@@ -54,10 +55,10 @@ async function drive(
   const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
   const driver = new Driver(driveSession(session, limits), operator)
   const first = await session.read()
-  say(output, ...headingOf(first.guide.view.snapshot, session.target, width))
-  if (first.guide.steps.length > 0) say(output, ...lossLines(first.guide, width))
+  say(output, ...headingOf(first.assessment.view.snapshot, session.target, width))
+  if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident record.')
-  const source = fromControllersText(first.guide.view.snapshot)
+  const source = fromControllersText(first.assessment.view.snapshot)
   if (source !== null) say(output, source)
   const driving =
     options.dryRun === true
@@ -86,22 +87,26 @@ function midway({ interruption }: CommandContext, { performed }: Driver<SessionR
 
 async function closingLines(
   { output }: CommandContext,
-  { reading: { guide, connection }, turn }: Ended,
+  { reading: { assessment, connection }, turn }: Ended,
   { yes, salvage, accept = [], dryRun: isDry, step: id }: RecoverOptions,
 ): Promise<TextLine[]> {
   const width = screenWidth(output.columns)
-  const step = guide.steps.find((one) => one.id === id) ?? guide.steps[0]
+  const step = assessment.steps.find((one) => one.id === id) ?? assessment.steps[0]
   if (step === undefined) {
-    return endLines(guide, await readAccount(output, guide.view.snapshot.clusterId, guide.incident.progress), width)
+    return endLines(
+      assessment,
+      await readAccount(output, assessment.view.snapshot.clusterId, assessment.incident.progress),
+      width,
+    )
   }
-  if (turn === 'next') return isDry === true ? [] : nextStepLines(guide, connection, output.columns)
+  if (turn === 'next') return isDry === true ? [] : nextStepLines(assessment, connection, output.columns)
   const kept = salvage === undefined ? [] : ['--salvage', salvage]
   const accepted = id === undefined ? accept : []
-  return stoppedLines(step, turn, guide, { connection, yes: yes === true, kept, accepted, width })
+  return stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width })
 }
 
 /** docs/commands.md, "recover". */
-function recoverToJson({ performed }: Driver<SessionRead>, { reading: { guide }, turn }: Ended): object {
+function recoverToJson({ performed }: Driver<SessionRead>, { reading: { assessment }, turn }: Ended): object {
   return {
     performed: performed.map(({ step: { id }, outcome: { isDone, text, notes } }) => ({
       id,
@@ -110,17 +115,17 @@ function recoverToJson({ performed }: Driver<SessionRead>, { reading: { guide },
       notes,
     })),
     stopped: turn === 'next' ? null : turn,
-    steps: stepsToJson(guide),
-    totals: totalsOf(guide.incident.progress),
+    steps: stepsToJson(assessment),
+    totals: totalsOf(assessment.incident.progress),
   }
 }
 
 function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
-  const { guide } = reading
+  const { assessment } = reading
   if (turn === 'next' && options.step !== undefined) return EXIT.done
   if (!hasBroker(reading)) return EXIT.unreachable
-  if (turn === 'decision' && options.yes !== true && guide.steps[0]?.kind !== 'declare') return EXIT.refused
-  return turn === 'next' && (options.dryRun === true || isServed(guide)) ? EXIT.done : EXIT.failed
+  if (turn === 'decision' && options.yes !== true && assessment.steps[0]?.kind !== 'declare') return EXIT.refused
+  return turn === 'next' && (options.dryRun === true || isServed(assessment)) ? EXIT.done : EXIT.failed
 }
 
 interface Ended {
@@ -129,10 +134,10 @@ interface Ended {
 }
 
 async function dryRun({ output }: CommandContext, driver: Driver<SessionRead>, reading: SessionRead): Promise<Ended> {
-  const { steps, done } = reading.guide
+  const { steps, done } = reading.assessment
   const [step] = steps
   if (step === undefined) return { reading, turn: 'next' }
-  say(output, '', ...wholePathLines(reading.guide, screenWidth(output.columns)))
+  say(output, '', ...wholePathLines(reading.assessment, screenWidth(output.columns)))
   if (writesToCluster(step)) {
     say(output, '', `Step ${done.length + 1} in detail:`)
     await driver.preview(step, reading)
@@ -145,18 +150,18 @@ async function dryRun({ output }: CommandContext, driver: Driver<SessionRead>, r
 async function oneStep(
   { output }: CommandContext,
   driver: Driver<SessionRead>,
-  session: GuideSession,
+  session: Session,
   first: SessionRead,
   id: string,
   skip: boolean,
 ): Promise<Ended> {
-  const { steps, done } = first.guide
+  const { steps, done } = first.assessment
   if (done.some((step) => step.id === id)) {
     say(output, `Step ${id} is done already.`)
     return { reading: first, turn: 'next' }
   }
-  const readyIn = ({ guide }: SessionRead): Step | undefined =>
-    guide.steps.find((step) => step.id === id && step.state === 'ready')
+  const readyIn = ({ assessment }: SessionRead): Step | undefined =>
+    assessment.steps.find((step) => step.id === id && step.state === 'ready')
   if (readyIn(first) === undefined) {
     const next =
       steps[0] === undefined

@@ -3,23 +3,23 @@ import { selectPartitions } from '../../assessment/plan/select-partitions.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { rankReplicas } from '../../kafka/replication/rank.js'
 import { systemClock } from '../../lib/clock.js'
-import { lastRecordTimes } from '../../recovery/use-cases/last-record-time.js'
+import { lastRecordTimes } from '../../recovery/read/last-record-time.js'
 import { compareRecords } from '../../salvage/compare/diverging-records.js'
 import { closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
-import { noteProblems, noteReported } from '../../views/text/noted.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { skipRemark } from '../../views/text/plan-text.js'
-import { listedPartitions, replicasText } from '../../views/text/replicas-text.js'
-import { seenText } from '../../views/text/seen-text.js'
+import { listedPartitions, replicasText, seenText } from '../../views/text/replicas-text.js'
 import { replicasToJson } from '../json/replicas-json.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { SelectionOptions } from '../options/recovery.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
+import { noteProblems, noteReported } from '../process/notes.js'
 import { withCluster } from '../tasks/connected.js'
-import { guideFor } from '../tasks/guide-session.js'
 import { startProgress } from '../tasks/progress.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
+import { assessmentFor } from '../tasks/session.js'
 import { noteDanger } from '../tasks/steps-around.js'
 
 export interface ReplicasOptions extends ConnectionOptions, JsonOption, AllOption, SelectionOptions {
@@ -37,16 +37,16 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
     const selection = await selectionIn(context, connected, given)
     const { cluster, name, readOnly, requestTimeoutMs } = connected
     const progress = startProgress(output)
-    const guide = await context.interruption
+    const assessment = await context.interruption
       .whileReading(
-        guideFor(connected, {
+        assessmentFor(connected, {
           durationMs: options.recoveryDurationMs,
           alsoRead: (read) => selectPartitions(selection, read).found,
           onProgress: progress.readingLogs,
         }),
       )
       .finally(progress.stop)
-    const { snapshot, logs, planning } = guide.view
+    const { snapshot, logs, planning } = assessment.view
     noteProblems(output, snapshot.problems)
     noteAmbiguousNames(context, given, snapshot)
     const selected = selectPartitions(selection, snapshot)
@@ -56,7 +56,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
       ranking: rankReplicas(evidence, planning).replicas,
       history: historyOf(snapshot, evidence.state),
     }))
-    if (output.json) noteDanger(output, connected, guide)
+    if (output.json) noteDanger(output, connected, assessment)
     const missing = selected.missing.map(skipRemark)
     noteReported(output, missing, options.all === true)
     const seen =
@@ -91,7 +91,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
           ? [selection.kind === 'allOffline' ? 'no offline partition' : 'no partition was found']
           : replicasText(partitions, { width: output.columns, all }, times)),
         ...seenText(seen ?? [], output.columns),
-        ...closingLines(guide, connected.connection, output.columns),
+        ...closingLines(assessment, connected.connection, output.columns),
       ])
     }
     const noneRead =

@@ -1,22 +1,23 @@
+import { type ClusterStatus, statusOf } from '../../assessment/status.js'
 import { type SeenFailure, seenFailures } from '../../incident/directories.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
-import { withFailedDirectories } from '../../recovery/guide/read-directories.js'
-import { type ClusterStatus, statusOf } from '../../recovery/use-cases/read-status.js'
+import { withFailedDirectories } from '../../recovery/read/read-directories.js'
 import { recentLossLine } from '../../views/account-parts.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { plainText, type TextLine } from '../../views/text/lines.js'
 import { statusScreen } from '../../views/text/status-screen.js'
 import { statusText } from '../../views/text/status-text.js'
 import { nextStepLines, screenWidth, wholePathLines } from '../../views/text/steps-text.js'
 import { statusToJson } from '../json/status-json.js'
 import { stepsToJson } from '../json/steps-json.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
 import { watch } from '../process/watch.js'
-import { type GuideSession, hasBroker, liveGuideOf, type SessionRead, withGuide } from '../tasks/guide-session.js'
+import { hasBroker, liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly watch?: boolean
@@ -28,7 +29,7 @@ export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption 
 }
 
 export const status: CommandHandler<StatusOptions> = (context, options) =>
-  withGuide(context, options, async (session) => {
+  withSession(context, options, async (session) => {
     const watching = options.watch === true || options.untilHealthy === true
     // Once: no one has seen yet what comes later.
     if (options.acknowledgeWiped === true) await acknowledge(context, session)
@@ -46,8 +47,8 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
   })
 
 /** What is wiped by now is read first, so that no partition is acknowledged that was never reported. */
-async function acknowledge({ output }: CommandContext, session: GuideSession): Promise<void> {
-  const { view } = liveGuideOf(await session.read())
+async function acknowledge({ output }: CommandContext, session: Session): Promise<void> {
+  const { view } = liveAssessmentOf(await session.read())
   const known = await acknowledgeWiped(session.ports.memory, view.snapshot.clusterId)
   output.note(
     known.length === 0
@@ -57,8 +58,8 @@ async function acknowledge({ output }: CommandContext, session: GuideSession): P
 }
 
 /** Its start is no longer held up by what only its disk holds. */
-async function giveUp({ output }: CommandContext, session: GuideSession, broker: number): Promise<void> {
-  const { view, incident, steps } = (await session.read()).guide
+async function giveUp({ output }: CommandContext, session: Session, broker: number): Promise<void> {
+  const { view, incident, steps } = (await session.read()).assessment
   const asked = steps.filter(
     ({ action, broker: about }) =>
       about === broker && (action.kind === 'giveUp' || (action.kind === 'declare' && action.question === 'mount')),
@@ -84,13 +85,13 @@ interface Current {
 }
 
 /** Null: not read this time, which `tolerant` allows. */
-async function readOnce(context: CommandContext, session: GuideSession, tolerant: boolean): Promise<Current | null> {
+async function readOnce(context: CommandContext, session: Session, tolerant: boolean): Promise<Current | null> {
   try {
     const reading = await session.read()
     if (reading.connected === null) return { reading, status: null, seen: [] }
-    const { view } = reading.guide
+    const { view } = reading.assessment
     const problems: string[] = []
-    const seen = seenFailures(view.snapshot, await withFailedDirectories(reading.guide, session.ports, problems))
+    const seen = seenFailures(view.snapshot, await withFailedDirectories(reading.assessment, session.ports, problems))
     for (const problem of problems) context.output.note(`warning: ${problem}`)
     return { reading, status: statusOf(view), seen }
   } catch (error) {
@@ -103,16 +104,16 @@ async function readOnce(context: CommandContext, session: GuideSession, tolerant
 /** JSON each time, text when it says something new. Returns what now stands there. */
 function show(
   { output, program }: CommandContext,
-  { target }: GuideSession,
+  { target }: Session,
   { reading, status: current, seen }: Current,
   shown: string | null,
   options: StatusOptions,
 ): string {
-  const { guide, connection } = reading
-  const { snapshot, ordersLeft } = guide.view
+  const { assessment, connection } = reading
+  const { snapshot, ordersLeft } = assessment.view
   if (output.json) {
-    const steps = stepsToJson(guide)
-    const lostEntirely = recentTotalLosses(guide.incident.progress, snapshot.readAt)
+    const steps = stepsToJson(assessment)
+    const lostEntirely = recentTotalLosses(assessment.incident.progress, snapshot.readAt)
     if (reading.connected === null)
       output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, lostEntirely, steps })
     else if (current !== null) {
@@ -120,7 +121,7 @@ function show(
       const failure = message === null ? {} : { error: { exit: EXIT.unreachable, message } }
       output.document({
         ...failure,
-        ...statusToJson(guide, target.name, seen),
+        ...statusToJson(assessment, target.name, seen),
         lostEntirely,
         ordersLeft,
         steps,
@@ -140,12 +141,12 @@ function show(
             width,
             seen,
             ordersLeft: ordersLeft.length,
-            lost: recentLossLine(guide),
+            lost: recentLossLine(assessment),
           }),
-          ...(guide.steps.length === 0 ? [] : ['', ...wholePathLines(guide, screenWidth(width)), '']),
-          ...nextStepLines(guide, connection, width),
+          ...(assessment.steps.length === 0 ? [] : ['', ...wholePathLines(assessment, screenWidth(width)), '']),
+          ...nextStepLines(assessment, connection, width),
         ]
-      : statusScreen(current, guide, { name, readOnly, connection, columns: width, above })
+      : statusScreen(current, assessment, { name, readOnly, connection, columns: width, above })
   const block = lines.map(plainText).join('\n')
   if (block !== shown) {
     // Before the text, whose last lines are the next step.

@@ -9,24 +9,23 @@ import { reportToJson } from '../../election/files/report-json.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { beforeElectionLines, closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { runLines } from '../../views/text/command-line.js'
-import { noteReported } from '../../views/text/noted.js'
-import { electWords } from '../../views/text/plan-commands.js'
 import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
 import { requestsText } from '../../views/text/preview-text.js'
 import { replicasText } from '../../views/text/replicas-text.js'
 import { comparedIn, replicasToJson } from '../json/replicas-json.js'
-import type { AllOption, ConnectionOptions, JsonOption } from '../options/connection.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { PlacementOptions, RecoveryOptions, SelectionOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { noteReported } from '../process/notes.js'
 import { termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { electPlan } from '../tasks/elect.js'
-import { notePlacement, placementGiven } from '../tasks/placement.js'
-import { exitOfPlan, exitOfPlanned, planFor } from '../tasks/plan.js'
-import { requestsFor } from '../tasks/requests.js'
+import { exitOfPlan, exitOfPlanned, notePlacement, placementGiven, planFor, requestsFor } from '../tasks/plan.js'
+import { electWords } from '../tasks/plan-commands.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 
@@ -85,7 +84,7 @@ async function finish(
   options: UncleanRecoveryOptions,
 ): Promise<number> {
   const { output, interruption } = context
-  const { plan, snapshot, guide } = planned
+  const { plan, snapshot, assessment } = planned
   const show = options.showReplicaInfo === true
   const texts = { width: output.columns, all: options.all === true }
   const left = leftOf(plan).map(skipRemark)
@@ -101,13 +100,13 @@ async function finish(
     const requests = await interruption.whileReading(requestsFor(connected, plan))
     noteReported(output, left, texts.all, !output.json)
     if (output.json) {
-      noteDanger(output, connected, guide)
+      noteDanger(output, connected, assessment)
       output.document({ plan: planToJson(plan), ...replicas, requests })
     } else {
       output.text([
         ...planText(plan, texts),
         ...requestsText(requests, texts),
-        ...closingLines(guide, connected.connection, output.columns),
+        ...closingLines(assessment, connected.connection, output.columns),
       ])
     }
     return exitOfPlanned(planned)
@@ -115,13 +114,13 @@ async function finish(
   if (options.automatedRecovery === true) {
     // An election shows the danger with its plan, unless that is empty.
     if (plan.partitions.length === 0)
-      for (const line of beforeElectionLines(guide, output.stderrColumns)) output.note(line)
+      for (const line of beforeElectionLines(assessment, output.stderrColumns)) output.note(line)
     const extras = { terms: termsOf(planned, options, { tool: 'kafka-unclean-recovery' }), beside: replicas }
     const { exit } = await electPlan(context, connected, planned, { ...options, yes: true }, extras)
-    await printStepAfterElection(context, connected, guide)
+    await printStepAfterElection(context, connected, assessment)
     return exit
   }
-  noteDanger(output, connected, guide)
+  noteDanger(output, connected, assessment)
   noteReported(output, left, texts.all, !output.json && options.manualRecoveryOutputFile !== undefined)
   const file = options.manualRecoveryOutputFile
   if (file !== undefined) await writeManualFile(context, connected, file, plan, options)

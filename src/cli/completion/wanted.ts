@@ -91,7 +91,7 @@ export function typedWords(words: readonly string[], env: Readonly<Record<string
 }
 
 /** What a value can be, taken from the program's own definition. `any`: free text, nothing is offered. */
-export type Values =
+type Values =
   | { readonly kind: 'none' | 'any' | 'file' | 'dir' | 'profile' | 'broker' | 'topic' | 'partition' }
   | { readonly kind: 'words'; readonly words: readonly string[] }
 
@@ -110,7 +110,7 @@ const KINDS: Readonly<
   'topic-partition=broker': 'partition',
 }
 
-export interface OptionWords {
+interface OptionWords {
   readonly name: string
   readonly description: string
   readonly values: Values

@@ -1,5 +1,5 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import type { ClusterCheck } from '../../recovery/use-cases/check-cluster.js'
+import type { ClusterCheck } from '../../recovery/read/check-cluster.js'
 import { alarmToJson } from './status-json.js'
 
 /** docs/commands.md, "check". `method` null: unknown brokers, where writing needs the method by name. */

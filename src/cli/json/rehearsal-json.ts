@@ -1,6 +1,6 @@
 import { reportToJson } from '../../election/files/report-json.js'
-import type { Rehearsal } from '../../election/rehearsal/rehearse.js'
-import { changeText } from '../../election/rehearsal/what-if/change.js'
+import type { Rehearsal } from '../../recovery/rehearsal/rehearse.js'
+import { changeText } from '../../recovery/rehearsal/what-if/change.js'
 import { alarmToJson } from './status-json.js'
 
 /** docs/commands.md, "elect --rehearse": the report of the election on the copy, and each planned partition after it. */

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { statusOf } from '../../assessment/status.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { replacedDisks } from '../../incident/detectors/replaced-disks.js'
 import { refillsOnStart, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
@@ -12,7 +13,6 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
-import { statusOf } from '../../recovery/use-cases/read-status.js'
 import { electableBeforeStarts, startsToJson } from './start-json.js'
 
 /** docs/commands.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */

@@ -1,18 +1,6 @@
 import type { Command, Option } from 'commander'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { formerName, integer, option, repeatable } from './values.js'
-
-/** As given on the command line; config/ makes a connection of them. */
-export interface ConnectionOptions {
-  readonly bootstrapServer?: string
-  readonly commandConfig?: string
-  readonly bootstrapController?: string
-  readonly controllerConfig?: string
-  readonly profile?: string
-  readonly brokerEndpoint?: readonly string[]
-  readonly verbose?: boolean
-  readonly readOnly?: boolean
-  readonly requestTimeoutMs?: number
-}
 
 /** Whether the options say where some cluster is. */
 export function namesCluster(options: ConnectionOptions): boolean {

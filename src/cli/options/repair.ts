@@ -1,5 +1,6 @@
 import type { RepairMethod } from '../../assessment/repair/checklist.js'
-import type { AllOption, ConnectionOptions, JsonOption } from './connection.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
+import type { AllOption, JsonOption } from './connection.js'
 import type { AcceptOption } from './recovery.js'
 import type { SalvageBeforeOption } from './salvage.js'
 

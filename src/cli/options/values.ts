@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander'
-import { type Change, parseChange } from '../../election/rehearsal/what-if/change.js'
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
 import { DURATION_FORM, durationFrom } from '../../lib/text/duration.js'
+import { type Change, parseChange } from '../../recovery/rehearsal/what-if/change.js'
 
 /** Parsers of single option values. What they throw becomes a usage error that names option and value. */
 

@@ -1,7 +1,6 @@
 import type { Writable } from 'node:stream'
 import { terminalJson, terminalText } from '../../lib/text/terminal-text.js'
-import { isCommand, lookOf, plainText, type TextLine } from '../../views/text/lines.js'
-import { wrapLine } from '../../views/text/wrap.js'
+import { isCommand, lookOf, plainText, type TextLine, wrapLine } from '../../views/text/lines.js'
 import { exitOfError, messageOf } from './exit.js'
 import { hasKeyboard } from './keyboard.js'
 

@@ -26,8 +26,8 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { diskCommands, guideCommands, incidentCommands } from './guide.js'
 import { profileCommands } from './profiles.js'
+import { diskCommands, guideCommands, incidentCommands } from './recovery.js'
 import { salvageCommands } from './salvage.js'
 
 /**

@@ -1,9 +1,9 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { DirectoryQuery } from '../../recovery/guide/read-directories.js'
-import { noteProblems } from '../../views/text/noted.js'
+import type { DirectoryQuery } from '../../recovery/read/read-directories.js'
 import type { CommandContext } from '../process/context.js'
+import { noteProblems } from '../process/notes.js'
 import type { Connected } from './connected.js'
-import { guideFor } from './guide-session.js'
+import { assessmentFor } from './session.js'
 
 /** The assessment with log directories. `isRepeated`: what cannot be read was reported with the first reading. */
 export async function assessDirectories(
@@ -12,7 +12,7 @@ export async function assessDirectories(
   query: DirectoryQuery,
   isRepeated = false,
 ): Promise<Assessment> {
-  const assessment = await interruption.whileReading(guideFor(connected, { directories: query }))
+  const assessment = await interruption.whileReading(assessmentFor(connected, { directories: query }))
   if (isRepeated) return assessment
   const { snapshot, directories } = assessment.view
   // A repair shows the brokers that are down.

@@ -37,14 +37,14 @@ export interface Terms extends ElectionTerms {
  * `lost`: logs that are known to be lost, beside those that were seen empty.
  */
 export function termsOf(
-  { plan, guide }: Pick<Planned, 'plan' | 'guide'>,
+  { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
   { accept = [] }: AcceptOption,
   {
     tool = 'kafka-recovery',
     lost = new Map(),
   }: { readonly tool?: PolicyGround['tool']; readonly lost?: PolicyGround['lost'] } = {},
 ): Terms {
-  const ground = { alarms: guide.view.alarms, lost: lostLogsOf(guide, lost), tool }
+  const ground = { alarms: assessment.view.alarms, lost: lostLogsOf(assessment, lost), tool }
   const given = new Set<string>(accept)
   return {
     ...electionTerms(plan, ground),
@@ -58,7 +58,7 @@ interface DialogOptions {
   readonly all?: boolean
   /** Lines for above the plan. */
   readonly opening: readonly string[]
-  readonly guide: Assessment
+  readonly assessment: Assessment
 }
 
 /**
@@ -69,7 +69,7 @@ export function electionDialog(
   context: CommandContext,
   connected: Connected,
   { plan: whole, snapshot, terms, saving }: Election,
-  { yes = false, all = false, opening, guide }: DialogOptions,
+  { yes = false, all = false, opening, assessment }: DialogOptions,
 ): Operator['confirm'] {
   const { output } = context
   const note = (lines: readonly TextLine[]): void => {
@@ -83,7 +83,7 @@ export function electionDialog(
         note([clusterHeading(snapshot, connected.name, connected.readOnly), ...opening])
         note([...planDetails(whole, { width: output.stderrColumns, all }, terms), ...refusedLines(terms)])
       }
-      note(beforeElectionLines(guide, output.stderrColumns))
+      note(beforeElectionLines(assessment, output.stderrColumns))
       isShown = true
     }
     if (request.kind === 'risk' && isAsked) {

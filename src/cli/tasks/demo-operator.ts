@@ -41,12 +41,12 @@ function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-async function trueAnswer(stage: Stage, { about, step, guide }: Question): Promise<string[]> {
+async function trueAnswer(stage: Stage, { about, step, assessment }: Question): Promise<string[]> {
   const { action } = step
   if (action.kind !== 'declare' || about === 'emptiedDirs') return []
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
-  if (about === 'state') return [stateOf(host, action, step, guide)]
+  if (about === 'state') return [stateOf(host, action, step, assessment)]
   if (about === 'copyDirs') {
     const target = action.copy?.targets.find((candidate) => brokerOf(stage, candidate.broker).takesCopy === true)
     return target === undefined ? [] : writeHostDisks(stage, target.broker)

@@ -8,8 +8,8 @@ import type { PlanToSave } from '../../salvage/take/take.js'
 import type { SalvageOptions } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
-import { type GuideSession, guidePortsOf, type SessionRead } from './guide-session.js'
 import { withOperator } from './operator.js'
+import { recordPortsOf, type Session, type SessionRead } from './session.js'
 
 /** This user's folders. `salvages`: the one that an option names instead. */
 export function ownFolders(salvages = inStateFolder('salvages')): DrivePorts['folders'] {
@@ -23,7 +23,7 @@ export interface DriveOptions extends Pick<DriveSession<SessionRead>, 'timeLimit
 }
 
 /** The driver's view of a command's session. */
-export function driveSession(session: GuideSession, options: DriveOptions): DriveSession<SessionRead> {
+export function driveSession(session: Session, options: DriveOptions): DriveSession<SessionRead> {
   const { name: savedAs, readOnly, repairCommands, journals } = session.target
   const { timeLimitMs, pollMs, folders, maxBytesPerSecond } = options
   const local = { ...session.ports, journals, readOnly, folders, clock: systemClock }
@@ -48,7 +48,7 @@ export function driveSession(session: GuideSession, options: DriveOptions): Driv
 export function drivePortsOf(connected: Connected, { maxBytesPerSecond }: SalvageOptions): DrivePorts {
   const { cluster, journals, readOnly, requestTimeoutMs, reportName } = connected
   return {
-    ...guidePortsOf(connected),
+    ...recordPortsOf(connected),
     cluster,
     journals,
     readOnly,

@@ -1,34 +1,34 @@
 import { existsSync } from 'node:fs'
 import type { Plan } from '../../assessment/plan/plan.js'
 import { lostLogsOf, type Planned } from '../../assessment/plan-of.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { systemClock } from '../../lib/clock.js'
-import { brokerList, offsetsText } from '../../lib/text/wording.js'
-import { readPlan } from '../../recovery/read-plan.js'
 import {
   DANGEROUS_TO_WAIT,
   type HeldPartition,
   holdForBetter,
   isDangerousToWait,
   untilBetterAnswers,
-} from '../../recovery/use-cases/wait-for-better.js'
+} from '../../election/wait-for-better.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { systemClock } from '../../lib/clock.js'
+import { brokerList, offsetsText } from '../../lib/text/wording.js'
+import { readPlan } from '../../recovery/read/read-plan.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageTotals } from '../../salvage/report.js'
 import { cutByReturn } from '../../salvage/take/cut-by-return.js'
 import { nextLines } from '../../views/text/command-line.js'
 import { namesText } from '../../views/text/grouping.js'
-import { noteReported } from '../../views/text/noted.js'
 import { incompleteIn, readAnywayLines } from '../../views/text/taken-text.js'
 import { counted } from '../../views/text/words.js'
 import { refuseWithoutTerminal } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, InterruptedError } from '../process/exit.js'
+import { noteReported } from '../process/notes.js'
 import type { Connected } from './connected.js'
 import { drivePortsOf, saveWithProgress } from './driving.js'
 import { beforeElection, type ElectionOptions, refuseElection } from './elect.js'
-import { guidePortsOf } from './guide-session.js'
 import { noteSalvage } from './known-salvages.js'
 import { planningOptions } from './plan.js'
+import { recordPortsOf } from './session.js'
 import { noteDanger } from './steps-around.js'
 
 /**
@@ -46,11 +46,11 @@ export async function electWhenBetter<Given extends ElectionOptions>(
   electOnce: (planned: Planned, options: Given) => Promise<number>,
 ): Promise<number> {
   const { output } = context
-  const begun = holdForBetter(first.plan, lostLogsOf(first.guide))
+  const begun = holdForBetter(first.plan, lostLogsOf(first.assessment))
   if (begun.held.length === 0) return electOnce(first, options)
   await refuseElection(first, connected, options)
-  if (isDangerousToWait(first.guide.view.alarms)) {
-    noteDanger(output, connected, first.guide)
+  if (isDangerousToWait(first.assessment.view.alarms)) {
+    noteDanger(output, connected, first.assessment)
     throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}, then elect without --wait-for-better; nothing was sent`)
   }
   // Not after ten minutes.
@@ -139,7 +139,7 @@ async function electInTurn<Given extends ElectionOptions>(
   const look = () =>
     readPlan(
       connected.cluster,
-      guidePortsOf(connected),
+      recordPortsOf(connected),
       { kind: 'named', partitions: held.map(({ planned }) => planned) },
       {
         ...planningOptions(options),
@@ -159,7 +159,7 @@ async function electInTurn<Given extends ElectionOptions>(
         throw new CliError(error.exit, `${error.message} while waiting: not elected: ${heldText(held)}`)
       })
     if (answer.kind === 'danger') {
-      noteDanger(output, connected, answer.planned.guide)
+      noteDanger(output, connected, answer.planned.assessment)
       throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}; not elected: ${heldText(held)}`)
     }
     if (answer.kind === 'timeOver') {

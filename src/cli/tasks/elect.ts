@@ -5,20 +5,21 @@ import { exitCodeOf } from '../../election/apply/report.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { type Election, refuseElection as refuseOnGround, runElection } from '../../recovery/drive/election.js'
-import { type ConsumersRead, impactAfterElection } from '../../recovery/use-cases/read-consumer-impact.js'
+import { type ConsumersRead, impactAfterElection } from '../../recovery/read/read-consumer-impact.js'
 import { salvageToJson } from '../../salvage/report.js'
-import { failuresOf, noteFailures, reportText } from '../../views/text/report-text.js'
+import { failuresOf, reportText } from '../../views/text/report-text.js'
 import { savedBeforeText } from '../../views/text/taken-text.js'
 import { withResetCommands } from '../json/consumers-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, InterruptedError } from '../process/exit.js'
+import { noteFailures } from '../process/notes.js'
 import { electionDialog } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { drivePortsOf } from './driving.js'
-import { guideFor } from './guide-session.js'
 import { type OperatorOptions, withOperator } from './operator.js'
+import { assessmentFor } from './session.js'
 
 export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
 
@@ -61,9 +62,9 @@ export async function electPlan(
     attempts: options.recoveryElectionAttempts,
     recoveryDurationMs,
     timeLimitMs: options.timeLimitMs,
-    read: () => guideFor(connected, { durationMs: recoveryDurationMs, previous: planned.guide }),
+    read: () => assessmentFor(connected, { durationMs: recoveryDurationMs, previous: planned.assessment }),
   }
-  const confirm = electionDialog(context, connected, election, { ...options, opening, guide: planned.guide })
+  const confirm = electionDialog(context, connected, election, { ...options, opening, assessment: planned.assessment })
   const { plan, report, salvage, saved, problems } = await beforeElection(
     withOperator(context, options, (operator) =>
       runElection(drivePortsOf(connected, options), election, { ...operator, confirm }),

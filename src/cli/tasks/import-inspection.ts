@@ -7,11 +7,11 @@ import { nextStepLines } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { type GuideSession, type SessionRead, withGuide } from './guide-session.js'
 import type { IncidentOptions } from './incident-cluster.js'
+import { type Session, type SessionRead, withSession } from './session.js'
 
 /** What an inspection is joined with: this reading's cluster, if a broker answers. */
-export function joinPortsOf({ ports }: GuideSession, { connected }: SessionRead): JoinPorts {
+export function joinPortsOf({ ports }: Session, { connected }: SessionRead): JoinPorts {
   const { memory, progress } = ports
   const requestTimeoutMs = connected?.requestTimeoutMs ?? 0
   return { memory, progress, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }
@@ -24,22 +24,27 @@ export function importInspection(
   inspection: Inspection,
   file: string,
 ): Promise<number> {
-  return withGuide(context, options, async (session) => {
+  return withSession(context, options, async (session) => {
     const { output } = context
     const { broker, host, inspectedAt } = inspection
     const reading = await session.read()
-    const { clusterId } = reading.guide.view.snapshot
+    const { clusterId } = reading.assessment.view.snapshot
     if (options.cluster !== undefined && options.cluster !== clusterId) {
       throw new CliError(EXIT.refused, `--cluster is ${options.cluster}, but these servers are of cluster ${clusterId}`)
     }
-    const { logs, text, notes } = await joinInspection(reading.guide, inspection, joinPortsOf(session, reading), file)
-    const { guide, connection } = await session.read()
+    const { logs, text, notes } = await joinInspection(
+      reading.assessment,
+      inspection,
+      joinPortsOf(session, reading),
+      file,
+    )
+    const { assessment, connection } = await session.read()
     const shown = listsEach(notes.length, false) ? notes : notes.slice(0, EXAMPLES)
     for (const note of shown) output.note(`warning: ${note}`)
     if (shown.length < notes.length) output.note(`--json lists ${counted(notes.length - shown.length, 'more warning')}`)
     if (output.json) {
-      output.document({ clusterId, broker, host, inspectedAt, logs, warnings: notes, steps: stepsToJson(guide) })
-    } else output.text([text, ...nextStepLines(guide, connection, output.columns)])
+      output.document({ clusterId, broker, host, inspectedAt, logs, warnings: notes, steps: stepsToJson(assessment) })
+    } else output.text([text, ...nextStepLines(assessment, connection, output.columns)])
     return EXIT.done
   })
 }

@@ -1,6 +1,6 @@
-import { salvageFoldersOf } from '../../election/history/list-runs.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { salvageFoldersOf } from '../../recovery/history/list-runs.js'
 import type { KnownSalvages } from '../../salvage/produce/history-folders.js'
 import { pathsIn, rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { Output } from '../process/output.js'

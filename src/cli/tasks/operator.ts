@@ -136,7 +136,7 @@ class Printer {
     const isQuiet = this.#performing !== null && output.stderrColumns === null
     switch (event.type) {
       case 'step':
-        this.#title(event.step, event.guide)
+        this.#title(event.step, event.assessment)
         return
       case 'note':
         this.#tell(event.text)
@@ -180,7 +180,7 @@ class Printer {
         this.#end(event.isDone, event.text)
         return
       case 'awaiting':
-        if (event.by === 'hand') this.#tell(`Do this yourself now. ${hostAdvice(event.step, event.guide)}`.trim())
+        if (event.by === 'hand') this.#tell(`Do this yourself now. ${hostAdvice(event.step, event.assessment)}`.trim())
         if (event.by !== 'demo') this.#tell('Waiting until the cluster shows it ...')
         return
       case 'saved':

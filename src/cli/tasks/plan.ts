@@ -1,16 +1,25 @@
+import { type ConsumerImpact, consumerImpact } from '../../assessment/consumers/impact.js'
+import { admittedPlan, type ElectionTerms } from '../../assessment/plan/election-policy.js'
+import type { Placement } from '../../assessment/plan/plan.js'
 import { isLedAsWanted, type Plan } from '../../assessment/plan/plan.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
 import type { Planned } from '../../assessment/plan-of.js'
+import { type PreviewedRequest, previewRequests } from '../../election/apply/requests-preview.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { viewIsOld } from '../../kafka/replication/reachability.js'
-import { type PlanningOptions, readPlan, readSavedPlan } from '../../recovery/read-plan.js'
-import { noteProblems } from '../../views/text/noted.js'
-import type { RecoveryOptions } from '../options/recovery.js'
+import { brokerList } from '../../lib/text/wording.js'
+import { type ConsumersRead, readConsumers } from '../../recovery/read/read-consumer-impact.js'
+import { type PlanningOptions, readPlan, readSavedPlan } from '../../recovery/read/read-plan.js'
+import { withResetCommands } from '../json/consumers-json.js'
+import type { ConsumersOption, RecoveryOptions } from '../options/recovery.js'
+import { type PlacementOptions, placementOf } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
-import { EXIT } from '../process/exit.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { noteProblems } from '../process/notes.js'
 import type { Connected } from './connected.js'
-import { guidePortsOf } from './guide-session.js'
 import { startProgress } from './progress.js'
+import { recordPortsOf } from './session.js'
 
 export function planningOptions(options: RecoveryOptions): PlanningOptions {
   return {
@@ -33,7 +42,7 @@ export async function planFor(
   const progress = startProgress(context.output)
   const planning = { ...planningOptions(options), ...overrides, onProgress: progress.readingLogs }
   const planned = await context.interruption
-    .whileReading(readPlan(connected.cluster, guidePortsOf(connected), selection, planning))
+    .whileReading(readPlan(connected.cluster, recordPortsOf(connected), selection, planning))
     .finally(progress.stop)
   noteProblems(context.output, planned.snapshot.problems)
   const old = viewIsOld(planned.snapshot)
@@ -47,7 +56,7 @@ export function savedPlanFor(
   saved: Plan,
   options: PlanningOptions,
 ): Promise<Planned> {
-  return interruption.whileReading(readSavedPlan(connected.cluster, guidePortsOf(connected), saved, options))
+  return interruption.whileReading(readSavedPlan(connected.cluster, recordPortsOf(connected), saved, options))
 }
 
 /** As exitOfPlan; and 1 where the metadata may be old: what is not in the plan may still be offline. */
@@ -58,4 +67,66 @@ export function exitOfPlanned({ plan, snapshot }: Pick<Planned, 'plan' | 'snapsh
 /** 0 if every partition asked for is planned or has a leader: the one that was chosen by hand, where one was. */
 export function exitOfPlan({ skipped }: Plan): number {
   return skipped.every(isLedAsWanted) ? EXIT.done : EXIT.failed
+}
+
+/** Which leaders the command line prefers among equal logs. Throws where it prefers and avoids the same broker. */
+export function placementGiven(options: PlacementOptions): Placement {
+  const placement = placementOf(options)
+  const both = [...new Set(placement.preferBrokers)].filter((broker) => placement.avoidBrokers.includes(broker))
+  if (both.length === 0) return placement
+  throw new CliError(
+    EXIT.usage,
+    `--prefer-broker and --avoid-broker both name ${brokerList(both)}: give only one of them`,
+  )
+}
+
+/** One warning for each preference that nothing in the cluster matches. No refusal: a broker that is down for long is in no list, and its rack neither. */
+export function notePlacement(
+  { output }: CommandContext,
+  { preferBrokers, avoidBrokers, preferRacks }: Placement,
+  { brokers }: Pick<ClusterSnapshot, 'brokers'>,
+): void {
+  const ids = new Set(brokers.map(({ id }) => id))
+  const racks = new Set(brokers.map(({ rack }) => rack))
+  for (const broker of new Set([...preferBrokers, ...avoidBrokers])) {
+    if (!ids.has(broker)) output.note(`warning: no broker ${broker} in this cluster: the preference has no effect`)
+  }
+  for (const rack of new Set(preferRacks)) {
+    if (!racks.has(rack)) output.note(`warning: no known broker in rack ${rack}: the preference has no effect`)
+  }
+}
+
+/**
+ * Every writing request that carrying this plan out would send once all that it wants is acknowledged, to which broker and in which version; reading that sends
+ * none. What is refused is in none.
+ */
+export async function requestsFor(
+  { cluster, requestTimeoutMs }: Pick<Connected, 'cluster' | 'requestTimeoutMs'>,
+  whole: Plan,
+  { refused }: Pick<ElectionTerms, 'refused'> = { refused: [] },
+): Promise<PreviewedRequest[]> {
+  const plan = admittedPlan(whole, { refused, wanted: [] }, () => true)
+  if (plan.partitions.length === 0) return []
+  const { broker, address, forwards, alterVersion, electVersion } = await cluster.writingTarget()
+  const who = broker === null ? address : `broker ${broker} (${address})`
+  const to = forwards ? `${who}, which forwards to the controller` : who
+  return previewRequests(plan, { to, alterVersion, electVersion }, { timeoutMs: requestTimeoutMs })
+}
+
+/** What is known of the consumers of a plan, and what electing it means for them. */
+export interface ConsumersOfPlan {
+  readonly read: ConsumersRead
+  readonly impact: ConsumerImpact
+}
+
+/** Null: --consumers does not ask for it, or there is nothing to elect. */
+export async function consumersOf(
+  { interruption }: CommandContext,
+  { cluster, tools }: Connected,
+  { partitions }: Plan,
+  { consumers }: ConsumersOption,
+): Promise<ConsumersOfPlan | null> {
+  if (consumers !== true || partitions.length === 0) return null
+  const read = await interruption.whileReading(readConsumers(cluster, partitions))
+  return { read, impact: withResetCommands(consumerImpact(partitions, read.groups, read.transactions), tools) }
 }

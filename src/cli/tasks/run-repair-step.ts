@@ -18,7 +18,6 @@ import { endText, succeeded } from '../../recovery/drive/run-command.js'
 import { gateText } from '../../views/repair-lines.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { nextLines } from '../../views/text/command-line.js'
-import { noteReported } from '../../views/text/noted.js'
 import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
 import { requestsText } from '../../views/text/preview-text.js'
 import { isAcknowledged, termsText } from '../../views/text/terms-text.js'
@@ -28,13 +27,13 @@ import type { RepairCommandOptions, RUNNABLE } from '../options/repair.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { noteReported } from '../process/notes.js'
 import { termsOf } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { electPlan } from './elect.js'
-import { guidePortsOf } from './guide-session.js'
 import { withOperator } from './operator.js'
-import { exitOfPlan, planFor } from './plan.js'
-import { requestsFor } from './requests.js'
+import { exitOfPlan, planFor, requestsFor } from './plan.js'
+import { recordPortsOf } from './session.js'
 
 /**
  * Elects the best of the others for exactly the partitions that keep the gate shut. Only while the broker is down: what it led last
@@ -78,7 +77,7 @@ export async function electForRepair(
     return exitOfPlan(plan)
   }
   const beforeWrite = (): Promise<void> =>
-    declareMethod(repair, options.method ?? null, guidePortsOf(connected)).catch((error: unknown) =>
+    declareMethod(repair, options.method ?? null, recordPortsOf(connected)).catch((error: unknown) =>
       output.note(`warning: the incident record was not updated: ${errorText(error)}`),
     )
   const extras = { terms, whileDown: repair.broker, beforeWrite, closing: lookAgain(repair, options, output.columns) }
@@ -127,7 +126,7 @@ export async function runForRepair(
     return EXIT.done
   }
   const result = await withOperator(context, { yes: options.yes === true }, (operator) =>
-    driveRepairCommand(operator, guidePortsOf(connected), repair, order),
+    driveRepairCommand(operator, recordPortsOf(connected), repair, order),
   )
   if (result === null) return EXIT.refused
   if (result.droppedBytes > 0) {

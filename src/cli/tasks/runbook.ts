@@ -9,8 +9,8 @@ import { makeFolder } from '../../lib/files/make-folder.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { absoluteInput, isOneTimeFile } from '../../lib/standard-input.js'
 import { counted } from '../../lib/text/wording.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { connectionWords, startedAs } from '../../views/text/command-line.js'
-import type { ConnectionOptions } from '../options/connection.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -47,8 +47,8 @@ export async function writeRunbook(
   const files = runbookFiles(plan, {
     connection: connected.tools,
     brokers: planned.snapshot.brokers,
-    seenEmpty: planned.guide.incident.remembered.seenEmpty,
-    steps: planned.guide.steps,
+    seenEmpty: planned.assessment.incident.remembered.seenEmpty,
+    steps: planned.assessment.steps,
     recovery: commandIn(resolve(folder), connected.connection),
   })
   await writeFolder(folder, files)

@@ -6,13 +6,18 @@ import { dangerLines, screenWidth } from '../../views/text/steps-text.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
-import { guideFor } from './guide-session.js'
+import { assessmentFor } from './session.js'
 
 /** The steps for commands that do one part of a recovery by themselves. */
 
 /** Where stdout is not for people: a danger or an alarm goes to stderr, with the next step. */
-export function noteDanger(output: Output, { connection }: Pick<Connected, 'connection'>, guide: Assessment): void {
-  if (isAlarming(guide)) for (const line of closingLines(guide, connection, output.stderrColumns)) output.note(line)
+export function noteDanger(
+  output: Output,
+  { connection }: Pick<Connected, 'connection'>,
+  assessment: Assessment,
+): void {
+  if (isAlarming(assessment))
+    for (const line of closingLines(assessment, connection, output.stderrColumns)) output.note(line)
 }
 
 /**
@@ -30,17 +35,18 @@ export async function printStepAfterElection(
   const { connection } = connected
   const { columns } = output
   interruption.deferTo(null)
-  const guide = interruption.signal.aborted
+  const assessment = interruption.signal.aborted
     ? null
-    : await interruption.whileReading(guideFor(connected, { previous: before })).catch(() => null)
+    : await interruption.whileReading(assessmentFor(connected, { previous: before })).catch(() => null)
   const width = screenWidth(columns)
   const dangerOf = (read: Assessment): string[] => dangerLines(read, width).map(plainText)
-  const shown = guide !== null && dangerOf(guide).join() === dangerOf(before).join() ? dangerOf(guide) : []
+  const shown =
+    assessment !== null && dangerOf(assessment).join() === dangerOf(before).join() ? dangerOf(assessment) : []
   output.text([
-    ...(guide === null
+    ...(assessment === null
       ? nextLines(connection, { why: 'see the steps that are left', words: ['status'] }, columns)
-      : closingLines(guide, connection, columns).filter((line) => !shown.includes(plainText(line)))),
-    ...(guide?.steps.length === 0 ? ['No recovery step is left.'] : []),
+      : closingLines(assessment, connection, columns).filter((line) => !shown.includes(plainText(line)))),
+    ...(assessment?.steps.length === 0 ? ['No recovery step is left.'] : []),
     ...(rest === null ? [] : nextLines(connection, rest, columns)),
   ])
 }

@@ -273,10 +273,10 @@ class Dialogs {
     return 'yes'
   }
 
-  #await({ step, guide, by }: DriveEvent & { readonly type: 'awaiting' }): void {
+  #await({ step, assessment, by }: DriveEvent & { readonly type: 'awaiting' }): void {
     if (by === 'hand') {
       this.control.notice(
-        ['Do this yourself now.', hostAdvice(step, guide), ...this.#notes].join(' ').trim(),
+        ['Do this yourself now.', hostAdvice(step, assessment), ...this.#notes].join(' ').trim(),
         'warning',
       )
     } else {

@@ -79,9 +79,9 @@ export async function inShift(
 
 /** The cluster and this machine, as the console hands them to the driver. */
 export function drivePortsIn({ place }: ConsoleData, services: ConsoleServices): DrivePorts {
-  const { cluster, journals, guidePorts, readOnly, requestTimeoutMs, stepTools } = services
+  const { cluster, journals, recordPorts, readOnly, requestTimeoutMs, stepTools } = services
   return {
-    ...guidePorts,
+    ...recordPorts,
     cluster,
     journals,
     readOnly,

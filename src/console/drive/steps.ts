@@ -15,8 +15,8 @@ type Control = ConsoleControl<ConsoleData>
 /** A step with the reading that it was advised from. */
 export interface Advised {
   readonly step: Step
-  readonly guide: Assessment
-  /** Makes of a fresh reading the steps that `guide` has. Absent: they are the reading's own. */
+  readonly assessment: Assessment
+  /** Makes of a fresh reading the steps that `assessment` has. Absent: they are the reading's own. */
   readonly readvise?: (fresh: Assessment) => Promise<Assessment>
 }
 
@@ -25,7 +25,7 @@ const POLL_MS = 1_000
 
 function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: Advised): DriveSession<Read> {
   const { savedAs, readOnly, repairCommands } = data.place
-  const ports = { ...services.guidePorts, ...drivePortsIn(data, services) }
+  const ports = { ...services.recordPorts, ...drivePortsIn(data, services) }
   return {
     savedAs,
     readOnly,
@@ -34,9 +34,9 @@ function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: A
     pollMs: POLL_MS,
     async read() {
       const fresh = await services.live.assessNow()
-      return { guide: (await readvise?.(fresh)) ?? fresh }
+      return { assessment: (await readvise?.(fresh)) ?? fresh }
     },
-    portsAt: ({ guide }) => (guide.view.isLive ? ports : { ...ports, cluster: null }),
+    portsAt: ({ assessment }) => (assessment.view.isLive ? ports : { ...ports, cluster: null }),
   }
 }
 
@@ -56,10 +56,14 @@ export async function doStep(
 }
 
 /** What `doStep` will do first, for the key's hint. Empty: the step needs no key. */
-export function stepHint({ place }: ConsoleData, { stepTools }: ConsoleServices, { step, guide }: Advised): string {
+export function stepHint(
+  { place }: ConsoleData,
+  { stepTools }: ConsoleServices,
+  { step, assessment }: Advised,
+): string {
   if (step.kind === 'wait') return ''
   if (isOnHost(step) && !(stepTools.demo !== null && isPlayable(step))) {
-    const command = hostCommandOf(step, guide, place)
+    const command = hostCommandOf(step, assessment, place)
     if (command === null || typeof command === 'string') return 'how to do this step'
   }
   const asks = isOnHost(step) || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)

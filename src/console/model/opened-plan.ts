@@ -1,4 +1,4 @@
-import type { Draft, DraftEntry } from '../../assessment/drafts/draft.js'
+import type { Draft, DraftEntry } from '../../assessment/plan/draft.js'
 import type { AcknowledgedCode, Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import type { RequestTarget } from '../../election/apply/requests-preview.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'

@@ -1,9 +1,9 @@
 import type { Plan } from '../../assessment/plan/plan.js'
-import type { Capture } from '../../election/rehearsal/capture/scenario-of.js'
-import type { ElectionOnCopy, Rehearsal } from '../../election/rehearsal/rehearse.js'
-import type { ChangeResult } from '../../election/rehearsal/what-if/apply-change.js'
-import type { Change } from '../../election/rehearsal/what-if/change.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
+import type { Capture } from '../../recovery/rehearsal/capture/scenario-of.js'
+import type { ElectionOnCopy, Rehearsal } from '../../recovery/rehearsal/rehearse.js'
+import type { ChangeResult } from '../../recovery/rehearsal/what-if/apply-change.js'
+import type { Change } from '../../recovery/rehearsal/what-if/change.js'
 
 /** A plan on a simulated copy of the cluster. */
 export interface RehearsalState {

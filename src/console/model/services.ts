@@ -1,4 +1,4 @@
-import type { DraftStorage } from '../../assessment/drafts/draft.js'
+import type { DraftStorage } from '../../assessment/plan/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
 import type { RepairMethod } from '../../assessment/repair/checklist.js'
 import type { RepairTarget } from '../../assessment/repair/repair.js'
@@ -10,7 +10,7 @@ import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { Question } from '../../recovery/drive/operator.js'
 import type { Performer } from '../../recovery/drive/performing.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
-import type { GuidePorts } from '../../recovery/guide/read-guide.js'
+import type { RecordPorts } from '../../recovery/read/read-assessment.js'
 import type { Watch } from '../../recovery/watch/watch.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
@@ -22,7 +22,7 @@ export interface ConsoleServices {
   readonly watcher: Watcher
   readonly live: Watch
   /** The incident record, and what else the steps need of this machine. */
-  readonly guidePorts: GuidePorts & DeclarePorts
+  readonly recordPorts: RecordPorts & DeclarePorts
   readonly stepTools: StepTools
   readonly drafts: DraftStorage
   /** Emptied logs and unread disks, from run to run. */

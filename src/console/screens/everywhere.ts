@@ -37,7 +37,7 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
       label: 'Recovery: the steps',
       aliases: ['recovery', 'steps', 'steps of the alarm'],
       hint: ({ data }) =>
-        (data.steps.guide?.steps.length ?? 0) + (data.outage?.alarms.length ?? 0) > 0 ? 'Recovery' : '',
+        (data.steps.assessment?.steps.length ?? 0) + (data.outage?.alarms.length ?? 0) > 0 ? 'Recovery' : '',
       hintOrder: 5,
       scope: 'global',
       enabled: ({ screen }) => screen.id !== RECOVERY_SCREEN,

@@ -24,15 +24,15 @@ function labelledLines(label: string, text: string, width: number, token: Token)
 }
 
 /** Why the steps must not be followed now. Null: they are current. */
-export function notCurrentText({ guide, isCurrent, problem }: AdvisedSteps): string | null {
+export function notCurrentText({ assessment, isCurrent, problem }: AdvisedSteps): string | null {
   if (isCurrent) return null
   if (problem !== null) return `The steps are unknown: ${problem}`
-  return guide === null ? 'The steps are being worked out.' : 'The steps are being updated.'
+  return assessment === null ? 'The steps are being worked out.' : 'The steps are being updated.'
 }
 
 /** The number of a step, counted from the first of the incident. */
-export function stepNumber({ guide }: AdvisedSteps, step: Step): number {
-  return guide === null ? 0 : guide.done.length + guide.steps.indexOf(step) + 1
+export function stepNumber({ assessment }: AdvisedSteps, step: Step): number {
+  return assessment === null ? 0 : assessment.done.length + assessment.steps.indexOf(step) + 1
 }
 
 export interface StepsRoom {
@@ -46,8 +46,8 @@ export interface StepsRoom {
 /** The next step, some that follow, and the key that shows all. Nothing where no step is left. */
 export function nextStepLines({ steps: advised, watched }: ConsoleData, room: StepsRoom): Line[] {
   const { width, ellipsis, later, hasReason } = room
-  const { guide, isCurrent, problem } = advised
-  const [next, ...others] = guide?.steps ?? []
+  const { assessment, isCurrent, problem } = advised
+  const [next, ...others] = assessment?.steps ?? []
   if (next === undefined || problem !== null) {
     const isCalm = problem === null && watched.snapshot?.brokers.every(({ state }) => state === 'up') === true
     const text = isCalm ? null : notCurrentText(advised)
@@ -77,12 +77,12 @@ export function nextStepLines({ steps: advised, watched }: ConsoleData, room: St
 }
 
 /** The brokers that are down and will return, that the recovery depends on, and that no ready step starts. */
-export function keptStopped({ guide }: AdvisedSteps): number[] {
-  if (guide === null) return []
-  const started = guide.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready')
-  const disks = disksIn(guide.incident)
-  const down = guide.view.snapshot.brokers.filter(({ id, state }) => state === 'down' && disks(id).returns)
-  const idle = idleBrokers(guide)
+export function keptStopped({ assessment }: AdvisedSteps): number[] {
+  if (assessment === null) return []
+  const started = assessment.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready')
+  const disks = disksIn(assessment.incident)
+  const down = assessment.view.snapshot.brokers.filter(({ id, state }) => state === 'down' && disks(id).returns)
+  const idle = idleBrokers(assessment)
   return down.map(({ id }) => id).filter((id) => !idle.includes(id) && !started.some(({ broker }) => broker === id))
 }
 
@@ -90,11 +90,11 @@ export function keptStopped({ guide }: AdvisedSteps): number[] {
 export function brokerStepsText(advised: AdvisedSteps, broker: number, isUp: boolean): string {
   const notCurrent = notCurrentText(advised)
   if (notCurrent !== null) return isUp ? '' : notCurrent
-  const own = advised.guide?.steps.filter((step) => step.broker === broker) ?? []
+  const own = advised.assessment?.steps.filter((step) => step.broker === broker) ?? []
   const [first] = own
   const mayStart = own.some(({ kind, state }) => kind === 'start' && state === 'ready')
   if (first === undefined) {
-    const isIdle = advised.guide !== null && idleBrokers(advised.guide).includes(broker)
+    const isIdle = advised.assessment !== null && idleBrokers(advised.assessment).includes(broker)
     return isUp ? '' : isIdle ? 'It holds no replica and can start at any time.' : `No step starts broker ${broker}.`
   }
   const when = first.state === 'ready' ? 'now' : 'later'
@@ -109,9 +109,11 @@ export interface NumberedStep {
 }
 
 /** The step that decides an offline partition, with its number. Null: none does. */
-export function neededStep(guide: Assessment | null, partition: TopicPartition): NumberedStep | null {
-  const step = guide?.verdicts.of(partition)?.step
-  return guide === null || step == null ? null : { step, number: guide.done.length + guide.steps.indexOf(step) + 1 }
+export function neededStep(assessment: Assessment | null, partition: TopicPartition): NumberedStep | null {
+  const step = assessment?.verdicts.of(partition)?.step
+  return assessment === null || step == null
+    ? null
+    : { step, number: assessment.done.length + assessment.steps.indexOf(step) + 1 }
 }
 
 /** "broker 1 (step 4)" */

@@ -11,7 +11,6 @@ export interface LogsOfReading {
   readonly offline: () => Iterable<PartitionEvidence>
 }
 
-
 export function readLog(broker: number, evidence: PartitionEvidence | undefined): ReplicaLog | null {
   const replica = evidence?.replicas.find((one) => one.broker === broker)
   return replica?.kind === 'read' ? replica : null

@@ -246,7 +246,7 @@ export interface ShownEmpty {
   readonly doubtful: readonly TopicPartition[]
 }
 
-export interface Sighting {
+interface Sighting {
   readonly broker: number
   readonly partition: TopicPartition
   /** Of the first record that was written since; null: the log is empty. */

@@ -262,7 +262,7 @@ const NEVER_SHOWN = '__cluster_metadata'
 const NAMED_AT_MOST = 5
 
 /** What the log directories of the brokers reported of topics. */
-export interface TopicsOnDisk {
+interface TopicsOnDisk {
   readonly names: ReadonlySet<string>
   /** Every broker reported its own. */
   readonly complete: boolean

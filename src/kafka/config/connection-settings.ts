@@ -241,7 +241,7 @@ function warnWithoutEffect(properties: ClientProperties, protocol: string, names
 }
 
 /** A setting as librdkafka spells it, and where its meaning belongs in the Java properties that are read here. */
-export interface LibrdkafkaName {
+interface LibrdkafkaName {
   /** Java settings that carry the meaning; where the file sets one of them, the other name has no effect. */
   readonly java: readonly string[]
   /** What to write instead. */

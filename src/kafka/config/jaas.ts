@@ -103,7 +103,7 @@ function isCharacter(token: JaasToken | undefined, character: string): boolean {
  * One token as java.io.StreamTokenizer gives them, set up as Kafka's JaasConfig does: words and quoted strings have a text,
  * numbers and other single characters have none (`sval` is null there, which is how Kafka refuses them as values).
  */
-export type JaasToken =
+type JaasToken =
   | { readonly kind: 'word'; readonly text: string }
   | { readonly kind: 'quoted'; readonly text: string; readonly terminated: boolean }
   | { readonly kind: 'number' }

@@ -22,13 +22,13 @@ import type { DeclarePorts, Statement } from './statement.js'
  * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts it
  */
 export async function declare(
-  guide: Assessment,
+  assessment: Assessment,
   statement: Statement,
   ports: DeclarePorts,
 ): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
-  const copy = copyQuestionFor(guide, statement)
-  if (copy !== null) return { declarations: [], text: await nameCopyTarget(guide, copy, statement.logDirs, ports) }
-  const { view, incident, steps } = guide
+  const copy = copyQuestionFor(assessment, statement)
+  if (copy !== null) return { declarations: [], text: await nameCopyTarget(assessment, copy, statement.logDirs, ports) }
+  const { view, incident, steps } = assessment
   const { snapshot } = view
   const { broker, disks, isOldDiskBack } = statement
   const state = snapshot.brokers.find(({ id }) => id === broker)?.state

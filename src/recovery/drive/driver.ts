@@ -19,7 +19,7 @@ import { askStatement, type DeclarePorts } from './statement.js'
 
 /** One reading of the cluster. `error`: why no broker answers, if the steps come from the record alone. */
 export interface Read {
-  readonly guide: Assessment
+  readonly assessment: Assessment
   readonly error?: Error
 }
 
@@ -73,7 +73,7 @@ export class Driver<R extends Read> {
   /** Until no step is left, or one stops the recovery. `reading` is the last one. */
   async toEnd(first: R): Promise<{ readonly reading: R; readonly turn: Turn }> {
     for (let reading = first; ; reading = await this.#read()) {
-      const [step] = reading.guide.steps
+      const [step] = reading.assessment.steps
       if (step === undefined) return { reading, turn: this.#closingTurn() }
       const turn = await this.take(step, reading, false)
       if (turn !== 'next') return { reading, turn }
@@ -83,14 +83,14 @@ export class Driver<R extends Read> {
   /** One turn at a ready step. It may only wait a moment for it. `isNamed`: the operator has asked for this very step. */
   async take(step: Step, reading: R, isNamed = true): Promise<Turn> {
     const { operator, session } = this
-    const { guide } = reading
+    const { assessment } = reading
     const { action } = step
-    this.#announce(step, guide)
-    if (action.kind === 'declare') return this.#declare({ step, action, guide }, reading)
+    this.#announce(step, assessment)
+    if (action.kind === 'declare') return this.#declare({ step, action, assessment }, reading)
     if (isFetch(action)) return this.#onHost(step, reading)
     if (step.args !== null) return this.#perform(step, reading)
     if (isOnHost(step) && !this.#awaited.has(step.id)) {
-      const ran = awaitedCommand(step, guide)
+      const ran = awaitedCommand(step, assessment)
       if (ran === null) return this.#onHost(step, reading)
       // A script that was killed names the step again, and means no second command while the first may still work.
       const isOverdue = Date.now() - ran.at.getTime() > session.timeLimitMs
@@ -109,7 +109,7 @@ export class Driver<R extends Read> {
 
   /** Leaves an optional step out for the rest of the incident. */
   async skip(step: Step, reading: R): Promise<Turn> {
-    await skipStep(reading.guide, step, this.session.portsAt(reading))
+    await skipStep(reading.assessment, step, this.session.portsAt(reading))
     this.operator.progress({ type: 'result', isDone: true, text: `Skipped: ${step.title}` })
     return 'next'
   }
@@ -117,14 +117,14 @@ export class Driver<R extends Read> {
   /** Shows what the step would change. Sends nothing that writes. */
   async preview(step: Step, reading: R, command: HostCommand | null = null): Promise<Preview> {
     const { operator } = this
-    const { guide } = reading
+    const { assessment } = reading
     const ports = this.session.portsAt(reading)
     if (step.kind === 'produce') {
       operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
     }
-    const replay = await untilStopped(previewOfReplay(guide, step, ports), operator.stop)
-    const copying = await previewOfCopy(guide, step, ports.folders.salvages)
-    const preview = { step, guide, replay, copying, command }
+    const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
+    const copying = await previewOfCopy(assessment, step, ports.folders.salvages)
+    const preview = { step, assessment, replay, copying, command }
     operator.progress({ type: 'preview', ...preview })
     return preview
   }
@@ -149,16 +149,21 @@ export class Driver<R extends Read> {
     return untilStopped(this.session.read(), this.operator.stop)
   }
 
-  #announce(step: Step, guide: Assessment): void {
+  #announce(step: Step, assessment: Assessment): void {
     const last = this.#shown?.step
     if (last?.id === step.id) return
     const wasAwaited = last !== undefined && this.#awaited.delete(last.id)
-    if (wasAwaited && last.kind === 'start' && isStillDown(last, guide) && awaitedCommand(last, guide) === null) {
+    if (
+      wasAwaited &&
+      last.kind === 'start' &&
+      isStillDown(last, assessment) &&
+      awaitedCommand(last, assessment) === null
+    ) {
       const text = `The cluster has changed: do not start broker ${last.broker} yet.`
       this.operator.progress({ type: 'alert', text })
     }
     this.#shown = { step, sinceMs: performance.now() }
-    this.operator.progress({ type: 'step', step, guide })
+    this.operator.progress({ type: 'step', step, assessment })
   }
 
   async #declare(job: Job<'declare'>, reading: R): Promise<Turn> {
@@ -167,7 +172,7 @@ export class Driver<R extends Read> {
     if (statement === null) return 'decision'
     try {
       const latest = operator.deliberates ? await this.#read() : reading
-      const { text } = await declare(latest.guide, statement, this.session.portsAt(latest))
+      const { text } = await declare(latest.assessment, statement, this.session.portsAt(latest))
       operator.progress({ type: 'result', isDone: true, text })
     } catch (error) {
       // A mistyped path or a wrong answer is no reason to leave the recovery.
@@ -185,7 +190,7 @@ export class Driver<R extends Read> {
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, reading)
     if (phrase === null && !operator.deliberates) return { step, reading }
     const fresh = await this.#read()
-    const still = stillAdvised(step, fresh.guide)
+    const still = stillAdvised(step, fresh.assessment)
     if (still !== null) return { step: still, reading: fresh }
     const text = 'The cluster has changed since the preview, and nothing was sent.'
     operator.progress({ type: 'result', isDone: false, text })
@@ -195,9 +200,9 @@ export class Driver<R extends Read> {
 
   async #onHost(step: Step, first: R): Promise<Turn> {
     const { operator, session } = this
-    const { guide } = first
+    const { assessment } = first
     const play = isPlayable(step) ? operator.onHost : undefined
-    const found = play === undefined ? hostCommandOf(step, guide, session) : null
+    const found = play === undefined ? hostCommandOf(step, assessment, session) : null
     if (typeof found === 'string') this.#note(found)
     const command = typeof found === 'string' ? null : found
     if (step.action.kind === 'stop' && step.action.goOffline > 0) {
@@ -210,12 +215,12 @@ export class Driver<R extends Read> {
     let reading = first
     if (isTyped || takesDown(step)) {
       await this.preview(step, first, command)
-      const confirmed = await this.#confirmed(step, first, isTyped ? hostPhrase(step, guide, command) : null)
+      const confirmed = await this.#confirmed(step, first, isTyped ? hostPhrase(step, assessment, command) : null)
       if (typeof confirmed === 'string') return confirmed
       reading = confirmed.reading
     }
     if (command !== null) {
-      const job = { step, guide: reading.guide, command, timeLimitMs: session.timeLimitMs }
+      const job = { step, assessment: reading.assessment, command, timeLimitMs: session.timeLimitMs }
       const outcome = await runHostStep(job, session.portsAt(reading), operator)
       this.performed.push({ step, outcome })
       operator.progress(isFetch(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome })
@@ -225,7 +230,7 @@ export class Driver<R extends Read> {
       if (!outcome.isDone) return 'failed'
     }
     await play?.(step)
-    operator.progress({ type: 'awaiting', step, guide, by: play ? 'demo' : command ? 'command' : 'hand' })
+    operator.progress({ type: 'awaiting', step, assessment, by: play ? 'demo' : command ? 'command' : 'hand' })
     this.#awaited.add(step.id)
     this.#shown = { step, sinceMs: performance.now() }
     return 'next'
@@ -237,7 +242,7 @@ export class Driver<R extends Read> {
     if (writesToCluster(shown) && session.readOnly) {
       throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     }
-    const name = confirmedName(session.savedAs, first.guide.view.snapshot.clusterId)
+    const name = confirmedName(session.savedAs, first.assessment.view.snapshot.clusterId)
     const confirmed = await this.#confirmed(shown, first, phraseOf(shown, name, replay))
     if (typeof confirmed === 'string') return confirmed
     const { step, reading } = confirmed
@@ -246,9 +251,8 @@ export class Driver<R extends Read> {
       throw reading.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
     }
     operator.progress({ type: 'performing', step })
-    const outcome = await performStep(reading.guide, step, {
+    const outcome = await performStep(reading.assessment, step, {
       ...ports,
-      accepted: new Set(step.accept),
       previewed: replay,
       stop: operator.stop,
       onEvent: (event) => operator.progress(event),
@@ -264,9 +268,9 @@ export class Driver<R extends Read> {
 }
 
 /** What a person types to have a step on a host done, by the profile's command or else by the demo. */
-function hostPhrase(step: Step, guide: Assessment, command: HostCommand | null): string {
+function hostPhrase(step: Step, assessment: Assessment, command: HostCommand | null): string {
   if (step.kind === 'restoreQuorum') return 'start controllers'
-  const isRepeated = command !== null && awaitedCommand(step, guide) !== null
+  const isRepeated = command !== null && awaitedCommand(step, assessment) !== null
   return `${command?.name ?? step.kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
 }
 

@@ -15,7 +15,6 @@ import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import { runPlan } from '../../election/apply/apply-plan.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import type { ApplyOptions } from '../../election/apply/ports.js'
-import { keepRun, type SavedReport } from '../../election/history/keep-run.js'
 import {
   describeUnfinished,
   type FoundJournal,
@@ -23,8 +22,8 @@ import {
   isUnfinished,
   unfinishedOn,
 } from '../../election/journal/found.js'
+import { applyNotingDisks, keepUnreadDisks } from '../../election/note-election.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
-import { applyNotingDisks, keepUnreadDisks } from '../../incident/detectors/unread-disks-memory.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
@@ -35,6 +34,7 @@ import type { SalvageReport } from '../../salvage/events.js'
 import type { ClusterToSave, PlanToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withSalvage } from '../../salvage/with-salvage.js'
+import { keepRun, type SavedReport } from '../history/kept-run.js'
 import { type Operator, untilStopped } from './operator.js'
 import type { DrivePorts } from './performing.js'
 import { recordSalvage } from './record-salvage.js'

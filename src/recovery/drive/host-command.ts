@@ -96,7 +96,7 @@ function execute(
 /** A confirmed step, with the command that does it. */
 interface HostJob {
   readonly step: Step
-  readonly guide: Assessment
+  readonly assessment: Assessment
   readonly command: HostCommand
   /** ms */
   readonly timeLimitMs: number
@@ -107,9 +107,9 @@ interface HostJob {
  * stop or a start. Rejects only if the record cannot be kept.
  */
 export async function runHostStep(job: HostJob, ports: JoinPorts, operator: Operator): Promise<StepOutcome> {
-  const { step, guide, command, timeLimitMs } = job
+  const { step, assessment, command, timeLimitMs } = job
   const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
-    record(ports, guide.view.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
+    record(ports, assessment.view.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
   await note('begun', `Running the profile's ${command.name} command for broker ${step.broker}.`)
   if (command.name === 'inspect') {
     const outcome = await fetchInspection(job, ports, operator)
@@ -127,7 +127,7 @@ const SOURCE = 'its output'
 
 /** Joins what the inspect command prints with the incident record. */
 async function fetchInspection(job: HostJob, ports: JoinPorts, operator: Operator): Promise<StepOutcome> {
-  const { step, guide, command, timeLimitMs } = job
+  const { step, assessment, command, timeLimitMs } = job
   const chunks: Buffer[] = []
   const tooMuch = new AbortController()
   let bytes = 0
@@ -143,7 +143,7 @@ async function fetchInspection(job: HostJob, ports: JoinPorts, operator: Operato
     if (!succeeded(result)) throw new InputFileError(endText(result))
     const inspection = parseInspection(Buffer.concat(chunks), SOURCE)
     if (inspection.broker !== step.broker) throw new InputFileError(`${SOURCE}: is of broker ${inspection.broker}`)
-    const { text, notes } = await joinInspection(guide, inspection, ports, SOURCE)
+    const { text, notes } = await joinInspection(assessment, inspection, ports, SOURCE)
     return { isDone: true, text, notes }
   } catch (error) {
     if (!(error instanceof InputFileError || error instanceof RefusedError)) throw error

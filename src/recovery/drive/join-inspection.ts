@@ -46,26 +46,28 @@ export interface Joined {
  * @throws RefusedError in one line, with nothing recorded, if it does not show the disks of this cluster's broker now
  */
 export async function joinInspection(
-  guide: Assessment,
+  assessment: Assessment,
   inspection: Inspection,
   ports: JoinPorts,
   source = 'the inspection',
 ): Promise<Joined> {
   const { broker, inspectedAt } = inspection
-  refuseUnfit(guide, inspection, source)
-  const joined = await diskReadOf(guide, inspection, [], ports)
+  refuseUnfit(assessment, inspection, source)
+  const joined = await diskReadOf(assessment, inspection, [], ports)
   const { event, text } = joined
   const id = `inspected-${broker}-${Date.parse(inspectedAt)}`
-  const asked = guide.steps.find((step) => step.state === 'ready' && step.broker === broker && isFetch(step.action))
+  const asked = assessment.steps.find(
+    (step) => step.state === 'ready' && step.broker === broker && isFetch(step.action),
+  )
   const step: StepSummary = asked ?? { id, kind: 'inspect', title: text, reason: '', broker, partitions: [] }
-  const isRepeated = guide.done.some((done) => done.id === step.id)
+  const isRepeated = assessment.done.some((done) => done.id === step.id)
   const noted: IncidentEvent[] = isRepeated ? [] : [{ type: 'step', step, result: 'done', text, at: event.at }]
-  await record(ports, guide.view.snapshot.clusterId, event, ...noted)
+  await record(ports, assessment.view.snapshot.clusterId, event, ...noted)
   return joined
 }
 
-function refuseUnfit(guide: Assessment, inspection: Inspection, source: string): void {
-  const { snapshot } = guide.view
+function refuseUnfit(assessment: Assessment, inspection: Inspection, source: string): void {
+  const { snapshot } = assessment.view
   const { clusterId, broker } = inspection
   const refusal = (why: string, reason: 'otherCluster' | 'contradicted' = 'contradicted'): RefusedError =>
     new RefusedError(reason, `${source}: ${why}; nothing was recorded`)
@@ -73,17 +75,17 @@ function refuseUnfit(guide: Assessment, inspection: Inspection, source: string):
     throw refusal(`is of cluster ${clusterId}, not of ${snapshot.clusterId}`, 'otherCluster')
   }
   // A dead broker leaves the metadata with its last replica, and its disk may still hold records.
-  const declared = (guide.incident.remembered.declarations ?? []).map((fact) => fact.broker)
+  const declared = (assessment.incident.remembered.declarations ?? []).map((fact) => fact.broker)
   const ids = [...new Set([...snapshot.brokers.map(({ id }) => id), ...declared])].sort((a, b) => a - b)
   if (!ids.includes(broker)) throw refusal(`is of broker ${broker}, and the cluster has brokers ${ids.join(', ')}`)
   const found = replicasIn(inspection, snapshot.partitions).filter(hasFolder)
   const matched = found.flatMap(({ state, current }): MatchedLog[] => current.map((log) => ({ state, log })))
   // Without a cluster id, only its logs show whose disk it is.
   if (clusterId === null && matched.length === 0) throw refusal('holds no log of a partition of this cluster')
-  if (!guide.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
+  if (!assessment.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
     throw refusal('holds no log of a partition in the record')
   }
-  const why = whyOutdated(guide, inspection, matched)
+  const why = whyOutdated(assessment, inspection, matched)
   if (why !== null) throw refusal(`is outdated: ${why}. Run inspect again while broker ${broker} is down`)
 }
 
@@ -92,19 +94,19 @@ function refuseUnfit(guide: Assessment, inspection: Inspection, source: string):
  * `mounts`: where this machine reads the directories. Empty: it cannot.
  */
 async function diskReadOf(
-  guide: Assessment,
+  assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
   ports: Omit<JoinPorts, keyof IncidentStores>,
 ): Promise<Joined> {
   const { broker, directories } = inspection
-  const { snapshot, planning, isLive } = guide.view
+  const { snapshot, planning, isLive } = assessment.view
   const isUp = planning.brokers.get(broker) === 'up'
   const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
   const replicas = replicasIn(inspection, states).filter(
     (replica) => hasFolder(replica) || replica.state.replicas.includes(broker),
   )
-  const loaded = loadedLogs(guide, inspection, replicas)
+  const loaded = loadedLogs(assessment, inspection, replicas)
   const led = loaded
     .filter(({ log }) => log !== null)
     .map(({ state }) => state)
@@ -160,10 +162,10 @@ async function diskReadOf(
 }
 
 /** Reads the logs of a broker's unavailable replicas from its mounted directories, and compares them with their leaders'. */
-export async function inspect({ guide, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
+export async function inspect({ assessment, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { broker, mounts } = action
-  const { clusterId, topicConfigs } = guide.view.snapshot
-  const asked = guide.incident.progress.asked?.step
+  const { clusterId, topicConfigs } = assessment.view.snapshot
+  const asked = assessment.incident.progress.asked?.step
   const isStarting = asked?.kind === 'start' && asked.broker === broker
   if (!isStarting) await awaitRelease(mounts, performer.clock, performer.stop)
   const dirs = await openLogDirs(mounts, 'if it is starting, go on once it is up')
@@ -177,6 +179,6 @@ export async function inspect({ guide, action }: Job<'inspect'>, performer: Loca
     isCompacted: (topic) => isCompacted(topicConfigs.get(topic)),
     stop: performer.stop,
   })
-  const { event, text, notes } = await diskReadOf(guide, inspection, mounts, performer)
+  const { event, text, notes } = await diskReadOf(assessment, inspection, mounts, performer)
   return { isDone: true, text, notes, events: [event] }
 }

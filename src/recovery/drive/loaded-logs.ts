@@ -59,9 +59,9 @@ export function hasFolder({ current, rejected, aside }: Replica): boolean {
 }
 
 /** Judges the replicas of one inspection. */
-export function loadedLogs(guide: Assessment, inspection: Inspection, replicas: readonly Replica[]): LoadedLog[] {
+export function loadedLogs(assessment: Assessment, inspection: Inspection, replicas: readonly Replica[]): LoadedLog[] {
   const { broker } = inspection
-  const isNowhereElse = absenceTest(guide, inspection)
+  const isNowhereElse = absenceTest(assessment, inspection)
   return replicas.map((replica) => {
     const { state, current, rejected, aside } = replica
     const [first] = current
@@ -76,7 +76,7 @@ export function loadedLogs(guide: Assessment, inspection: Inspection, replicas: 
       .toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))
     const source = log?.logEndOffset === 0 && !onDisk?.logEndOffset ? setAside : first
     const held = source === undefined ? null : logIn(broker, source)
-    const isTiered = guide.view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true
+    const isTiered = assessment.view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true
     const holes = [
       ...current.flatMap(({ offsets }) =>
         offsets === null || isTiered || offsets.firstSegmentOffset <= offsets.logStartOffset

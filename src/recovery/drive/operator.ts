@@ -32,7 +32,7 @@ export type Answer = 'yes' | 'skip' | 'no'
 /** One question of a `declare` step. */
 export interface Question {
   readonly step: Step
-  readonly guide: Assessment
+  readonly assessment: Assessment
   /** state: of the disks. mounts: where this machine reads them. copyDirs: where it writes those of another broker. */
   readonly about: 'state' | 'mounts' | 'emptiedDirs' | 'copyDirs'
   readonly label: string
@@ -70,7 +70,7 @@ export type Confirmation =
 /** What a step would change, beyond what the step itself says. */
 export interface Preview {
   readonly step: Step
-  readonly guide: Assessment
+  readonly assessment: Assessment
   /** What a `produce` step would send. */
   readonly replay: ProducePlan | undefined
   /** What a copy needs and leaves out, one sentence each. */
@@ -92,7 +92,7 @@ export interface StepOutcome {
 
 /** What the driver reports. Front ends only render it. */
 export type DriveEvent =
-  | { readonly type: 'step'; readonly step: Step; readonly guide: Assessment }
+  | { readonly type: 'step'; readonly step: Step; readonly assessment: Assessment }
   /** note: about the present step. alert: about the recovery. warning: something could not be recorded. */
   | { readonly type: 'note' | 'alert' | 'warning'; readonly text: string }
   /** Work begins that may take a while and sends no write. */
@@ -109,7 +109,7 @@ export type DriveEvent =
   | {
       readonly type: 'awaiting'
       readonly step: Step
-      readonly guide: Assessment
+      readonly assessment: Assessment
       readonly by: 'hand' | 'command' | 'demo'
     }
   | { readonly type: 'saving'; readonly plan: PlanToSave; readonly folder: string }

@@ -15,14 +15,18 @@ export interface MatchedLog {
  * Why an inspection no longer shows the broker's disks, as a clause. Null: nothing says so. Offsets and epochs decide
  * where they can. The clocks of two hosts are compared only where they cannot, and can then only refuse.
  */
-export function whyOutdated(guide: Assessment, inspection: Inspection, logs: readonly MatchedLog[]): string | null {
-  const byRegistration = sinceRegistration(guide, inspection)
+export function whyOutdated(
+  assessment: Assessment,
+  inspection: Inspection,
+  logs: readonly MatchedLog[],
+): string | null {
+  const byRegistration = sinceRegistration(assessment, inspection)
   return (
-    serving(guide, inspection.broker, logs) ??
-    otherDirectory(guide, inspection) ??
+    serving(assessment, inspection.broker, logs) ??
+    otherDirectory(assessment, inspection) ??
     (byRegistration === 'older' ? 'the controllers show that the broker has started since' : null) ??
-    laterLog(guide, inspection, logs) ??
-    (byRegistration === 'current' ? null : laterRun(guide, inspection))
+    laterLog(assessment, inspection, logs) ??
+    (byRegistration === 'current' ? null : laterRun(assessment, inspection))
   )
 }
 

@@ -20,10 +20,10 @@ import type { Job, LocalPerformer } from './performing.js'
  * Replaces logs of a stopped broker with those of a readable disk, and reads them back. A partition that is refused is
  * left to the later steps, which save its records and produce them again.
  */
-export async function copy({ guide, step, action }: Job<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
+export async function copy({ assessment, step, action }: Job<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
-  const request = requestOf(guide, action, performer.folders.salvages, clock.now())
+  const request = requestOf(assessment, action, performer.folders.salvages, clock.now())
   const { clusterId, folder } = request
   const onChecked = (): Promise<unknown> =>
     record(performer, clusterId, { type: 'logsReplaced', broker, partitions: logs, folder, at: clock.now() })
@@ -31,7 +31,7 @@ export async function copy({ guide, step, action }: Job<'copy'>, performer: Loca
   const result = await orSkip(step, copyLogs(request, { stop, now: () => clock.now(), onChecked, onProgress }))
   const copied = result.partitions.filter(({ outcome }) => outcome === 'copied').length
   const isDone = result.partitions.every(({ outcome }) => outcome === 'copied' || outcome === 'refused')
-  const readBack = await inspect({ guide, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
+  const readBack = await inspect({ assessment, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
   const undo = copied === 0 ? '' : ` To undo it, run: ${commandText(['kafka-recovery', 'undo-copy', folder])}`
   return {
@@ -47,10 +47,10 @@ export async function copy({ guide, step, action }: Job<'copy'>, performer: Loca
  * reads. Empty for any other step.
  * @throws RefusedError if no log can be copied, so that no broker is stopped in vain
  */
-export async function previewOfCopy(guide: Assessment, step: Step, salvages: string): Promise<string[]> {
-  const action = guide.steps.find(({ kind }) => kind === 'copy')?.action
+export async function previewOfCopy(assessment: Assessment, step: Step, salvages: string): Promise<string[]> {
+  const action = assessment.steps.find(({ kind }) => kind === 'copy')?.action
   if (!isPartOfCopy(step.action) || action?.kind !== 'copy') return []
-  const { space, partitions } = await orSkip(step, checkCopy(requestOf(guide, action, salvages, new Date())))
+  const { space, partitions } = await orSkip(step, checkCopy(requestOf(assessment, action, salvages, new Date())))
   const refused = partitions.filter(({ refusal }) => refusal !== null)
   const [first] = refused
   if (step.kind === 'stop' && refused.length === partitions.length) throw refusalOf(step, `${first?.refusal}`)

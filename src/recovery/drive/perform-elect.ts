@@ -3,17 +3,17 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { allMark } from '../../assessment/plan/loss-summary.js'
 import { makePlan } from '../../assessment/plan/make-plan.js'
 import type { Plan } from '../../assessment/plan/plan.js'
-import { leaderChoice, stepPlanning } from '../../assessment/steps/elect-rules.js'
+import type { LeaderChoice } from '../../assessment/plan/plan-partition.js'
+import { overruling, stepPlanning } from '../../assessment/steps/elect-rules.js'
 import { isDone } from '../../election/apply/report.js'
 import { findRestorable, unfinishedOn } from '../../election/journal/found.js'
 import { RESTORE_DEFAULTS, restoreOrders } from '../../election/restore/restore.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
-import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
+import { mayHoldUnseen, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { commonRanges } from '../../kafka/replication/ranges.js'
-import { rankReplicas } from '../../kafka/replication/rank.js'
 import { groupBy } from '../../lib/groups.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { SalvagedPartition, SalvageReport } from '../../salvage/events.js'
@@ -29,31 +29,32 @@ export function planOfStep(
   { leaders, choices = [] }: Job<'elect'>['action'],
 ): Plan {
   const context = stepPlanning(planning)
-  const chosen = leaders.flatMap(({ leader, ...partition }) => {
-    const evidence = logs.get(partitionName(partition))
-    return evidence === undefined || leader === null ? [] : [{ evidence, leader }]
-  })
-  // A leader counts as chosen by hand if the operator named it, or if the rank does not put it first.
   const byHand = new Set(choices.filter(({ change }) => change === null).map(partitionName))
-  const overruling = chosen.filter(
-    ({ evidence, leader }) =>
-      byHand.has(partitionName(evidence.state)) || rankReplicas(evidence, context).eligible[0]?.broker !== leader,
-  )
+  const evidences: PartitionEvidence[] = []
+  const named = new Map<string, LeaderChoice>()
+  for (const { leader, ...partition } of leaders) {
+    const name = partitionName(partition)
+    const evidence = logs.get(name)
+    if (evidence === undefined || leader === null) continue
+    evidences.push(evidence)
+    const choice = overruling(evidence, context, leader, byHand.has(name))
+    if (choice !== undefined) named.set(name, choice)
+  }
   return makePlan({
     clusterId: snapshot.clusterId,
-    evidences: chosen.map(({ evidence }) => evidence),
+    evidences,
     skippedAlready: [],
     context,
     now: snapshot.readAt,
     planId: randomUUID(),
-    choices: new Map(overruling.map(({ evidence, leader }) => [partitionName(evidence.state), leaderChoice(leader)])),
+    choices: named,
   })
 }
 
-/** The step's codes and phrase have confirmed this election, and `guide` was read after them. */
-export async function elect({ guide, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
+/** The step's codes and phrase have confirmed this election, and `assessment` was read after them. */
+export async function elect({ assessment, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
-  const { view } = guide
+  const { view } = assessment
   const plan = planOfStep(view, action)
   const election: Election = {
     plan,
@@ -65,9 +66,9 @@ export async function elect({ guide, action }: Job<'elect'>, performer: Performe
     method: 'auto',
     terms: { refused: [], wanted: [], isAccepted: () => false },
     saving: null,
-    savedEarlier: await savedForElection(plan, guide.incident.progress),
+    savedEarlier: await savedForElection(plan, assessment.incident.progress),
     recoveryDurationMs: requestTimeoutMs,
-    read: async () => guide,
+    read: async () => assessment,
   }
   const confirmed = { deliberates: false, stop, confirm: async () => 'yes' as const, progress: onEvent }
   const { report, problems } = await runElection(performer, election, confirmed)
@@ -93,9 +94,9 @@ export async function elect({ guide, action }: Job<'elect'>, performer: Performe
   }
 }
 
-export async function restoreAssignments(guide: Assessment, performer: Performer): Promise<StepOutcome> {
+export async function restoreAssignments(assessment: Assessment, performer: Performer): Promise<StepOutcome> {
   const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
-  const { clusterId, topicConfigs } = guide.view.snapshot
+  const { clusterId, topicConfigs } = assessment.view.snapshot
   const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)
   const options = { clusterId, readOnly, requestTimeoutMs, ...RESTORE_DEFAULTS, topicConfigs }
   const { restored, left, unknown, notes, complete } = await restoreOrders(cluster, found, { journals, clock }, options)

@@ -13,29 +13,29 @@ import type { StepOutcome } from './operator.js'
 import type { Job, LocalPerformer, Performer } from './performing.js'
 
 /** The steps as they would be if producing had never been skipped: the operator may change their mind. */
-export async function withProduceOffered(guide: Assessment): Promise<Assessment> {
-  const { remembered, progress } = guide.incident
+export async function withProduceOffered(assessment: Assessment): Promise<Assessment> {
+  const { remembered, progress } = assessment.incident
   const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
-  if (timeline.length === progress.timeline.length) return guide
+  if (timeline.length === progress.timeline.length) return assessment
   const unskipped = { remembered, progress: { ...progress, timeline } }
-  const offered = await runInSlices(assessing(guide.view, unskipped, guide.choices), sharedSlices)
-  return { ...offered, incident: guide.incident }
+  const offered = await runInSlices(assessing(assessment.view, unskipped, assessment.choices), sharedSlices)
+  return { ...offered, incident: assessment.incident }
 }
 
 /** What a replay would send. Undefined: the step is of another kind, or no broker answers. */
 export async function previewOfReplay(
-  guide: Assessment,
+  assessment: Assessment,
   step: Step,
   { cluster, ...ports }: Pick<LocalPerformer, 'cluster' | 'clock' | 'folders'>,
 ): Promise<ProducePlan | undefined> {
   const { action } = step
-  if (action.kind !== 'produce' || cluster === null || !guide.view.isLive) return undefined
-  return planOfProduce({ guide, step, action }, { ...ports, cluster })
+  if (action.kind !== 'produce' || cluster === null || !assessment.view.isLive) return undefined
+  return planOfProduce({ assessment, step, action }, { ...ports, cluster })
 }
 
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
 function planOfProduce(
-  { guide, step, action }: Job<'produce'>,
+  { assessment, step, action }: Job<'produce'>,
   { cluster, clock, folders }: Pick<Performer, 'cluster' | 'clock' | 'folders'>,
 ): Promise<ProducePlan> {
   const choice = {
@@ -47,7 +47,7 @@ function planOfProduce(
   }
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
-  return planProduce(cluster, guide.view.snapshot.clusterId, action.folders, choice, { clock, knownSalvages })
+  return planProduce(cluster, assessment.view.snapshot.clusterId, action.folders, choice, { clock, knownSalvages })
 }
 
 function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
@@ -60,7 +60,7 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
 
 export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
-  const { view, incident } = job.guide
+  const { view, incident } = job.assessment
   const plan = await planOfProduce(job, performer)
   let done = 0
   const onStored = (records: number): void => {

@@ -24,11 +24,11 @@ import type { Job, LocalPerformer } from './performing.js'
 import { rangesByPartition, savedEvent } from './record-salvage.js'
 
 /** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
-export async function save({ guide, action }: Job<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
-  const { folders, clock, journals, stop, requestTimeoutMs, accepted } = performer
-  const { snapshot } = guide.view
+export async function save({ assessment, step, action }: Job<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
+  const { folders, clock, journals, stop, requestTimeoutMs } = performer
+  const { snapshot } = assessment.view
   const { clusterId } = snapshot
-  const source = await sourceOf({ guide, action }, performer)
+  const source = await sourceOf({ assessment, action }, performer)
   const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
   const partitions = source.partitions.flatMap((partition) => {
     const records = wanted.get(partitionName(partition))
@@ -58,7 +58,7 @@ export async function save({ guide, action }: Job<'save'>, performer: LocalPerfo
   const lacking = wantedRanges(action)
     .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
     .filter(({ ranges }) => ranges.length > 0)
-  const isGivenUp = lacking.length > 0 && accepted.has('salvageIncomplete') && !stop.aborted
+  const isGivenUp = lacking.length > 0 && step.accept.includes('salvageIncomplete') && !stop.aborted
   const at = clock.now()
   const events: IncidentEvent[] = [
     savedEvent(folder, manifest, at),
@@ -99,8 +99,11 @@ interface Source {
   readonly partitions: readonly Omit<PartitionLoss, 'loss'>[]
 }
 
-async function sourceOf({ guide, action }: Omit<Job<'save'>, 'step'>, { cluster }: LocalPerformer): Promise<Source> {
-  const { snapshot, logs } = guide.view
+async function sourceOf(
+  { assessment, action }: Omit<Job<'save'>, 'step'>,
+  { cluster }: LocalPerformer,
+): Promise<Source> {
+  const { snapshot, logs } = assessment.view
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
     const { disk, plan } = await openDisk(action.disk.mounts, snapshot, states)

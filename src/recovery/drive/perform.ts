@@ -63,29 +63,22 @@ export function stillAdvised(confirmed: Step, { steps }: Assessment): Step | nul
 
 /**
  * Does a step that has `args`, and notes its beginning and its result in the incident record.
- * `guide`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
+ * `assessment`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
  */
-export async function performStep(guide: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
-  const { clusterId } = guide.view.snapshot
+export async function performStep(assessment: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
+  const { clusterId } = assessment.view.snapshot
   const { clock } = performer
-  const missing = step.accept.filter((code) => !performer.accepted.has(code))
-  if (missing.length > 0) throw new RefusedError('step', `not acknowledged: ${missing.join(', ')}`)
-
   if (writesToCluster(step)) {
     if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     await performer.cluster?.refuseMixedClusters()
     await record(performer, clusterId, { type: 'step', step, result: 'begun', text: step.title, at: clock.now() })
   }
   const accepted = step.accept.length === 0 ? '' : ` Acknowledged: ${step.accept.join(', ')}.`
-  const outcome = await run(guide, step, { ...performer, accepted: new Set(step.accept) }).catch(
-    async (error: unknown) => {
-      const text = `${step.title} Failed: ${errorText(error)}`
-      await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(
-        () => {},
-      )
-      throw error
-    },
-  )
+  const outcome = await run(assessment, step, performer).catch(async (error: unknown) => {
+    const text = `${step.title} Failed: ${errorText(error)}`
+    await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(() => {})
+    throw error
+  })
   // An interrupted salvage has not failed: the next attempt must not give up what this one had no time for.
   const result = outcome.isDone ? 'done' : performer.stop.aborted ? 'begun' : 'failed'
   const text = `${outcome.text}${accepted}`
@@ -118,15 +111,15 @@ export function isLocal({ action }: Step): boolean {
   return kind === 'giveUp' || kind === 'inspect' || kind === 'copy' || (kind === 'save' && action.disk !== null)
 }
 
-async function run(guide: Assessment, step: Step, local: LocalPerformer): Promise<StepOutcome> {
+async function run(assessment: Assessment, step: Step, local: LocalPerformer): Promise<StepOutcome> {
   const { action } = step
-  const job = { guide, step }
+  const job = { assessment, step }
   if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
   if (action.kind === 'inspect') return inspect({ ...job, action }, local)
   if (action.kind === 'copy') return copy({ ...job, action }, local)
   if (action.kind === 'save') return save({ ...job, action }, local)
   const { cluster } = local
-  if (cluster === null || !guide.view.isLive) throw new TypeError(`step ${step.id} needs a broker`)
+  if (cluster === null || !assessment.view.isLive) throw new TypeError(`step ${step.id} needs a broker`)
   const performer = { ...local, cluster }
   switch (action.kind) {
     case 'elect':
@@ -134,7 +127,7 @@ async function run(guide: Assessment, step: Step, local: LocalPerformer): Promis
     case 'produce':
       return produce({ ...job, action }, performer)
     case 'restoreAssignments':
-      return restoreAssignments(guide, performer)
+      return restoreAssignments(assessment, performer)
     case 'disableUnclean':
       return disableUnclean({ ...job, action }, performer)
     case 'restoreUnclean':
@@ -143,7 +136,7 @@ async function run(guide: Assessment, step: Step, local: LocalPerformer): Promis
     case 'reassign':
       return move({ ...job, action }, performer)
     case 'acknowledgeWiped': {
-      const wiped = await acknowledgeWiped(performer.memory, guide.view.snapshot.clusterId)
+      const wiped = await acknowledgeWiped(performer.memory, assessment.view.snapshot.clusterId)
       return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
     }
     default:
@@ -156,11 +149,14 @@ function giveUp(broker: number, at: Date): StepOutcome {
   return { isDone: true, text, notes: [], events: [{ type: 'diskGivenUp', broker, at }] }
 }
 
-async function disableUnclean({ guide, action }: Job<'disableUnclean'>, performer: Performer): Promise<StepOutcome> {
+async function disableUnclean(
+  { assessment, action }: Job<'disableUnclean'>,
+  performer: Performer,
+): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
   const before = await readUncleanOverrides(cluster, action.topics)
   const settings = [...before].map(([topic, value]) => ({ topic, before: value }))
-  await record(performer, guide.view.snapshot.clusterId, { type: 'settingsChanged', settings, at: clock.now() })
+  await record(performer, assessment.view.snapshot.clusterId, { type: 'settingsChanged', settings, at: clock.now() })
   const results = await setUncleanOverrides(
     cluster,
     new Map(action.topics.map((topic) => [topic, false])),
@@ -189,11 +185,11 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
   }
 }
 
-async function move({ guide, action }: Job<'recreate' | 'reassign'>, performer: Performer): Promise<StepOutcome> {
+async function move({ assessment, action }: Job<'recreate' | 'reassign'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
   const total = action.moves.length
   const onProgress = (done: number): void => performer.onEvent({ type: 'count', done, total, unit: 'partition' })
-  const options = { clusterId: guide.view.snapshot.clusterId, timeoutMs, stop, onProgress }
+  const options = { clusterId: assessment.view.snapshot.clusterId, timeoutMs, stop, onProgress }
   const results = await (action.kind === 'recreate' ? recreateEmpty : moveReplicas)(cluster, action.moves, options)
   const notes = results.flatMap((result) =>
     result.problem === null ? [] : [`${partitionName(result)}: ${result.problem}`],

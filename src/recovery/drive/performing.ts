@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Action, Step, StepCode } from '../../assessment/steps/step.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
@@ -30,7 +30,6 @@ export type Local<Ports extends DrivePorts> = Omit<Ports, 'cluster'> & { readonl
 
 /** What performing a confirmed step needs. */
 export interface Performer extends DrivePorts {
-  readonly accepted: ReadonlySet<StepCode>
   /** What the operator was shown of a replay: no partition gets more records. Absent: nothing was shown. */
   readonly previewed?: ProducePlan | undefined
   readonly stop: AbortSignal
@@ -41,7 +40,7 @@ export type LocalPerformer = Local<Performer>
 
 /** A step of one kind, with the reading that it was advised from. */
 export interface Job<Kind extends Action['kind']> {
-  readonly guide: Assessment
+  readonly assessment: Assessment
   readonly step: Step
   readonly action: Action & { readonly kind: Kind }
 }

@@ -33,18 +33,18 @@ const HOW_TO_CHECK =
 
 /** Asks what a `declare` step needs to know, and makes a statement of the answers. Null: the operator has cancelled. */
 export async function askStatement(
-  { step, action, guide }: Job<'declare'>,
+  { step, action, assessment }: Job<'declare'>,
   operator: Pick<Operator, 'ask'>,
 ): Promise<Statement | null> {
   const { broker, question, logDir } = action
   const ask = (about: Question['about'], label: string, advice: string, choices = {}): ReturnType<Operator['ask']> =>
-    operator.ask({ step, guide, about, label, advice, choices })
+    operator.ask({ step, assessment, about, label, advice, choices })
   const here = `Paths of the log directories of broker ${broker} on this machine, with commas`
   if (question === 'copy') {
-    const logDirs = await ask('copyDirs', `${here} (empty: no copy):`, copyAdvice(step, guide))
+    const logDirs = await ask('copyDirs', `${here} (empty: no copy):`, copyAdvice(step, assessment))
     return logDirs && { broker, disks: 'intact', logDirs, isOldDiskBack: false }
   }
-  let disks: DiskState | undefined = disksIn(guide.incident)(broker).pending.at(-1)?.disks ?? 'intact'
+  let disks: DiskState | undefined = disksIn(assessment.incident)(broker).pending.at(-1)?.disks ?? 'intact'
   if (question !== 'mount') {
     const choices = ANSWERS[question]
     const answer = await ask('state', `Type one of: ${Object.keys(choices).join(', ')}`, HOW_TO_CHECK, choices)

@@ -1,4 +1,4 @@
-import type { Draft, DraftChoice, DraftEntry } from '../../assessment/drafts/draft.js'
+import type { Draft, DraftChoice, DraftEntry } from '../../assessment/plan/draft.js'
 import { type Spread, spreadLeaders } from '../../assessment/plan/equal-logs.js'
 import {
   type DecidedPartition,

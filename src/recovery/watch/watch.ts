@@ -10,9 +10,9 @@ import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
-import type { DirectoryQuery } from '../guide/read-directories.js'
-import { type GuideCluster, type GuideOptions, type GuidePorts, readAssessment } from '../guide/read-guide.js'
-import { rememberedGuide } from '../guide/remembered-guide.js'
+import { assessFromRecord } from '../read/from-record.js'
+import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from '../read/read-assessment.js'
+import type { DirectoryQuery } from '../read/read-directories.js'
 import { FollowedRecord, unwritten } from './followed-record.js'
 import { LogSchedule, type ScheduleSources } from './log-schedule.js'
 import { changedBrokers, leftNotices, logDirNotices, type Notice } from './notices.js'
@@ -21,9 +21,9 @@ import type { Outage } from './outage.js'
 import { Tracker } from './tracker.js'
 
 export interface WatchSources extends ScheduleSources {
-  readonly cluster: GuideCluster
+  readonly cluster: ClusterToRead
   readonly watcher: Watcher
-  readonly ports: GuidePorts
+  readonly ports: RecordPorts
   readonly method: MethodChoice
   /** How long the logs may take that an assessment reads itself. ms */
   readonly requestTimeoutMs: number
@@ -34,7 +34,7 @@ export interface WatchSources extends ScheduleSources {
 /** The steps as they were last advised. */
 export interface AdvisedSteps {
   /** Null: none were advised yet. */
-  readonly guide: Assessment | null
+  readonly assessment: Assessment | null
   /** False: the cluster, the record or a choice has changed since, and the steps must not be followed. */
   readonly isCurrent: boolean
   /** Why the last assessment failed, one line. Null: it did not. */
@@ -71,12 +71,12 @@ export class Watch {
   readonly #alarms = new OpenAlarms()
   readonly #dirs = new Map<string, 'failed' | 'good'>()
   readonly #electing = new Set<string>()
-  readonly #wellLed: NonNullable<GuideOptions['wellLed']> = new WeakSet()
+  readonly #wellLed: NonNullable<ReadOptions['wellLed']> = new WeakSet()
   readonly #schedule: LogSchedule
   readonly #record: FollowedRecord
   readonly #unsubscribe: () => void
 
-  #shown: Watched = { outage: null, steps: { guide: null, isCurrent: false, problem: null }, notices: [] }
+  #shown: Watched = { outage: null, steps: { assessment: null, isCurrent: false, problem: null }, notices: [] }
   #seen: Pick<ReturnType<Watcher['current']>, 'snapshot' | 'fullReadAt' | 'failure'> = {
     snapshot: null,
     fullReadAt: null,
@@ -85,7 +85,7 @@ export class Watch {
   #notices: readonly Notice[] = []
   #choices: Choices = NO_CHOICES
   #directories: DirectoryQuery | null = null
-  #guide: Assessment | null = null
+  #advised: Assessment | null = null
   #problem: string | null = null
   /** The last assessment for which brokers answered. */
   #live: Assessment | null = null
@@ -122,7 +122,7 @@ export class Watch {
 
   current(): Watched {
     const isCurrent = this.#assessedAt === this.#changes && !this.#isBusy()
-    const steps = { guide: this.#guide, isCurrent, problem: this.#problem }
+    const steps = { assessment: this.#advised, isCurrent, problem: this.#problem }
     if (!hasSameFields(steps, this.#shown.steps)) this.#shown = { ...this.#shown, steps }
     return this.#shown
   }
@@ -302,7 +302,7 @@ export class Watch {
   }
 
   #isWaiting(): boolean {
-    return this.#guide?.steps[0]?.kind === 'wait'
+    return this.#advised?.steps[0]?.kind === 'wait'
   }
 
   async #noteRecord(clusterId: string): Promise<void> {
@@ -337,9 +337,9 @@ export class Watch {
       const assessment = await (isBusy ? this.#readInBetween(options) : this.#read(options))
       if (assessment.view.isLive) await this.#updates.run(() => this.#take(assessment))
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
-      const kept = isBusy ? this.#guide : null
+      const kept = isBusy ? this.#advised : null
       const { alarms } = assessment.view
-      this.#guide = kept === null ? assessment : { ...kept, view: { ...kept.view, alarms } }
+      this.#advised = kept === null ? assessment : { ...kept, view: { ...kept.view, alarms } }
       this.#problem = null
       this.#assessedAt = isBusy ? -1 : changes
       this.#wasBusy ||= isBusy
@@ -356,7 +356,7 @@ export class Watch {
   }
 
   /** What the watcher and the schedule have read. Nothing while the cluster does not answer. */
-  #known(): Partial<GuideOptions> {
+  #known(): Partial<ReadOptions> {
     const { snapshot, failure } = this.#seen
     const { capabilities } = this.#schedule
     if (snapshot === null || failure !== null) return {}
@@ -364,7 +364,7 @@ export class Watch {
     return { snapshot, known, wellLed: this.#wellLed, ...(capabilities === null ? {} : { capabilities }) }
   }
 
-  async #read(known: Partial<GuideOptions>, { memory, progress }: IncidentStores = this.#record): Promise<Assessment> {
+  async #read(known: Partial<ReadOptions>, { memory, progress }: IncidentStores = this.#record): Promise<Assessment> {
     const { cluster, requestTimeoutMs: durationMs } = this.sources
     const ports = { ...this.sources.ports, memory, progress, choices: async () => this.#choices }
     const previous = this.#live === null ? {} : { previous: this.#live }
@@ -381,7 +381,7 @@ export class Watch {
       // A step may have stopped the last broker that was up.
       const isAllDown = error instanceof NoBrokerReachableError && error.isEveryBrokerDown
       const remembered =
-        isAllDown && clusterId !== undefined ? await rememberedGuide(ports, clusterId, new Date()) : null
+        isAllDown && clusterId !== undefined ? await assessFromRecord(ports, clusterId, new Date()) : null
       if (remembered === null) throw error
       return remembered
     }
@@ -391,7 +391,7 @@ export class Watch {
    * Looks for alarms while this program changes the cluster. Only safety facts are recorded, and during an election
    * only for a new alarm about other partitions: what shows of the elected ones meanwhile is this program's doing.
    */
-  async #readInBetween(known: Partial<GuideOptions>): Promise<Assessment> {
+  async #readInBetween(known: Partial<ReadOptions>): Promise<Assessment> {
     const factsOnly = { memory: this.#record.memory, progress: unwritten(this.#record.progress) }
     const elected = new Set(this.#electing)
     if (elected.size === 0) return this.#read(known, factsOnly)

@@ -68,7 +68,7 @@ const directory = z.strictObject({
 })
 
 /** What the log directories of one stopped broker hold. */
-export const inspectionSchema = z.strictObject({
+const inspectionSchema = z.strictObject({
   /** Null: no directory notes one. */
   clusterId: id.nullable(),
   broker: whole,

@@ -258,7 +258,7 @@ async function unknownLastEpoch(segments: readonly StoredSegment[], log: Replica
   return `offsets from ${count(from)} on may be missing: ${log.logDir} has neither their batches nor their leader epochs`
 }
 
-export interface LogEnd {
+interface LogEnd {
   /** Exclusive. The log reached at least this offset. */
   readonly offset: number
   /** One line: why the log may have reached further. */

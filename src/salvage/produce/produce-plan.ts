@@ -179,7 +179,7 @@ function refuseChoice(
     throw refused(`${folder}: holds ${topics.size} topics, and --to takes one: choose it with --topic`)
 }
 
-export function refused(message: string): RefusedError {
+function refused(message: string): RefusedError {
   return new RefusedError('notProducible', message)
 }
 

@@ -1,4 +1,5 @@
 import type { SkippedPartition } from '../../assessment/plan/plan.js'
+import type { HeldPartition } from '../../election/wait-for-better.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole } from '../../kafka/cluster/snapshot.js'
 import type { ReplicaLoss } from '../../kafka/replication/loss.js'
@@ -6,7 +7,6 @@ import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { agreement } from '../../kafka/replication/truncation.js'
-import type { HeldPartition } from '../../recovery/use-cases/wait-for-better.js'
 import type { PartitionLoss } from './partition-salvage.js'
 
 /**

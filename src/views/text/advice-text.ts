@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { ConnectionOptions } from '../../cli/options/connection.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { ConnectionOptions } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { dangerLines, labelled, nextStepLines, screenWidth } from './steps-text.js'
 
@@ -10,18 +10,22 @@ export function isAlarming({ steps, view }: Assessment): boolean {
 }
 
 /** The end of a command's text: the danger, and the step that `status` gives first. */
-export function closingLines(guide: Assessment, connection: ConnectionOptions, columns: number | null): TextLine[] {
-  return [...otherAlarms(guide), ...nextStepLines(guide, connection, columns)]
+export function closingLines(
+  assessment: Assessment,
+  connection: ConnectionOptions,
+  columns: number | null,
+): TextLine[] {
+  return [...otherAlarms(assessment), ...nextStepLines(assessment, connection, columns)]
 }
 
 /** Above an election: the danger, and the step that would come before it. The election goes on regardless. */
-export function beforeElectionLines(guide: Assessment, columns: number | null): TextLine[] {
+export function beforeElectionLines(assessment: Assessment, columns: number | null): TextLine[] {
   const width = screenWidth(columns)
-  const [first] = guide.steps
+  const [first] = assessment.steps
   const isEarlier = first !== undefined && first.kind !== 'elect'
   return [
-    ...otherAlarms(guide),
-    ...dangerLines(guide, width),
+    ...otherAlarms(assessment),
+    ...dangerLines(assessment, width),
     ...(isEarlier ? labelled('', `The first recovery step is not this election: ${first.title}`, 0, width) : []),
   ]
 }

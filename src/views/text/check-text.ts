@@ -2,7 +2,7 @@ import { whyNotDesignated } from '../../assessment/plan/election-method.js'
 import type { ReplicaLogInfoState } from '../../kafka/cluster/answers.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import { groupBy } from '../../lib/groups.js'
-import type { ClusterCheck, PermissionCheck } from '../../recovery/use-cases/check-cluster.js'
+import type { ClusterCheck, PermissionCheck } from '../../recovery/read/check-cluster.js'
 import { columns } from './columns.js'
 import { ids } from './words.js'
 

@@ -1,5 +1,4 @@
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import type { ConnectionOptions } from '../../cli/options/connection.js'
 import { commandLines } from '../../lib/text/command-text.js'
 
 /** Commands that can be copied as they stand: started as this program was, and connected as it is. Never a secret: none is in an option. */
@@ -66,4 +65,17 @@ export function nextLines(
 /** A kafka-recovery command on this cluster, as it stands. */
 export function runLines(connection: ConnectionOptions, words: readonly string[], width: number | null): string[] {
   return commandLines([...startedAs('kafka-recovery'), ...words, ...connectionWords(connection)], width)
+}
+
+/** As given on the command line; config/ makes a connection of them. */
+export interface ConnectionOptions {
+  readonly bootstrapServer?: string
+  readonly commandConfig?: string
+  readonly bootstrapController?: string
+  readonly controllerConfig?: string
+  readonly profile?: string
+  readonly brokerEndpoint?: readonly string[]
+  readonly verbose?: boolean
+  readonly readOnly?: boolean
+  readonly requestTimeoutMs?: number
 }

@@ -2,13 +2,13 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { leftBrokersText } from '../../assessment/left-brokers.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import type { ConnectionOptions } from '../../cli/options/connection.js'
 import { reachabilityOf, unservedText } from '../../kafka/replication/reachability.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { Stop } from '../../recovery/drive/driver.js'
 import { copyAdvice } from '../../recovery/drive/statement.js'
 import type { Account } from '../account.js'
 import { accountSummary, totalLossLine } from '../account-parts.js'
+import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 
@@ -17,22 +17,22 @@ export function offlineIn({ view }: Assessment): number {
 }
 
 /** Whether every partition has a leader, and none of them is known to refuse requests. */
-export function isServed(guide: Assessment): boolean {
-  return offlineIn(guide) + reachabilityOf(guide.view.snapshot).unserved.length === 0
+export function isServed(assessment: Assessment): boolean {
+  return offlineIn(assessment) + reachabilityOf(assessment.view.snapshot).unserved.length === 0
 }
 
 /** The state of the cluster once no step is left, and what the incident has cost. */
-export function endLines(guide: Assessment, account: Account, width: number): string[] {
-  const { partitions } = guide.view.snapshot
-  const offline = offlineIn(guide)
+export function endLines(assessment: Assessment, account: Account, width: number): string[] {
+  const { partitions } = assessment.view.snapshot
+  const offline = offlineIn(assessment)
   const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
   const state =
     offline > 0
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
       : `No step is left. ${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
-  const cost = guide.incident.progress.id === null ? [] : accountSummary(account)
-  const reachability = reachabilityOf(guide.view.snapshot)
+  const cost = assessment.incident.progress.id === null ? [] : accountSummary(account)
+  const reachability = reachabilityOf(assessment.view.snapshot)
   const unanswered = reachability.ledByUnreachable
   const silent = unanswered.length === 0 ? null : `The leader of ${partitionsText(unanswered)} does not answer.`
   const lines = [
@@ -40,7 +40,7 @@ export function endLines(guide: Assessment, account: Account, width: number): st
     state,
     unservedText(reachability),
     silent,
-    leftBrokersText(guide),
+    leftBrokersText(assessment),
     ...cost,
   ]
   return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
@@ -57,7 +57,7 @@ export interface Rerun {
 }
 
 /** Why the driver has stopped at a step, and the commands that go on from there. */
-export function stoppedLines(step: Step, stop: Stop, guide: Assessment, rerun: Rerun): string[] {
+export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rerun: Rerun): string[] {
   const { connection, width, kept } = rerun
   const say = (text: string): string[] => labelled('', text, 0, width)
   const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
@@ -66,12 +66,14 @@ export function stoppedLines(step: Step, stop: Stop, guide: Assessment, rerun: R
   const skipping = step.isOptional
     ? [...say('Or go on without it:'), ...run('recover', '--step', step.id, '--skip')]
     : []
-  if (step.action.kind === 'declare') return declareLines(step, step.action, guide, rerun)
+  if (step.action.kind === 'declare') return declareLines(step, step.action, assessment, rerun)
   switch (stop) {
     case 'byHand':
       return [
         ...say(
-          ['Stopped: this step needs work by hand.', hostAdvice(step, guide), 'Then run:'].filter(Boolean).join(' '),
+          ['Stopped: this step needs work by hand.', hostAdvice(step, assessment), 'Then run:']
+            .filter(Boolean)
+            .join(' '),
         ),
         ...again,
         ...skipping,
@@ -97,13 +99,13 @@ export function stoppedLines(step: Step, stop: Stop, guide: Assessment, rerun: R
 function declareLines(
   step: Step,
   { broker, logDir, question }: Action & { readonly kind: 'declare' },
-  guide: Assessment,
+  assessment: Assessment,
   { connection, width }: Rerun,
 ): string[] {
   const say = (text: string): string[] => labelled('', text, 0, width)
   if (question === 'copy') {
     return [
-      ...say(`Stopped: this step needs your answer. ${copyAdvice(step, guide)} Give --log-dir for each:`),
+      ...say(`Stopped: this step needs your answer. ${copyAdvice(step, assessment)} Give --log-dir for each:`),
       ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'], width),
       ...say('Or make no copy, and have the records produced again:'),
       ...runLines(connection, ['recover', '--step', step.id, '--skip'], width),

@@ -1,11 +1,21 @@
 import type { Plan } from '../../assessment/plan/plan.js'
-import type { RehearsedPartition } from '../../election/rehearsal/compare.js'
-import { differenceText } from '../../election/rehearsal/difference-text.js'
-import type { Rehearsal } from '../../election/rehearsal/rehearse.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { RehearsedPartition } from '../../recovery/rehearsal/compare.js'
+import { differenceText } from '../../recovery/rehearsal/compare.js'
+import type { Rehearsal } from '../../recovery/rehearsal/rehearse.js'
+import type { ChangedPartition, ChangeResult } from '../../recovery/rehearsal/what-if/apply-change.js'
+import { changeText } from '../../recovery/rehearsal/what-if/change.js'
+import {
+  changeCaveats,
+  changedText,
+  changeSummary,
+  whyNotPossible,
+} from '../../recovery/rehearsal/what-if/change-text.js'
+import { alarmText } from './advice-text.js'
 import { type Remark, reasonLines } from './grouping.js'
+import { plainText, type TextLine } from './lines.js'
 import type { PlanTextOptions } from './plan-text.js'
 import { reportText } from './report-text.js'
-import { changeLines } from './what-if-text.js'
 import { counted, numberText } from './words.js'
 
 const MARK = 'REHEARSAL'
@@ -45,4 +55,27 @@ function comparisonText(partitions: readonly RehearsedPartition[]): string[] {
 
 function remarksOf({ topic, partition, differences }: RehearsedPartition): Remark[] {
   return differences.map((difference) => ({ topic, partition, code: difference.of, text: differenceText(difference) }))
+}
+
+/** What a change of the copy did, below its name: leaders that came and went, records that no replica holds any more, new alarms. */
+export function changeLines(result: ChangeResult, all: boolean): string[] {
+  const { change, happened, partitions, alarms } = result
+  const { broker } = change
+  const title = `THEN ${changeText(change)}:`
+  if (!happened) return [`${title} not possible, ${whyNotPossible(result, `--then "stop ${broker}"`)}`]
+  return [
+    `${title} ${changeSummary(partitions)}`,
+    ...reasonLines(partitions.flatMap(remarkOf), all, (one) => `${partitionName(one)}: ${one.text}`).map(indented),
+    ...changeCaveats(result, `--then "start ${broker} killed"`).map(indented),
+    ...alarmText(alarms).map((line: TextLine) => indented(plainText(line))),
+  ]
+}
+
+const indented = (line: string) => `  ${line}`
+
+/** Replicas that only joined or left the ISR are in the total alone. */
+function remarkOf(changed: ChangedPartition): Remark[] {
+  const { topic, partition, onlyCopyDeleted } = changed
+  const text = changedText(changed)
+  return text === null ? [] : [{ topic, partition, code: onlyCopyDeleted ? 'deleted' : 'leader', text }]
 }

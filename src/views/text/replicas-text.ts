@@ -1,17 +1,19 @@
 import { historyOn, replacedDiskText } from '../../assessment/comparison/replica-history.js'
-import type { Compared } from '../../cli/json/replicas-json.js'
-import type { ReplicaHistory } from '../../kafka/cluster/controllers/facts.js'
+import type { PartitionHistory, ReplicaHistory } from '../../kafka/cluster/controllers/facts.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { diskLog, knownLog, type ReplicaRead } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { NOT_WHOLE } from '../../kafka/replication/loss.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 import { partialEpochsText } from '../../kafka/replication/truncation.js'
 import { countUp } from '../../lib/groups.js'
-import { utcText } from '../../lib/text/wording.js'
-import { type RecordTimeRead, recordTimeKey } from '../../recovery/use-cases/last-record-time.js'
+import { count, offsetsText, utcText } from '../../lib/text/wording.js'
+import { type RecordTimeRead, recordTimeKey } from '../../recovery/read/last-record-time.js'
+import type { SeenPartition, SeenReplica } from '../../salvage/compare/diverging-records.js'
 import { type Column, columns } from './columns.js'
 import { byTopic, EXAMPLES, examplesOf, listsEach } from './grouping.js'
 import type { PlanTextOptions } from './plan-text.js'
+import { recordsText } from './records-text.js'
 import { bytesText, counted, numberText } from './words.js'
 
 /** Up to so many partitions every replica is a row. */
@@ -211,4 +213,39 @@ function roleText({ evidence: { state }, history }: Compared, broker: number): s
     ...(ledLast ? ['led last'] : state.lastKnownElr?.includes(broker) ? ['last known'] : []),
   ]
   return roles.length === 0 ? '-' : roles.join(', ')
+}
+
+export interface Compared {
+  readonly evidence: PartitionEvidence
+  readonly ranking: readonly RankedReplica[]
+  readonly history?: PartitionHistory | undefined
+}
+
+/** The records of each replica from where the logs part. */
+export function seenText(partitions: readonly SeenPartition[], width: number | null): string[] {
+  return partitions.flatMap((partition) => {
+    const name = partitionName(partition)
+    const { from, parts, replicas } = partition
+    if (from === null) return ['', `${name}: no two logs can be compared`]
+    if (!parts) {
+      const notRead = replicas.filter(({ kind }) => kind === 'notRead')
+      return [
+        '',
+        `${name}: no difference between the logs that can be compared, up to their end at offset ${count(from)}`,
+        ...notRead.flatMap(linesOf),
+      ]
+    }
+    return ['', `${name}: records from offset ${count(from)} on, where the logs part`, ...replicas.flatMap(linesOf)]
+    function linesOf(replica: SeenReplica): string[] {
+      if (replica.kind === 'notRead') return [`broker ${replica.broker}: not read: ${replica.reason}`]
+      const { broker, first, last, between } = replica
+      if (first.length === 0) return [`broker ${broker}: no record from there on`]
+      return [
+        `broker ${broker}:`,
+        ...recordsText(first, width),
+        ...(between === 0 ? [] : [`... ${offsetsText(between)} not shown ...`]),
+        ...(last.length === 0 ? [] : recordsText(last, width)),
+      ]
+    }
+  })
 }

@@ -1,7 +1,5 @@
 import { uncountedLossLines } from '../../assessment/plan/loss-summary.js'
 import type { Plan } from '../../assessment/plan/plan.js'
-import type { ConnectionOptions } from '../../cli/options/connection.js'
-import type { Output } from '../../cli/process/output.js'
 import type { PartitionOutcome, RecoveryReport } from '../../election/apply/outcome.js'
 import {
   countsInWords,
@@ -16,9 +14,7 @@ import {
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { lostOffsetsText, secondsText } from '../../lib/text/wording.js'
 import { columns } from './columns.js'
-import { runLines } from './command-line.js'
 import { byTopic, codesText, listsEach, type Remark, reasonLines } from './grouping.js'
-import { noteReported } from './noted.js'
 import type { PlanTextOptions } from './plan-text.js'
 import { counted, lossText, numberText } from './words.js'
 
@@ -136,19 +132,4 @@ export function failuresOf({ outcome }: RecoveryReport): Remark[] {
       code: result,
       text: error ?? code ?? 'no reason was reported',
     }))
-}
-
-/** On stderr: each partition that was not done, and where some assignment is not known to be as before. */
-export function noteFailures(
-  output: Output,
-  report: RecoveryReport,
-  all: boolean,
-  connection: ConnectionOptions,
-  failures: readonly Remark[] = failuresOf(report),
-): void {
-  noteReported(output, failures, all, !output.json)
-  if (report.openJournal !== null) {
-    output.note(`some assignments are not known to be as before (${report.openJournal}); restore them with:`)
-    for (const line of runLines(connection, ['restore'], output.stderrColumns)) output.note(line)
-  }
 }

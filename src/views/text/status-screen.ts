@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { leftBrokersText } from '../../assessment/left-brokers.js'
+import type { ClusterStatus } from '../../assessment/status.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import type { ConnectionOptions } from '../../cli/options/connection.js'
 import { alarmSubject } from '../../incident/detectors/alarm.js'
 import { declaredBrokers } from '../../incident/detectors/declarations.js'
 import { replacedDisks, replacedWhen } from '../../incident/detectors/replaced-disks.js'
@@ -9,11 +9,10 @@ import { type ClusterSnapshot, fromControllersText, type TopicPartition } from '
 import { unservedText } from '../../kafka/replication/reachability.js'
 import { displayWidth } from '../../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../../lib/text/wording.js'
-import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import { recentLossLine } from '../account-parts.js'
-import { plainText, type TextLine } from './lines.js'
+import type { ConnectionOptions } from './command-line.js'
+import { plainText, type TextLine, wrapLine } from './lines.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
-import { wrapLine } from './wrap.js'
 
 export interface ScreenOptions {
   /** Of the saved profile; null: connected without one. */
@@ -33,21 +32,21 @@ const LEAST_ROWS = 2
 const NAMED_BROKERS = 6
 
 /** What is wrong, the path and the next step on one screen. `status` null: no broker answers. */
-export function statusScreen(status: ClusterStatus | null, guide: Assessment, options: ScreenOptions): TextLine[] {
+export function statusScreen(status: ClusterStatus | null, assessment: Assessment, options: ScreenOptions): TextLine[] {
   const width = screenWidth(options.columns)
   const facts =
     status === null
       ? labelled('Brokers', 'none answers; these steps come from the incident record', LABEL_WIDTH, width)
-      : factLines(status, guide, width)
-  const top = [...headingOf(guide.view.snapshot, options, width), ...lossLines(guide, width), ...facts]
-  if (guide.steps.length === 0)
-    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, guide), 0, width))]
-  const next = nextStepLines(guide, options.connection, options.columns)
+      : factLines(status, assessment, width)
+  const top = [...headingOf(assessment.view.snapshot, options, width), ...lossLines(assessment, width), ...facts]
+  if (assessment.steps.length === 0)
+    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
+  const next = nextStepLines(assessment, options.connection, options.columns)
   const title = 'THE WAY BACK (status --all has every reason and partition)'
   const head = [...top, '', title]
   // One row is left for the prompt.
   const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
-  return [...head, ...pathLines(guide, width, Math.max(LEAST_ROWS, rows)), '', ...next]
+  return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows)), '', ...next]
 }
 
 /** A terminal breaks a warning at its words, and a long path anywhere. */
@@ -66,8 +65,8 @@ export function headingOf(
 }
 
 /** The partitions that are lost entirely, which stand above everything else. */
-export function lossLines(guide: Assessment, width: number): string[] {
-  const line = recentLossLine(guide)
+export function lossLines(assessment: Assessment, width: number): string[] {
+  const line = recentLossLine(assessment)
   return line === null ? [] : labelled('', line, 0, width)
 }
 
@@ -145,14 +144,14 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
 
 function verdictOf(
   { healthy, underReplicated, snapshot, offline, reachability }: ClusterStatus,
-  guide: Assessment,
+  assessment: Assessment,
 ): string {
   if (healthy && underReplicated.length === 0) {
-    return `all is well${recentLossLine(guide) === null ? '' : ' apart from that loss'}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+    return `all is well${recentLossLine(assessment) === null ? '' : ' apart from that loss'}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
   }
   const rest =
     offline.length > 0
       ? 'The steps for the offline partitions were skipped.'
-      : (unservedText(reachability) ?? leftBrokersText(guide) ?? 'status --all shows what is not healthy yet.')
+      : (unservedText(reachability) ?? leftBrokersText(assessment) ?? 'status --all shows what is not healthy yet.')
   return `No recovery step is left. ${rest}`
 }

@@ -1,3 +1,4 @@
+import type { ClusterStatus } from '../../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../../incident/detectors/replaced-disks.js'
 import type { SeenFailure } from '../../incident/directories.js'
 import {
@@ -10,7 +11,6 @@ import {
 import { unservedText } from '../../kafka/replication/reachability.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList, utcText } from '../../lib/text/wording.js'
-import type { ClusterStatus } from '../../recovery/use-cases/read-status.js'
 import { alarmText } from './advice-text.js'
 import { columns } from './columns.js'
 import { byTopic, namesText } from './grouping.js'

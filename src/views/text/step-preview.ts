@@ -26,14 +26,14 @@ interface PreviewOptions {
 }
 
 /** What a step changes, and what each of its codes means. */
-export function previewLines({ step, guide, replay, copying }: Preview, options: PreviewOptions): string[] {
+export function previewLines({ step, assessment, replay, copying }: Preview, options: PreviewOptions): string[] {
   const indent = Math.max(...step.accept.map(({ length }) => length)) + 4
   const indented = (text: string): string[] => labelled('', text, 2, options.width)
   return [
     ...(replay === undefined ? [] : plannedText(replay, options).flatMap(indented)),
-    ...detailLines(step, guide, options),
-    ...laterLines(step, guide),
-    ...indented(keepingText(step, guide)).filter((line) => line.trim() !== ''),
+    ...detailLines(step, assessment, options),
+    ...laterLines(step, assessment),
+    ...indented(keepingText(step, assessment)).filter((line) => line.trim() !== ''),
     ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
     ...(step.kind === 'save' && step.isOptional ? indented(skipCost(step) ?? '') : []),
     ...copying.flatMap(indented),
@@ -70,10 +70,10 @@ function keepingText(step: Step, { steps, incident }: Assessment): string {
   return `${later}To keep that instead, stop here, mount the disk, and run declare --broker ${action.broker} --disks ${state} --log-dir PATH.`
 }
 
-function detailLines({ action, partitions, state }: Step, guide: Assessment, options: PreviewOptions): string[] {
+function detailLines({ action, partitions, state }: Step, assessment: Assessment, options: PreviewOptions): string[] {
   switch (action.kind) {
     case 'elect': {
-      const planned = state === 'ready' ? [...planOfStep(guide.view, action).partitions] : []
+      const planned = state === 'ready' ? [...planOfStep(assessment.view, action).partitions] : []
       planned.sort((a, b) => b.loss.atLeast - a.loss.atLeast)
       const lines = table(
         planned,
@@ -94,14 +94,14 @@ function detailLines({ action, partitions, state }: Step, guide: Assessment, opt
     case 'reassign':
       return [
         ...table(action.moves, ['REPLICAS NOW', 'NEW REPLICAS'], ({ from, to }) => [ids(from), ids(to)], options),
-        ...(action.moves.some((move) => guide.view.moveTargets.has(partitionName(move)))
+        ...(action.moves.some((move) => assessment.view.moveTargets.has(partitionName(move)))
           ? ['  Their pending reassignments are replaced.']
           : []),
       ]
     case 'stop':
       return [
-        ...(action.cause === 'copy' ? [stopCostText(action.broker, guide)] : []),
-        ...nodeAdvice(action, guide.view),
+        ...(action.cause === 'copy' ? [stopCostText(action.broker, assessment)] : []),
+        ...nodeAdvice(action, assessment.view),
       ].flatMap((text) => labelled('', text, 2, options.width))
     case 'copy':
       return [

@@ -2,12 +2,12 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
 import { ANSWERS, CONTROLLER_ONLY } from '../../assessment/steps/text.js'
-import type { ConnectionOptions } from '../../cli/options/connection.js'
 import { displayWidth } from '../../lib/text/display-width.js'
 import { brokerList, count, counted } from '../../lib/text/wording.js'
+import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
 import type { TextLine } from './lines.js'
-import { wrapLine } from './wrap.js'
+import { wrapLine } from './lines.js'
 
 /** The steps are laid out for a terminal of this size, also in a pipe. */
 export const SCREEN = { columns: 80, rows: 24 } as const
@@ -135,12 +135,18 @@ export function nodeAdvice(
 }
 
 /** The danger, then the next step and the command that leads through it. It belongs at the end, next to the prompt. */
-export function nextStepLines(guide: Assessment, connection: ConnectionOptions, columns: number | null): TextLine[] {
-  const [step] = guide.steps
+export function nextStepLines(
+  assessment: Assessment,
+  connection: ConnectionOptions,
+  columns: number | null,
+): TextLine[] {
+  const [step] = assessment.steps
   if (step === undefined) return []
   const width = screenWidth(columns)
-  const danger = dangerLines(guide, width)
-  const words = [step.title, step.isUrgent ? '' : step.reason, hostAdvice(step, guide)].filter((part) => part !== '')
+  const danger = dangerLines(assessment, width)
+  const words = [step.title, step.isUrgent ? '' : step.reason, hostAdvice(step, assessment)].filter(
+    (part) => part !== '',
+  )
   const isByHand = step.args === null && step.kind !== 'declare' && step.kind !== 'wait'
   const lead = isByHand ? 'Then run:' : step.kind === 'declare' ? 'This command asks:' : 'Run:'
   return [

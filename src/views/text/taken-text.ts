@@ -1,8 +1,8 @@
-import type { ConnectionOptions } from '../../cli/options/connection.js'
 import { brokerList, offsetsText, unreadText } from '../../lib/text/wording.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageTotals, savedText } from '../../salvage/report.js'
 import { onlyOnDisksText } from '../../salvage/take/saving-words.js'
+import type { ConnectionOptions } from './command-line.js'
 import { nextLines } from './command-line.js'
 import type { Remark } from './grouping.js'
 

@@ -12,14 +12,14 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { Assessment } from '../../../src/assessment/assessment.js'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
-import { withGuide } from '../../../src/cli/tasks/guide-session.js'
 import { joinPortsOf } from '../../../src/cli/tasks/import-inspection.js'
 import { seenFolder } from '../../../src/cli/tasks/journals.js'
+import { withSession } from '../../../src/cli/tasks/session.js'
 import { nodeProgressStore } from '../../../src/incident/store.js'
 import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import { inspect, joinInspection } from '../../../src/recovery/drive/join-inspection.js'
 import type { LocalPerformer } from '../../../src/recovery/drive/performing.js'
-import { guideOf } from '../../../src/recovery/guide/read-guide.js'
+import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
 import {
   type InspectedLog,
   type Inspection,
@@ -60,8 +60,8 @@ async function incident() {
       writeFileSync(`${file}.edited`, JSON.stringify(inspectionDocument(inspection)))
       return `${file}.edited`
     },
-    guided: <T>(use: Parameters<typeof withGuide<T>>[2]) =>
-      withGuide(contextOf('', false, [], []), { bootstrapServer: night.server[1]! }, use),
+    guided: <T>(use: Parameters<typeof withSession<T>>[2]) =>
+      withSession(contextOf('', false, [], []), { bootstrapServer: night.server[1]! }, use),
   }
 }
 
@@ -189,7 +189,7 @@ describe('incident import of an inspection', () => {
       const action = { kind: 'inspect', broker: 3, mounts: [night.disk] } as const
       const performer = joinPortsOf(session, reading) as LocalPerformer
       expect(performer.cluster).toBeNull()
-      return inspect({ guide: reading.guide, step: reading.guide.steps[0]!, action }, performer)
+      return inspect({ assessment: reading.assessment, step: reading.assessment.steps[0]!, action }, performer)
     })
     expect(events).toMatchObject([
       { type: 'diskRead', logs: expect.arrayContaining([expect.objectContaining({ log: (await night.seen())?.log })]) },
@@ -215,11 +215,11 @@ describe('a broker that has run since its disk was read', () => {
     await expect(night.run('incident', 'import', night.file)).rejects.toThrow(/is outdated/)
   })
 
-  const withHistory = (guide: Assessment, change: Partial<BrokerHistory>): Assessment => {
+  const withHistory = (assessment: Assessment, change: Partial<BrokerHistory>): Assessment => {
     const broker = { epoch: 70, registeredAt: null, directories: [], replaced: [], ...change }
     const history = { since: null, brokers: new Map([[3, broker]]), partitions: new Map() }
-    const snapshot = { ...guide.view.snapshot, controllers: { uncleanLeaderElection: false, history } }
-    return { ...guide, view: { ...guide.view, snapshot } }
+    const snapshot = { ...assessment.view.snapshot, controllers: { uncleanLeaderElection: false, history } }
+    return { ...assessment, view: { ...assessment.view, snapshot } }
   }
   const tomorrow = new Date(Date.now() + 86_400_000)
   const clean = (brokerEpoch: number) => ({ cleanShutdown: { brokerEpoch } })
@@ -242,7 +242,7 @@ describe('a broker that has run since its disk was read', () => {
     const inspection = readInspection(await night.edited((file) => Object.assign(file.directories[0]!, marks)))
     const joined = await night.guided(async (session) => {
       const reading = await session.read()
-      return joinInspection(withHistory(reading.guide, history), inspection, joinPortsOf(session, reading)).then(
+      return joinInspection(withHistory(reading.assessment, history), inspection, joinPortsOf(session, reading)).then(
         ({ text }) => text,
         ({ message }: Error) => message,
       )
@@ -266,13 +266,17 @@ describe('a broker that has run since its disk was read', () => {
     const night = await incident()
     await night.guided(async (session) => {
       const reading = await session.read()
-      await joinInspection(withHistory(reading.guide, {}), readInspection(night.file), joinPortsOf(session, reading))
+      await joinInspection(
+        withHistory(reading.assessment, {}),
+        readInspection(night.file),
+        joinPortsOf(session, reading),
+      )
       for (const [epoch, source] of [
         [70, 'disk'],
         [71, 'broker'],
       ] as const) {
-        const { view, incident } = withHistory((await session.read()).guide, { epoch })
-        await guideOf(view, incident, session.ports)
+        const { view, incident } = withHistory((await session.read()).assessment, { epoch })
+        await observeAndAssess(view, incident, session.ports)
         expect((await night.seen())?.source).toBe(source)
       }
     })

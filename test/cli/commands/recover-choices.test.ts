@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { chooseLeader, emptyDraft } from '../../../src/assessment/drafts/draft.js'
-import { withGuide } from '../../../src/cli/tasks/guide-session.js'
+import { chooseLeader, emptyDraft } from '../../../src/assessment/plan/draft.js'
+import { withSession } from '../../../src/cli/tasks/session.js'
 import { inStateFolder } from '../../../src/kafka/config/state-folder.js'
-import { nodeDraftStorage } from '../../../src/recovery/drafts/node-draft-storage.js'
+import { nodeDraftStorage } from '../../../src/recovery/draft-store.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { contextOf } from '../in-process.js'
 import { played, unwrapped } from '../played.js'
@@ -13,7 +13,8 @@ test('status, plan and recover follow a leader that the console has saved in its
   expect((await night.run('status')).stdout).toMatch(/Elect broker 2 for orders-0/)
 
   const context = contextOf('kafka-recovery', false, [], [])
-  const { view } = (await withGuide(context, { bootstrapServer: night.server[1]! }, (session) => session.read())).guide
+  const { view } = (await withSession(context, { bootstrapServer: night.server[1]! }, (session) => session.read()))
+    .assessment
   const chosen = chooseLeader(emptyDraft(view.snapshot.clusterId), view.logs.get('orders-0')!, 1, view.planning)
   if (chosen.kind === 'refused') throw new Error(chosen.reason)
   await nodeDraftStorage(inStateFolder('drafts')).save(chosen.draft, new Date())

@@ -85,20 +85,6 @@ describe('without a terminal', () => {
     expect(night.writes).not.toContain('Produce')
   })
 
-  test('reading a broker with a failed directory can be declined, and the account shows the loss', async () => {
-    const night = await played(loadNamedScenario('night-shift'))
-    await night.walk(async ({ accept }) => !accept.includes('readFailingBroker'))
-    const declined = await nextOf(night)
-    expect(declined).toMatchObject({ kind: 'save', accept: ['readFailingBroker'], optional: true })
-    expect((await night.run('recover', '--step', declined!.id, '--skip')).exit).toBe(0)
-    expect((await nextOf(night))?.kind).toBe('declare')
-    await night.walk()
-    expect(await nextOf(night)).toBeUndefined()
-    const { totals } = JSON.parse((await night.run('incident', 'show', '--json')).stdout)
-    expect(totals.cut).toBeGreaterThan(totals.saved)
-    expect(totals.saved).toBeGreaterThan(0)
-  })
-
   test('while every broker is down the steps come from the record, with exit 3', async () => {
     const night = await played(emptiedNight(true))
     expect(JSON.parse((await night.run('recover', '--yes', '--json')).stdout).stopped).toBe('byHand')

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { withGuide } from '../../../src/cli/tasks/guide-session.js'
-import { guideOf } from '../../../src/recovery/guide/read-guide.js'
+import { withSession } from '../../../src/cli/tasks/session.js'
+import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
 import { contextOf } from '../in-process.js'
 import { played } from '../played.js'
 
@@ -10,11 +10,11 @@ test('metadata that lags behind the controller does not show that no step is lef
     brokers: [{ id: 1, logDirs: ['/data'] }],
     topics: [],
   })
-  await withGuide(contextOf('', false, [], []), { bootstrapServer: server[1]! }, async ({ read, ports }) => {
-    const { view, incident, steps } = (await read()).guide
+  await withSession(contextOf('', false, [], []), { bootstrapServer: server[1]! }, async ({ read, ports }) => {
+    const { view, incident, steps } = (await read()).assessment
     expect(steps).toEqual([])
     const problems = [{ code: 'staleView', broker: null, text: 'view may be stale' }] as const
-    const stale = await guideOf({ ...view, snapshot: { ...view.snapshot, problems } }, incident, ports)
+    const stale = await observeAndAssess({ ...view, snapshot: { ...view.snapshot, problems } }, incident, ports)
     expect(stale.steps).toMatchObject([{ id: 'wait-freshView' }])
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ClusterCheck } from '../../../src/recovery/use-cases/check-cluster.js'
+import type { ClusterCheck } from '../../../src/recovery/read/check-cluster.js'
 import { checkText } from '../../../src/views/text/check-text.js'
 
 const linesFor = (...granted: readonly (boolean | null)[]) =>

@@ -5,7 +5,7 @@ import { placementOf } from '../../../src/cli/options/recovery.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
 import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
 import { allCommands } from '../../../src/cli/programs/program.js'
-import { afterDryRun, afterPlan } from '../../../src/views/text/plan-commands.js'
+import { afterDryRun, afterPlan } from '../../../src/cli/tasks/plan-commands.js'
 import { simulate } from '../../recovery/record-by-record.js'
 import { PlayedCluster } from '../../salvage/take/played-cluster.js'
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from './night-console.js'
 
 // Proves that what goes wrong in an action is reported, and that the console goes on: an election may be under way.

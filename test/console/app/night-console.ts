@@ -1,8 +1,8 @@
 import type { MethodChoice } from '../../../src/assessment/plan/election-method.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
+import { stepToolsFor } from '../../../src/cli/commands/console.js'
 import type { Connected } from '../../../src/cli/tasks/connected.js'
-import { stepToolsFor } from '../../../src/cli/tasks/console-steps.js'
-import { inspectCommandOf } from '../../../src/cli/tasks/host-command.js'
+import { inspectCommandOf } from '../../../src/cli/tasks/session.js'
 import { type RunningConsole, runConsole } from '../../../src/console/app/run-console.js'
 import type { ActionContext, AppView } from '../../../src/console/app/screen.js'
 import { appActions } from '../../../src/console/app-actions.js'
@@ -21,7 +21,7 @@ import { everywhereActions } from '../../../src/console/screens/everywhere.js'
 import type { ListRows } from '../../../src/console/state/rows.js'
 import { listOf, topView } from '../../../src/console/state/ui-state.js'
 import type { Broker } from '../../../src/kafka/cluster/snapshot.js'
-import { settled, type WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, type WatchedNight } from '../../recovery/watch/watched-night.js'
 import { memoryPorts } from '../steps-on.js'
 
 const SIZE = { columns: 80, rows: 24 }
@@ -72,7 +72,7 @@ export class NightConsole {
       cluster: { ...night.cluster, writingTarget: async () => target },
       watcher: night.watcher,
       live,
-      guidePorts: this.ports,
+      recordPorts: this.ports,
       stepTools: stepToolsFor(profile, {
         salvages: '',
         salvageIndex: '',

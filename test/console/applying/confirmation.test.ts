@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { plainText } from '../../../src/console/engine/layout/line.js'
 import { blockLines } from '../../../src/console/engine/layout/sentence.js'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // The last words before the text is typed: what cannot be undone stands there, however long the plan above is.

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { inShift, type Shift } from '../../../src/console/drive/shift.js'
 import { createRuns } from '../../../src/console/screens/plan/run/runs.js'
-import { held, settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { held, settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // With its result on the screen a run is over, so that `q` leaves without a question, also while journals and the cluster are read again.

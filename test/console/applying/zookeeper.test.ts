@@ -3,7 +3,7 @@ import { plainText } from '../../../src/console/engine/layout/line.js'
 import { compareLines } from '../../../src/console/screens/compare/compare-lines.js'
 import { comparedPartition } from '../../../src/console/screens/compare/compared.js'
 import type { Capabilities } from '../../../src/kafka/cluster/cluster.js'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // In ZooKeeper mode the last leader stays in the ISR, and no ELR is reported; the console elects as always. Where brokers are neither in KRaft nor in

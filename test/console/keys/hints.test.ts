@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // What the bottom line offers works: each key, on each view, changes what is shown, asks something or says why not.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { awaitedBy } from '../../../src/console/screens/plan/draft/ask-whether-gone.js'
-import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // "gone" is asked of brokers that are away, never of one that is up.

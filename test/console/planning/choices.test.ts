@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // Proves that a choice made by hand counts at once, wherever it was made: nothing is read between it and the election.

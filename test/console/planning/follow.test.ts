@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { emptyDraft, takeOut } from '../../../src/assessment/drafts/draft.js'
+import { emptyDraft, takeOut } from '../../../src/assessment/plan/draft.js'
 import { type OpenedPlan, planToElect } from '../../../src/console/model/opened-plan.js'
 import { planEdit } from '../../../src/console/screens/plan/draft/edit-plan.js'
 import { planNow, takeOverChanges } from '../../../src/console/screens/plan/draft/follow.js'

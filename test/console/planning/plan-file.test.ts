@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { farewellLines } from '../../../src/console/farewell.js'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // Proves that the line which applies a plan names a file only while that file elects what the plan shows.

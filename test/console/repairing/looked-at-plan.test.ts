@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // Proves that a plan which was only looked at changes no question that another one wants answered, whichever alarm it was for.

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { ConsoleData, RestoreState } from '../../../src/console/model/console-data.js'
 import { openRestore } from '../../../src/console/screens/restore/restore-state.js'
-import { held } from '../../recovery/live/watched-night.js'
+import { held } from '../../recovery/watch/watched-night.js'
 
 // Proves that nothing takes a restore that is being done off the screen: it would say that nothing has been sent.
 

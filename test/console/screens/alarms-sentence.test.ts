@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { alarmsSentence } from '../../../src/console/screens/partitions/counts.js'
-import { held, settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { held, settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { watchedUntil } from '../steps-on.js'
 
 it('says that there is no alarm only with what was not checked, and never before the logs are read', async () => {

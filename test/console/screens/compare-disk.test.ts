@@ -10,8 +10,8 @@ import type { PartitionHistory } from '../../../src/kafka/cluster/controllers/fa
 import { reportedLog } from '../../../src/kafka/cluster/replica-log.js'
 import { rankReplicas } from '../../../src/kafka/replication/rank.js'
 import { replicasText } from '../../../src/views/text/replicas-text.js'
-import { CONTEXT, logTo, outage, withDisk } from '../../recovery/comparison/on-disk.js'
-import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { CONTEXT, logTo, outage, withDisk } from '../../assessment/comparison/on-disk.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { memoryPorts, UNCLEAN_OFF } from '../steps-on.js'
 
 const look = lookFor({ colours: false, attributes: false, unicode: true, addressable: true, screenReader: false })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // Proves that the next partition is one of the list that Compare was opened from, and that there is none where it was named.

@@ -8,7 +8,7 @@ import { newlyWatched } from '../../../src/incident/observe-partitions.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { accountOf } from '../../../src/views/account.js'
-import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
@@ -30,7 +30,7 @@ describe('the first screen of the default night', () => {
   ])('shows the danger whole, the steps, the offline count and the failed disk at %ix%i', (columns, rows) => {
     const text = shown(data, columns, rows)
     expect(text).toContain('DANGER: Stop broker 6 now')
-    expect(text).toContain(data.steps.guide!.steps.find(({ isUrgent }) => isUrgent)!.reason)
+    expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
     expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
     expect(text).toMatch(/> 1 Stop broker 6.* now.* 2 Save /)
     expect(text).toContain('16 OFFLINE of 74')
@@ -45,8 +45,8 @@ describe('the first screen of the default night', () => {
   })
 
   it('names for every offline partition the step that decides it', () => {
-    const { guide } = data.steps
-    const needs = new Map(data.outage!.partitions.map((one) => [partitionName(one), neededStep(guide, one)?.step]))
+    const { assessment } = data.steps
+    const needs = new Map(data.outage!.partitions.map((one) => [partitionName(one), neededStep(assessment, one)?.step]))
     expect([...needs].filter(([, step]) => step === undefined)).toEqual([])
     expect(needs.get('ledger-0')?.title).toBe('Stop broker 6.')
     expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 2 })
@@ -65,9 +65,9 @@ describe('the first screen of the default night', () => {
   })
 
   it('gives the verdict on records at 80x24, and the same on every screen', () => {
-    const guide = data.steps.guide!
+    const assessment = data.steps.assessment!
     const lost = (topic: string) => ({ ...newlyWatched({ topic, partition: 0 }), unknownOn: [6] })
-    const progress = { ...guide.incident.progress, partitions: [lost('ledger')] }
+    const progress = { ...assessment.incident.progress, partitions: [lost('ledger')] }
     // An election's report knows of one more than the record.
     const account = accountOf({ ...progress, partitions: [lost('audit'), lost('ledger')] })
     const outage = data.outage!
@@ -76,7 +76,12 @@ describe('the first screen of the default night', () => {
       outage: { ...outage, alarms: [], partitions: [] },
       steps: {
         ...data.steps,
-        guide: { ...guide, done: guide.steps, steps: [], incident: { ...guide.incident, progress } },
+        assessment: {
+          ...assessment,
+          done: assessment.steps,
+          steps: [],
+          incident: { ...assessment.incident, progress },
+        },
       },
       saved: { ...data.saved, account: { account, problems: [] } },
     }

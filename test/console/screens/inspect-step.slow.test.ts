@@ -5,7 +5,7 @@ import { declare } from '../../../src/recovery/drive/declare.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
 import { inspectionDocument } from '../../../src/salvage/inspection/inspection.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
-import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { fileAt, madeDisk, offsets } from '../../salvage/log-dir/made-disk.js'
 import { batch } from '../../salvage/made-salvage.js'
 import { NightConsole } from '../app/night-console.js'
@@ -19,9 +19,9 @@ async function afterCommand(...inspect: [string, ...string[]]): Promise<NightCon
   await console.read()
   await expect.poll(() => console.data.steps.isCurrent).toBe(true)
   const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
-  await declare(console.data.steps.guide!, statement, console.ports)
+  await declare(console.data.steps.assessment!, statement, console.ports)
   await console.read()
-  await expect.poll(() => console.data.steps.guide?.steps[0]?.id).toBe('inspect-1')
+  await expect.poll(() => console.data.steps.assessment?.steps[0]?.id).toBe('inspect-1')
   await console.press('!')
   await console.press('\r')
   await expect.poll(() => console.wanted).toBe('inspect broker 1')
@@ -30,7 +30,7 @@ async function afterCommand(...inspect: [string, ...string[]]): Promise<NightCon
   await console.press('inspect broker 1\r')
   await expect.poll(() => console.data.stepRun?.state).toMatch(/done|failed/)
   await console.read()
-  await expect.poll(() => console.data.steps.guide?.steps[0]?.kind).toBe('start')
+  await expect.poll(() => console.data.steps.assessment?.steps[0]?.kind).toBe('start')
   return console
 }
 

@@ -6,7 +6,7 @@ import { codeExplanation } from '../../../src/console/screens/plan/draft/group-w
 import { planRows, rowDetails } from '../../../src/console/screens/plan/draft/plan-rows.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { electionOf } from '../../../src/recovery/watch/selection-plan.js'
-import { WatchedNight } from '../../recovery/live/watched-night.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // Whatever needs a decision has its explanation and its next step, in the words of the view that it is reported in, and in none of the command line's.

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { helpLines } from '../../../src/console/app/help.js'
+import { helpLines } from '../../../src/console/app/layout.js'
 import { headerOf } from '../../../src/console/console-header.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
 import { plainText } from '../../../src/console/engine/layout/line.js'
@@ -8,7 +8,7 @@ import { cameTrueLines } from '../../../src/console/screens/activity/came-true.j
 import { openedAlarm } from '../../../src/console/screens/recovery/alarm-actions.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { declare } from '../../../src/recovery/drive/declare.js'
-import { settled, WatchedNight } from '../../recovery/live/watched-night.js'
+import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { runs } from '../../runs.js'
 import { NightConsole } from '../app/night-console.js'
 import { UNCLEAN_OFF } from '../steps-on.js'
@@ -51,12 +51,12 @@ function shown({ data, ui }: NightConsole, size = { columns: 160, rows: 50 }): s
 
 /** As from another shell. */
 async function declared(console: NightConsole, broker: number, disks: 'intact' | 'emptied' | 'gone'): Promise<void> {
-  await declare(console.data.steps.guide!, { broker, disks, logDirs: [], isOldDiskBack: false }, console.ports)
+  await declare(console.data.steps.assessment!, { broker, disks, logDirs: [], isOldDiskBack: false }, console.ports)
   await read(console)
 }
 
 function mayStart({ data }: NightConsole, broker: number): boolean {
-  return data.steps.guide!.steps.some(
+  return data.steps.assessment!.steps.some(
     (step) => step.kind === 'start' && step.broker === broker && step.state === 'ready',
   )
 }
@@ -168,7 +168,7 @@ describe('the keys of a step', () => {
   async function atElection() {
     const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, { 1: 100, 2: 100 }).add('a', 1, { 1: 100, 2: 100 })
     const { console } = await withAlarm(night)
-    const { action } = console.data.steps.guide!.steps[0]!
+    const { action } = console.data.steps.assessment!.steps[0]!
     const advised = action.kind === 'elect' ? action.leaders[0]!.leader : expect.unreachable(action.kind)
     return { console, other: advised === 1 ? 2 : 1 }
   }
@@ -180,7 +180,7 @@ describe('the keys of a step', () => {
     await console.press('\r')
     await expect.poll(() => console.wanted).toMatch(/^elect 2 /)
     expect(JSON.stringify(console.ui.overlay)).toMatch(new RegExp(`a-0 +broker ${other}`))
-    expect(console.data.steps.guide?.verdicts.all[0]?.leader).toBe(other)
+    expect(console.data.steps.assessment?.verdicts.all[0]?.leader).toBe(other)
     await console.close()
   })
 

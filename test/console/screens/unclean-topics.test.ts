@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { checkScenario } from '../../../src/simulator/scenario.js'
-import { uncleanNight } from '../../recovery/missing-brokers/unclean-night.js'
+import { uncleanNight } from '../../incident/detectors/unclean-night.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 const SIZE = { columns: 120, rows: 40 }

@@ -22,7 +22,7 @@ test.each(scenariosWithBrokers().map(({ name }) => name))('on %s the console has
     dataOf(scenario),
   ])
   const steps: Step[] = documentOf(status).steps
-  expect(told(data.steps.guide!.steps)).toEqual(told(steps))
+  expect(told(data.steps.assessment!.steps)).toEqual(told(steps))
   const shown = new DrawnConsole(data, { columns: 160, rows: 24 }, 'recovery')
     .frame()
     .body.join(' ')

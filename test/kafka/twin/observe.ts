@@ -14,7 +14,7 @@ import {
   type TopicPartition,
 } from '../../../src/kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../../src/lib/slices.js'
-import type { PlanningOptions } from '../../../src/recovery/read-plan.js'
+import type { PlanningOptions } from '../../../src/recovery/read/read-plan.js'
 import { planRecovery } from '../../read-status.js'
 
 /** What this program sees of one partition, and what it would do. What may differ between two right clusters is left out. */

@@ -10,10 +10,10 @@ import {
   emptyDraft,
   forget,
   takeOut,
-} from '../../../src/assessment/drafts/draft.js'
+} from '../../../src/assessment/plan/draft.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import { nodeDraftStorage } from '../../../src/recovery/drafts/node-draft-storage.js'
+import { nodeDraftStorage } from '../../../src/recovery/draft-store.js'
 import { checkDraft, planSelection } from '../../../src/recovery/watch/selection-plan.js'
 import { notRead, planningContext, replicaLog } from '../scenario-evidence.js'
 import { outageOf } from '../watch/outage-of.js'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { acceptCode, type Draft, emptyDraft, takeOut } from '../../../src/assessment/drafts/draft.js'
+import { acceptCode, type Draft, emptyDraft, takeOut } from '../../../src/assessment/plan/draft.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { Outage } from '../../../src/recovery/watch/outage.js'

@@ -1,5 +1,5 @@
 import { assess } from '../../../src/assessment/assessment.js'
-import { emptyDraft } from '../../../src/assessment/drafts/draft.js'
+import { emptyDraft } from '../../../src/assessment/plan/draft.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import type { Reading } from '../../../src/incident/reading.js'

@@ -6,8 +6,8 @@ import type { Outage } from '../../../src/recovery/watch/outage.js'
 import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { memoryPorts } from '../../console/steps-on.js'
 import { memoryStore } from '../../memory-store.js'
-import { settled, WatchedNight } from '../live/watched-night.js'
 import { planOfAll } from './outage-of.js'
+import { settled, WatchedNight } from './watched-night.js'
 
 // A broker that was emptied and then stopped, as its alarm says, carries its warning on: in the groups and the plan, in the
 // console that saw it, in one that is opened later, and as long as nothing was elected. The command line does the same (test/cli/safety.long.test.ts).

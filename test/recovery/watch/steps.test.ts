@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { chooseLeader, type Draft, emptyDraft } from '../../../src/assessment/drafts/draft.js'
+import { chooseLeader, type Draft, emptyDraft } from '../../../src/assessment/plan/draft.js'
 import { declare } from '../../../src/recovery/drive/declare.js'
 import { memoryPorts, UNCLEAN_OFF } from '../../console/steps-on.js'
-import { held, settled, WatchedNight } from '../live/watched-night.js'
+import { held, settled, WatchedNight } from './watched-night.js'
 
 /** Advising takes `tookMs`, and its rests end when the test says so. */
 async function watched(tookMs = 0) {
@@ -30,7 +30,7 @@ async function watched(tookMs = 0) {
   const current = () => expect.poll(() => live.current().steps.isCurrent).toBe(true)
   await current()
   const intact = () =>
-    declare(live.current().steps.guide!, { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false }, ports)
+    declare(live.current().steps.assessment!, { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false }, ports)
   return { night, live, state, rests, current, intact, ports }
 }
 
@@ -46,7 +46,7 @@ describe('the steps of a watched cluster', () => {
 
   it('follow a declaration from another shell, and are not current until they have', async () => {
     const { live, state, current, intact } = await watched()
-    const ids = () => live.current().steps.guide?.steps.map(({ id }) => id)
+    const ids = () => live.current().steps.assessment?.steps.map(({ id }) => id)
     expect(ids()).toContain('declare-1')
     const reading = held()
     state.hold = reading.promise
@@ -82,25 +82,25 @@ describe('the steps of a watched cluster', () => {
     night.alter('a-0', { offlineReplicas: [1, 2] }).show()
     await expect.poll(() => state.readings).toBe(2)
     await current()
-    expect(live.current().steps.guide?.steps.map(({ id }) => id)).toContain('declare-2')
+    expect(live.current().steps.assessment?.steps.map(({ id }) => id)).toContain('declare-2')
   })
 
   it('stay as they are while a step runs, when a new alarm is still raised and remembered', async () => {
     const { night, live, state, current, ports } = await watched()
-    const [{ steps }, progress] = [live.current().steps.guide!, await ports.progress.load('night')]
+    const [{ steps }, progress] = [live.current().steps.assessment!, await ports.progress.load('night')]
     state.isBusy = true
     night.brokers.set(1, 'up')
     night.alter('a-0', { offlineReplicas: [] }, { 1: 0, 2: 40 }).show()
     await expect
-      .poll(() => live.current().steps.guide?.view.alarms)
+      .poll(() => live.current().steps.assessment?.view.alarms)
       .toMatchObject([{ code: 'emptyLogMayLead', broker: 1 }])
-    expect(live.current().steps).toMatchObject({ isCurrent: false, guide: { steps } })
+    expect(live.current().steps).toMatchObject({ isCurrent: false, assessment: { steps } })
     expect(await ports.progress.load('night')).toBe(progress)
     expect((await ports.memory.load('night')).seenEmpty).toMatchObject([{ broker: 1 }])
     state.isBusy = false
     live.look()
     await current()
-    expect(live.current().steps.guide?.steps[0]).toMatchObject({ kind: 'stop', broker: 1 })
+    expect(live.current().steps.assessment?.steps[0]).toMatchObject({ kind: 'stop', broker: 1 })
   })
 
   it('follow a leader that is chosen by hand, and so do the groups and their losses', async () => {
@@ -117,7 +117,7 @@ describe('the steps of a watched cluster', () => {
       await current()
       const { outage, steps } = live.current()
       const group = outage?.groups.find((one) => one.partitions.length > 0)
-      return [group?.id, group?.loss?.atLeast, steps.guide?.verdicts.all[0]?.leader]
+      return [group?.id, group?.loss?.atLeast, steps.assessment?.verdicts.all[0]?.leader]
     }
     expect(await shown(chosen.draft)).toEqual(['A', 20, 3])
     expect(await shown(emptyDraft('night'))).toEqual(['B', 0, null])

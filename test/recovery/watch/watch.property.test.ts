@@ -4,7 +4,7 @@ import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { summaryOf } from '../../../src/recovery/watch/outage.js'
 import type { Watched } from '../../../src/recovery/watch/watch.js'
 import { runs } from '../../runs.js'
-import { WatchedNight } from '../live/watched-night.js'
+import { WatchedNight } from './watched-night.js'
 
 type Happening = (night: WatchedNight) => void
 
@@ -94,7 +94,7 @@ describe('whatever happens', () => {
         expect(timeless(partitions.map(({ evidence }) => evidence))).toEqual(
           timeless(offline.map((state) => night.evidenceOf(state))),
         )
-        const { verdicts, view } = steps.guide!
+        const { verdicts, view } = steps.assessment!
         const fresh = verdicts.all.map((one) => summaryOf(one, view.logs.get(partitionName(one.state))!, view.planning))
         expect(partitions).toMatchObject(fresh)
       }),

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { Outage } from '../../../src/recovery/watch/outage.js'
 import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { watchedUntil } from '../../console/steps-on.js'
-import { held, settled, WatchedNight } from '../live/watched-night.js'
 import { planOfAll } from './outage-of.js'
+import { held, settled, WatchedNight } from './watched-night.js'
 
 /** 9 is down; a-0 can be elected, a-1 waits for 9, which led last; Kafka would elect the empty log of b-0 on 4; c-0 has a leader. */
 function night() {

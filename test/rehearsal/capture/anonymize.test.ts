@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { anonymized } from '../../../src/election/rehearsal/capture/anonymize.js'
+import { anonymized } from '../../../src/recovery/rehearsal/capture/anonymize.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 
 const log = (logDir: string) => ({ logDir, logStartOffset: 3, logEndOffset: 9, epochs: [[4, 3]], sizeBytes: 77 })

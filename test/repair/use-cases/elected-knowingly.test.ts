@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { MaybeWiped } from '../../../src/assessment/repair/affected-partitions.js'
 import type { RecoveryReport } from '../../../src/election/apply/outcome.js'
 import { reportToJson } from '../../../src/election/files/report-json.js'
-import { electedKnowingly } from '../../../src/recovery/guide/read-directories.js'
+import { electedKnowingly } from '../../../src/recovery/read/read-directories.js'
 import { partition } from '../night.js'
 
 // Proves that only what a report of this machine explains is taken out of a warning that a log was wiped.

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { readAssessment } from '../../../src/recovery/guide/read-guide.js'
+import { readAssessment } from '../../../src/recovery/read/read-assessment.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryPorts } from '../memory-ports.js'

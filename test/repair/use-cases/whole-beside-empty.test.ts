@@ -64,16 +64,16 @@ test.each([
       transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
     })
     onTestFinished(() => cluster.close())
-    const { guide } = await readStatus(cluster, 5_000, memory)
+    const { assessment } = await readStatus(cluster, 5_000, memory)
     const { affected, seenEmptiedAt, gate } = await readRepair(cluster, { broker: 1, path: whole }, ports)
-    return { guide, seenEmptiedAt, affected, gate }
+    return { assessment, seenEmptiedAt, affected, gate }
   }
   await look()
   await simulator.apply({ brokerDown: 1 })
   await simulator.apply({ brokerUp: 2 })
   await simulator.apply({ brokerUp: 3 })
-  const { guide, seenEmptiedAt, gate } = await look()
-  const first = electableBeforeStarts(guide).map(partitionName)
+  const { assessment, seenEmptiedAt, gate } = await look()
+  const first = electableBeforeStarts(assessment).map(partitionName)
   expect(first).toEqual(['orders-1', 'orders-3'])
   const wanted = seenEmptiedAt === null ? [] : gate.holds.map(partitionName)
   expect(wanted).toEqual(event === 'removeLogDir' ? first : [])

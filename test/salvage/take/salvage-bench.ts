@@ -9,7 +9,7 @@ import type { SalvageEvent, SalvageReport } from '../../../src/salvage/events.js
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import type { ClusterToSave, PlanToSave, TakeOptions } from '../../../src/salvage/take/take.js'
 import { takeSalvage } from '../../../src/salvage/take/take-salvage.js'
-import { VirtualClock } from '../../recovery/apply/virtual-clock.js'
+import { VirtualClock } from '../../election/apply/virtual-clock.js'
 
 /** A folder for a salvage, removed when the test has finished. */
 export function salvageFolder(): string {

@@ -30,13 +30,15 @@ export function accountAction(services: ConsoleServices): Action<ActionContext<C
     label: 'read the account of the incident: timeline and totals',
     aliases: ['account', 'incident', 'timeline'],
     hint: ({ data: { steps }, screen }) =>
-      screen.id === 'saved' || (steps.guide?.steps.length === 0 && steps.guide.done.length > 0) ? 'account' : '',
+      screen.id === 'saved' || (steps.assessment?.steps.length === 0 && steps.assessment.done.length > 0)
+        ? 'account'
+        : '',
     hintOrder: 25,
     scope: 'global',
     enabled({ data: { steps }, screen }) {
       if (screen.id === ACCOUNT_SCREEN) return false
-      if (steps.guide === null) return 'the incident record has not been read yet'
-      return steps.guide.incident.progress.id !== null || 'no incident is recorded'
+      if (steps.assessment === null) return 'the incident record has not been read yet'
+      return steps.assessment.incident.progress.id !== null || 'no incident is recorded'
     },
     async run({ control }) {
       await readAccount(control, services)
@@ -63,7 +65,7 @@ export function accountScreen(): Screen<ConsoleData> {
       // The timeline is long, and would push the other tables off the screen.
       const rank = ({ isTimeline }: RunPart): number => (isTimeline ? 1 : 0)
       return [
-        ...accountParts(steps.guide?.view.snapshot.clusterId ?? '', account).sort((a, b) => rank(a) - rank(b)),
+        ...accountParts(steps.assessment?.view.snapshot.clusterId ?? '', account).sort((a, b) => rank(a) - rank(b)),
         ...(problems.length > 0 ? [unread] : []),
       ]
     })

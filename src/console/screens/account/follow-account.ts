@@ -10,18 +10,18 @@ import type { ConsoleServices } from '../../model/services.js'
 /** Reads the account as `incident show` does: the incident record together with the reports of elections. */
 export async function readAccount(
   control: ConsoleControl<ConsoleData>,
-  { stepTools, guidePorts }: ConsoleServices,
+  { stepTools, recordPorts }: ConsoleServices,
 ): Promise<void> {
-  const clusterId = control.data.steps.guide?.view.snapshot.clusterId
+  const clusterId = control.data.steps.assessment?.view.snapshot.clusterId
   if (clusterId === undefined) return
   // The steps' own copy of the record lags behind a step that has just ended.
-  const account = await stepTools.account(clusterId, await guidePorts.progress.load(clusterId))
+  const account = await stepTools.account(clusterId, await recordPorts.progress.load(clusterId))
   control.update((data) => ({ ...data, saved: { ...data.saved, account } }), 'now')
 }
 
 /** Keeps the account current while a screen shows its figures. Reports can be large, so only news reads them again. */
-export function useAccount({ steps: { guide }, finished }: ConsoleData, services: ConsoleServices): void {
-  const progress = guide?.incident.progress
+export function useAccount({ steps: { assessment }, finished }: ConsoleData, services: ConsoleServices): void {
+  const progress = assessment?.incident.progress
   const totals = progress === undefined ? undefined : recorded(progress).totals
   const news = [
     progress?.id,
@@ -39,9 +39,9 @@ export function useAccount({ steps: { guide }, finished }: ConsoleData, services
 }
 
 /** The one source of every screen's totals. Until the reports are read it is the record alone. Null: nothing is read. */
-export function shownAccount({ steps: { guide }, saved }: ConsoleData): Account | null {
-  if (guide === null) return null
-  const ofRecord = recorded(guide.incident.progress)
+export function shownAccount({ steps: { assessment }, saved }: ConsoleData): Account | null {
+  if (assessment === null) return null
+  const ofRecord = recorded(assessment.incident.progress)
   const read = saved.account?.account
   return read !== undefined && read.startedAt?.getTime() === ofRecord.startedAt?.getTime() ? read : ofRecord
 }

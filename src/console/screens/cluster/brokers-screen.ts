@@ -109,7 +109,7 @@ function brokerRows(data: ConsoleData): readonly BrokerRow[] {
   const on = offlineCounts(outage?.partitions ?? []).byBroker
   const leading = watched.snapshot === null ? new Map<number, number>() : countsOf(watched.snapshot).ledBy
   const replaced = replacedDisks(watched.snapshot ?? {}) ?? []
-  const starts = steps.guide?.steps.filter(({ kind }) => kind === 'start') ?? []
+  const starts = steps.assessment?.steps.filter(({ kind }) => kind === 'start') ?? []
   const startOf = (id: number): number | null => {
     const step = starts.find(({ broker }) => broker === id)
     return step === undefined ? null : stepNumber(steps, step)

@@ -1,4 +1,4 @@
-import { chooseLeader, forget, takeOut } from '../../../assessment/drafts/draft.js'
+import { chooseLeader, forget, takeOut } from '../../../assessment/plan/draft.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'

@@ -1,7 +1,7 @@
 import { type Comparison, comparePartition } from '../../../assessment/comparison/comparison.js'
 import { historyOf } from '../../../assessment/comparison/replica-history.js'
 import { checkStarts, type StartCheck } from '../../../assessment/comparison/starts.js'
-import { plannedByHand } from '../../../assessment/drafts/draft.js'
+import { plannedByHand } from '../../../assessment/plan/draft.js'
 import { mayHold } from '../../../assessment/steps/partition.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import type { PartitionState, TopicPartition } from '../../../kafka/cluster/snapshot.js'

@@ -1,5 +1,5 @@
-import { type DraftChoice, plannedByHand } from '../../../assessment/drafts/draft.js'
 import { codeWords } from '../../../assessment/plan/code-words.js'
+import { type DraftChoice, plannedByHand } from '../../../assessment/plan/draft.js'
 import { isPlanned, type PlannedPartition, type SkippedPartition } from '../../../assessment/plan/plan.js'
 import { wordedBy } from '../../../assessment/plan-of.js'
 import { diskLog, type ReplicaRead } from '../../../kafka/cluster/replica-log.js'
@@ -150,7 +150,7 @@ export function partitionNotes(partition: OfflinePartition, data: ConsoleData, w
   if (partition.evidence === null) return ['Its logs are being read.']
   const choice = draft?.entries.get(partitionName(partition))?.choice
   const chosen = choiceText(choice)
-  const step = steps.isCurrent ? steps.guide?.verdicts.of(partition)?.step : null
+  const step = steps.isCurrent ? steps.assessment?.verdicts.of(partition)?.step : null
   const decided = outage === null ? null : electionOf(partition, choice, outage)
   const word = outage?.assessment == null ? null : wordedBy(outage.assessment)
   return [

@@ -1,4 +1,4 @@
-import type { Draft } from '../../../assessment/drafts/draft.js'
+import type { Draft } from '../../../assessment/plan/draft.js'
 import { byTopicPartition, groupByTopic, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { lossText, type ShownLoss } from '../../../lib/text/wording.js'
 import { type GroupId, lossOver, type OfflinePartition, type Outage } from '../../../recovery/watch/outage.js'

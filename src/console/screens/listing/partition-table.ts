@@ -1,6 +1,6 @@
-import type { Draft } from '../../../assessment/drafts/draft.js'
+import type { Draft } from '../../../assessment/plan/draft.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
+import { recordTimeKey } from '../../../recovery/read/last-record-time.js'
 import type { GroupId, OfflinePartition } from '../../../recovery/watch/outage.js'
 import { listLines } from '../../components/list.js'
 import type { Look } from '../../components/look.js'

@@ -6,7 +6,7 @@ import {
   recordTimeKey,
   type WantedTimes,
   whyNotToRead,
-} from '../../../recovery/use-cases/last-record-time.js'
+} from '../../../recovery/read/last-record-time.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import { clockText } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'

@@ -37,7 +37,7 @@ export function aboutLines({ data, body, look }: View, { rules, terse, lesson }:
       : `${wholeNumber(offline)} OFFLINE of ${wholeNumber(partitions)}, in ${counted(byTopic.size, 'topic')}.`
   const unserved = unservedText(reachability)
   const served = offline + ledByUnreachable.length === 0 && unserved === null
-  const lost = data.steps.guide === null ? null : recentLossLine(data.steps.guide)
+  const lost = data.steps.assessment === null ? null : recentLossLine(data.steps.assessment)
   const lines = [
     ...(lost === null ? [] : sentenceLines(lost, body.columns, 'offline')),
     ...sentenceLines(`${counts}  ${alarms}`, body.columns, served ? 'ok' : 'title'),

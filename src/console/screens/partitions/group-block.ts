@@ -135,8 +135,8 @@ function groupCells({ group }: Extract<OverviewRow, { kind: 'group' }>, view: Vi
   const total = group.partitions.length
   const { loss } = rows === null ? group : lossOfRows(rows)
   const { label } = GROUP_WORDS[group.id]
-  const { guide, isCurrent } = data.steps
-  const steps = guide === null || !isCurrent ? null : neededStepsText(guide, group.partitions)
+  const { assessment, isCurrent } = data.steps
+  const steps = assessment === null || !isCurrent ? null : neededStepsText(assessment, group.partitions)
   return {
     letter: group.id === 'reading' ? '-' : group.id,
     label: (length) =>

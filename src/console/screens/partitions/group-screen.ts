@@ -1,4 +1,4 @@
-import { recordTimeKey } from '../../../recovery/use-cases/last-record-time.js'
+import { recordTimeKey } from '../../../recovery/read/last-record-time.js'
 import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { body } from '../../components/body.js'

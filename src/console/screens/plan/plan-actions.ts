@@ -1,5 +1,5 @@
-import { acceptCode, forget, takeOut } from '../../../assessment/drafts/draft.js'
 import { codeWords, partitionsNeedDecision } from '../../../assessment/plan/code-words.js'
+import { acceptCode, forget, takeOut } from '../../../assessment/plan/draft.js'
 import { acceptText } from '../../../assessment/plan/election-policy.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { AcceptableCode } from '../../../kafka/replication/planning-context.js'
@@ -10,21 +10,21 @@ import type { Sentence } from '../../engine/layout/sentence.js'
 import { copySequence } from '../../engine/terminal/sequences.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { isAsInFile, planToElect } from '../../model/opened-plan.js'
+import type { SavingState } from '../../model/saving-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
 import { showConsumers } from './consumers-screen.js'
 import { changeDraft } from './draft/change-draft.js'
 import { editPlan } from './draft/edit-plan.js'
 import { electWords } from './draft/elect-line.js'
-import { exportPlan } from './draft/export-plan.js'
+import { absolutePath, exportPlan } from './draft/export-plan.js'
 import { takeOverChanges } from './draft/follow.js'
 import { changePlan, PLAN_SCREEN } from './draft/open-plan.js'
 import type { PlanRow } from './draft/plan-rows.js'
 import { rehearsalAction } from './rehearsal-screen.js'
 import { termsIn, withAcknowledged } from './run/acknowledgements.js'
-import { applyPlan, nothingToElect } from './run/apply-plan.js'
+import { applyPlan, nothingToElect, saveOnly } from './run/apply-plan.js'
 import { REPORT_SCREEN } from './run/runs.js'
-import { savingActions } from './saving-actions.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -206,18 +206,18 @@ export function planActions(
 /** Id of the screen with all that is said of one planned partition. */
 export const PLANNED_SCREEN = 'planned'
 
-function alarmedIn({ plan, steps: { guide } }: ConsoleData) {
-  if (plan?.now == null || guide === null) return []
+function alarmedIn({ plan, steps: { assessment } }: ConsoleData) {
+  if (plan?.now == null || assessment === null) return []
   // Also what changed since it was seen: taken over, it would be refused again.
-  return termsIn(guide, plan, plan.now.selection.plan).refused.map(({ planned }) => planned)
+  return termsIn(assessment, plan, plan.now.selection.plan).refused.map(({ planned }) => planned)
 }
 
 /** Overrules one code over the listed set, after its own text was typed. */
 async function overrule({ control }: Context, code: AcceptableCode, listed: Rows<PlanRow>): Promise<void> {
   const { plan } = control.data
-  const { guide } = control.data.steps
+  const { assessment } = control.data.steps
   const rows = listed.rows.flatMap((row) => (row.kind === 'left' && row.skipped.code === code ? [row.skipped] : []))
-  if (plan === null || guide === null || rows.length === 0) return
+  if (plan === null || assessment === null || rows.length === 0) return
   const text = acceptText(code, rows.length)
   const typed = await control.ask({
     label: `Type: ${text}`,
@@ -239,7 +239,7 @@ async function overrule({ control }: Context, code: AcceptableCode, listed: Rows
   const evidences = rows.flatMap(({ evidence }) => (evidence === null ? [] : [evidence]))
   let still: readonly { readonly reason: string }[] = []
   changeDraft(control, (draft) => {
-    const accepted = acceptCode(draft, code, evidences, guide.view.planning)
+    const accepted = acceptCode(draft, code, evidences, assessment.view.planning)
     still = accepted.stillLeft
     return accepted.draft
   })
@@ -247,4 +247,60 @@ async function overrule({ control }: Context, code: AcceptableCode, listed: Rows
   if (still.length > 0) {
     control.notice(`${partitionsNeedDecision(still.length)} for another reason: ${still[0]?.reason ?? ''}`, 'warning')
   }
+}
+
+/** What can be said about saving what a plan loses. `planned`: whether there is a plan, or why nothing can be done. */
+function savingActions(
+  services: ConsoleServices,
+  planned: (context: Context) => true | string,
+): readonly Action<Context>[] {
+  const change = ({ control }: Context, to: Partial<SavingState>) =>
+    control.update((data) => ({ ...data, saving: { ...data.saving, ...to } }), 'now')
+  return [
+    {
+      id: 'plan.saveFirst',
+      keys: ['S'],
+      label: 'switch saving before an election on or off',
+      scope: PLAN_SCREEN,
+      enabled: planned,
+      run(context) {
+        const first = !context.data.saving.first
+        change(context, { first })
+        if (first) context.control.notice('Records that an election cuts are saved first.', 'ok')
+        else context.control.notice('Records that an election cuts are NOT saved, and are lost for good.', 'warning')
+      },
+    },
+    {
+      id: 'plan.saveOnly',
+      keys: ['w'],
+      label: 'save the records that the plan cuts, and elect nothing',
+      hint: ({ data }) => (data.place.readOnly ? 'save' : ''),
+      hintOrder: 10,
+      scope: PLAN_SCREEN,
+      enabled: planned,
+      run: ({ control }) => saveOnly(control, services),
+    },
+    {
+      id: 'plan.saveInto',
+      keys: [],
+      label: 'choose the folder for saved records',
+      argument: 'FOLDER',
+      scope: PLAN_SCREEN,
+      enabled: planned,
+      async run(context, argument) {
+        const { control, data } = context
+        const given =
+          argument ??
+          (await control.ask({
+            label: 'Folder for saved records (each run makes a subfolder):',
+            initial: data.saving.folder ?? services.salvagesFolder,
+          }))
+        if (given === null || given.trim() === '') return
+        const folder = absolutePath(given)
+        // What was saved elsewhere stays there: a new folder begins with nothing.
+        change(context, { first: true, folder, open: null })
+        control.notice(`Records will be saved below ${folder}.`, 'ok')
+      },
+    },
+  ]
 }

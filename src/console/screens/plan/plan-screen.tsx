@@ -3,7 +3,7 @@ import { codeWords, needDecision } from '../../../assessment/plan/code-words.js'
 import { leadsEmpty } from '../../../assessment/plan/gravity.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { displayWidth } from '../../../lib/text/display-width.js'
-import { type ListColumn, type ListLook, ListScreen } from '../../app/list-screen.js'
+import { type ListColumn, type ListLook, ListScreen, textScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { Lines } from '../../components/lines.js'
 import { partitionsPosition } from '../../components/partitions-position.js'
@@ -19,10 +19,9 @@ import { PLAN_SCREEN } from './draft/open-plan.js'
 import { chooserText, isPartitionKey, type PlanRow, planRows, planRowWords, rowDetails } from './draft/plan-rows.js'
 import { codesText, evidenceTime, lossOf, lostText } from './draft/plan-words.js'
 import { savingFact } from './draft/salvage-words.js'
-import { planActions } from './plan-actions.js'
-import { plannedScreen } from './planned.js'
+import { PLANNED_SCREEN, planActions } from './plan-actions.js'
 import { RunView } from './run/run-view.js'
-import { sentOfPlan } from './run/sent-so-far.js'
+import { sentOfPlan } from './run/runs.js'
 
 /** With changes there is more to say of a row. Not by what is in sight: columns must not jump while the list scrolls. */
 const columnsFor = (changed: boolean): readonly ListColumn<PlanRow>[] => [
@@ -214,4 +213,21 @@ function detailLines(row: PlanRow | null, { body, look }: AppView<ConsoleData>):
   const lines = rowDetails(row, body.columns)
   const height = Math.min(lines.length + 1, Math.max(3, Math.floor(body.rows * 0.3)))
   return sectionLines({ title: row.key, lines, width: body.columns, height }, look.glyphs)
+}
+
+/** All that is said of one partition of the plan, in whole sentences. */
+function plannedScreen(
+  rowNamed: (view: AppView<ConsoleData>, name: string) => PlanRow | undefined,
+): Screen<ConsoleData> {
+  const rowOf = (view: AppView<ConsoleData>) => rowNamed(view, view.view.params.partition ?? '')
+  return textScreen<ConsoleData>({
+    id: PLANNED_SCREEN,
+    title: 'Planned partition',
+    parts: (view) => [rowOf(view)],
+    lines(view, width) {
+      const row = rowOf(view)
+      return row === undefined || row.kind === 'text' ? [] : rowDetails(row, width)
+    },
+    empty: 'this partition is not in the plan any more',
+  })
 }

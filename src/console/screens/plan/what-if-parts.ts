@@ -1,5 +1,5 @@
-import type { ChangeResult } from '../../../election/rehearsal/what-if/apply-change.js'
-import { changeText } from '../../../election/rehearsal/what-if/change.js'
+import type { ChangeResult } from '../../../recovery/rehearsal/what-if/apply-change.js'
+import { changeText } from '../../../recovery/rehearsal/what-if/change.js'
 import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { wholeNumber } from '../../engine/layout/amounts.js'

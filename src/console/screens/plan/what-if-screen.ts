@@ -1,4 +1,4 @@
-import { type Change, changeText } from '../../../election/rehearsal/what-if/change.js'
+import { type Change, changeText } from '../../../recovery/rehearsal/what-if/change.js'
 import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'

@@ -95,7 +95,7 @@ function wipedIn({ outage }: ConsoleData): readonly TopicPartition[] {
 }
 
 /** Asks first: afterwards nothing says any more what may still be saved. Kept on this machine alone; nothing is sent. */
-async function acknowledge({ control, data }: Context, { live, guidePorts }: ConsoleServices): Promise<void> {
+async function acknowledge({ control, data }: Context, { live, recordPorts }: ConsoleServices): Promise<void> {
   if (data.outage === null) return
   const asked = new Set(wipedIn(data).map(partitionName))
   const answer = await control.ask({
@@ -108,7 +108,7 @@ async function acknowledge({ control, data }: Context, { live, guidePorts }: Con
   if (more.length > 0) {
     return control.notice(`Not acknowledged: ${someNames(more)} lost records, too, since you were asked.`, 'danger')
   }
-  await acknowledgeWiped(guidePorts.memory, data.outage.clusterId).then(
+  await acknowledgeWiped(recordPorts.memory, data.outage.clusterId).then(
     () => {
       live.outdate()
       control.update((data) => ({ ...data, wipedKnownAt: new Date() }))

@@ -1,4 +1,4 @@
-import { forget } from '../../../assessment/drafts/draft.js'
+import { forget } from '../../../assessment/plan/draft.js'
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
@@ -43,10 +43,10 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
   const ready = (context: Context): Advised | string => {
     const { steps, stepRun } = context.data
     if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it'
-    if (!steps.isCurrent || steps.guide === null) return 'the steps are not current: wait a moment'
+    if (!steps.isCurrent || steps.assessment === null) return 'the steps are not current: wait a moment'
     const step = stepRows(context.data).rows.find(({ key }) => key === context.row)?.step ?? null
-    if (step?.state === 'ready') return { step, guide: steps.guide }
-    return steps.guide.steps.length === 0 ? 'no step is left' : 'move to a step that is ready'
+    if (step?.state === 'ready') return { step, assessment: steps.assessment }
+    return steps.assessment.steps.length === 0 ? 'no step is left' : 'move to a step that is ready'
   }
   /** The leaders chosen for the step under the cursor, and the partitions that were taken out of every step. */
   const chosen = (context: Context): TopicPartition[] => {

@@ -2,7 +2,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import type { RepairChoices } from '../../../assessment/repair/checklist.js'
 import { type Repair, type RepairTarget, repairOf, withChecklist } from '../../../assessment/repair/repair.js'
 import { errorText } from '../../../lib/text/error-text.js'
-import type { DirectoryQuery } from '../../../recovery/guide/read-directories.js'
+import type { DirectoryQuery } from '../../../recovery/read/read-directories.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -84,13 +84,16 @@ function isAbout({ view }: Assessment, { broker, path }: RepairTarget): boolean 
 export function followRepair(control: ConsoleControl<ConsoleData>, { live }: Pick<ConsoleServices, 'live'>): void {
   const state = repairStateOf(control.data, topView(control.ui))
   live.follow(state && queryOf(state))
-  const { guide } = control.data.steps
-  if (state === null || guide === null || !isAbout(guide, state)) return
+  const { assessment } = control.data.steps
+  if (state === null || assessment === null || !isAbout(assessment, state)) return
   const shown = state.repair?.assessment.view
-  if (shown && (guide.view.directories === shown.directories || guide.view.snapshot.readAt < shown.snapshot.readAt))
+  if (
+    shown &&
+    (assessment.view.directories === shown.directories || assessment.view.snapshot.readAt < shown.snapshot.readAt)
+  )
     return
   try {
-    changeRepair(control, state, (now) => withAssessment(now, guide))
+    changeRepair(control, state, (now) => withAssessment(now, assessment))
   } catch (error) {
     const failure = errorText(error)
     if (failure !== state.failure) changeRepair(control, state, (now) => ({ ...now, failure }))

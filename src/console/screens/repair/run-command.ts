@@ -54,7 +54,7 @@ export async function runRepairCommand(
   }
   const onOutput = (line: string): void => show((run) => withLines(run, [line]))
   await drive(control, services, { title: `Repair of ${path}:`, width: 0, onOutput }, async (operator) => {
-    const result = await driveRepairCommand(operator, services.guidePorts, repair, {
+    const result = await driveRepairCommand(operator, services.recordPorts, repair, {
       command: { name, argv },
       timeLimitMs,
       // The method is on the screen, and the confirmation names the old disk, so it counts as stated.

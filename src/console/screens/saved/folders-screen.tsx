@@ -47,7 +47,7 @@ export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
     title: 'Saved records',
     rows,
     render(view) {
-      const totals = summary([view.data.steps.guide, view.data.saved.account], () => totalsTexts(view.data))
+      const totals = summary([view.data.steps.assessment, view.data.saved.account], () => totalsTexts(view.data))
       return <SavedFolders view={view} rows={rows(view)} totals={totals} services={services} />
     },
     actions: [
@@ -79,7 +79,7 @@ const LEAST_LIST = 9
 function SavedFolders({ view, rows, totals, services }: SavedFoldersProps): ReactElement {
   useAccount(view.data, services)
   // Each salvage adds to the timeline, whichever program takes it.
-  const events = view.data.steps.guide?.incident.progress.timeline.length
+  const events = view.data.steps.assessment?.incident.progress.timeline.length
   // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
   useEffect(() => services.inBackground((control) => readFolders(control, services)), [events])
   const lines = totals.flatMap((text) => sentenceLines(text, panelColumns(view.body.columns), 'plain', ''))

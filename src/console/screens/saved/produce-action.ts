@@ -20,14 +20,14 @@ export function produceAction(scope: string, services: ConsoleServices): Action<
     scope,
     enabled: ({ data }) => data.steps.isCurrent || 'the steps are not current: wait a moment',
     async run({ control, data, body }) {
-      if (data.steps.guide === null) return
-      const guide = await withProduceOffered(data.steps.guide)
-      const step = guide.steps.find(({ kind }) => kind === 'produce')
+      if (data.steps.assessment === null) return
+      const assessment = await withProduceOffered(data.steps.assessment)
+      const step = assessment.steps.find(({ kind }) => kind === 'produce')
       if (step === undefined) return control.notice('The leaders lack no saved record of this incident.', 'ok')
       if (step.state !== 'ready') {
         return control.notice('Finish the earlier steps first: they decide which records are cut.', 'warning')
       }
-      await doStep(control, services, { step, guide, readvise: withProduceOffered }, panelColumns(body.columns))
+      await doStep(control, services, { step, assessment, readvise: withProduceOffered }, panelColumns(body.columns))
     },
   }
 }

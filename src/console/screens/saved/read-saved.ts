@@ -29,13 +29,13 @@ function show(control: Control, change: Partial<SavedState>): void {
 
 /** Reads the manifests of the incident's salvages, and of all others that this machine has made for the cluster. */
 export async function readFolders(control: Control, { stepTools }: Pick<ConsoleServices, 'stepTools'>): Promise<void> {
-  const { guide } = control.data.steps
-  if (guide === null) return
+  const { assessment } = control.data.steps
+  if (assessment === null) return
   // The index names real paths, and the record names them as they were given.
   const recorded = await Promise.all(
-    accountOf(guide.incident.progress).folders.map((folder) => realpath(folder).catch(() => folder)),
+    accountOf(assessment.incident.progress).folders.map((folder) => realpath(folder).catch(() => folder)),
   )
-  const indexed = await rememberedSalvages(stepTools.folders.salvageIndex, guide.view.snapshot.clusterId)
+  const indexed = await rememberedSalvages(stepTools.folders.salvageIndex, assessment.view.snapshot.clusterId)
   const folders: SavedFolder[] = []
   for (const folder of new Set([...recorded, ...indexed.folders])) {
     const manifest = await openSalvage(folder).then((salvage) => salvage.manifest, errorText)

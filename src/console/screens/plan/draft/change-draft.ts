@@ -1,4 +1,4 @@
-import type { Draft } from '../../../../assessment/drafts/draft.js'
+import type { Draft } from '../../../../assessment/plan/draft.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 

@@ -1,4 +1,4 @@
-import type { Draft, DraftStorage } from '../../../../assessment/drafts/draft.js'
+import type { Draft, DraftStorage } from '../../../../assessment/plan/draft.js'
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../../lib/text/error-text.js'

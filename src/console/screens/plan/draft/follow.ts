@@ -1,5 +1,5 @@
-import { type Draft, emptyDraft } from '../../../../assessment/drafts/draft.js'
 import { codeWords } from '../../../../assessment/plan/code-words.js'
+import { type Draft, emptyDraft } from '../../../../assessment/plan/draft.js'
 import { leadershipOf, NO_PLACEMENT } from '../../../../assessment/plan/equal-logs.js'
 import type { PlannedPartition } from '../../../../assessment/plan/plan.js'
 import { changedSince } from '../../../../assessment/plan/stale.js'

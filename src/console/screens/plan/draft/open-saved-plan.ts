@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { chooseLeader, type Draft, type DraftEntry, emptyDraft } from '../../../../assessment/drafts/draft.js'
+import { chooseLeader, type Draft, type DraftEntry, emptyDraft } from '../../../../assessment/plan/draft.js'
 import type { Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
 import { choiceOf } from '../../../../assessment/saved-plan.js'
 import { type ElectFile, parseElectFile } from '../../../../election/files/elect-file.js'

@@ -1,6 +1,6 @@
+import { DANGEROUS_TO_WAIT, isDangerousToWait } from '../../../../election/wait-for-better.js'
 import { DURATION_FORM, durationFrom } from '../../../../lib/text/duration.js'
 import { brokerList, capitalized } from '../../../../lib/text/wording.js'
-import { DANGEROUS_TO_WAIT, isDangerousToWait } from '../../../../recovery/use-cases/wait-for-better.js'
 import type { Outage } from '../../../../recovery/watch/outage.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import { clockText, durationText } from '../../../engine/layout/amounts.js'

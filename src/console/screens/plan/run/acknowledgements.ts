@@ -22,19 +22,19 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import type { OpenedPlan } from '../../../model/opened-plan.js'
 import { lossOf, lostText, partitionsText } from '../draft/plan-words.js'
 import { savingSentences } from '../draft/salvage-words.js'
-import { sentOfPlan } from './sent-so-far.js'
+import { sentOfPlan } from './runs.js'
 
 /** What electing these partitions of the open plan needs, and what of it the operator has typed already. */
 export function termsIn(
-  guide: Assessment,
+  assessment: Assessment,
   { acknowledged, scope }: Pick<OpenedPlan, 'acknowledged' | 'scope'>,
   plan: Pick<Plan, 'partitions'>,
 ): Election['terms'] {
   // In the plan for a repair, as on the command line, the broker's logs are lost with its directory.
   const { whileDown, gone = [] } = scope
   const repaired = whileDown === undefined ? [] : [[whileDown, new Set(scope.partitions.map(partitionName))] as const]
-  const lost = lostLogsOf(guide, new Map(repaired))
-  const terms = electionTerms(plan, { alarms: guide.view.alarms, lost, tool: 'kafka-recovery' })
+  const lost = lostLogsOf(assessment, new Map(repaired))
+  const terms = electionTerms(plan, { alarms: assessment.view.alarms, lost, tool: 'kafka-recovery' })
   // That these brokers are gone was typed when it was planned: it is not asked twice.
   const isKnownGone: IsAccepted = (code, planned) =>
     code === 'betterMissing' && holdersOfMore(planned, lost).every((broker) => gone.includes(broker))

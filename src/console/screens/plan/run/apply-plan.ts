@@ -37,7 +37,7 @@ type Control = ConsoleControl<ConsoleData>
 /** The plan on the screen, without what has changed since it was seen. */
 interface Ready {
   readonly opened: OpenedPlan
-  readonly guide: Assessment
+  readonly assessment: Assessment
   readonly plan: Plan
 }
 
@@ -45,9 +45,11 @@ interface Ready {
 function readyPlan(control: Control): Ready | null {
   const { plan: opened, steps } = control.data
   if (opened?.now == null) return null
-  const why = steps.guide === null ? 'The cluster has not been read yet.' : nothingToElect(control.data)
+  const why = steps.assessment === null ? 'The cluster has not been read yet.' : nothingToElect(control.data)
   if (why !== null) control.notice(why, 'warning')
-  return why !== null || steps.guide === null ? null : { opened, guide: steps.guide, plan: planToElect(opened.now) }
+  return why !== null || steps.assessment === null
+    ? null
+    : { opened, assessment: steps.assessment, plan: planToElect(opened.now) }
 }
 
 /** Why the open plan elects nothing. Null: it elects something, or none is open. */
@@ -74,7 +76,7 @@ export function electionOnScreen(
 ): { readonly election: Election; readonly opened: OpenedPlan } | null {
   const ready = readyPlan(control)
   if (ready === null) return null
-  const { opened, guide, plan } = ready
+  const { opened, assessment, plan } = ready
   const { saving, unfinished, watched } = control.data
   const { target, scope } = opened
   const refuse = (text: string): null => {
@@ -85,13 +87,13 @@ export function electionOnScreen(
   const isSaved = saving.first && cutsRecords(plan.partitions)
   const election: Election = {
     plan,
-    context: guide.view.planning,
-    snapshot: watched.snapshot ?? guide.view.snapshot,
+    context: assessment.view.planning,
+    snapshot: watched.snapshot ?? assessment.view.snapshot,
     capabilities: target?.capabilities ?? ASSUMED,
     method: services.method,
     unfinished,
     whileDown: scope.whileDown,
-    terms: termsIn(guide, opened, plan),
+    terms: termsIn(assessment, opened, plan),
     saving: isSaved ? { folder: salvageFolderFor(saving, plan, services.salvagesFolder, new Date()) } : null,
     recoveryDurationMs: services.recoveryDurationMs,
     read: () => services.live.assessNow(),

@@ -27,7 +27,7 @@ export async function rehearsePlan(control: ConsoleControl<ConsoleData>, service
     const target = await askTarget(services.cluster)
     if ('problem' in target) return show({ kind: 'failed', text: target.problem })
     // Only here: a console that rehearses nothing loads no simulator.
-    const { rehearse } = await import('../../../../election/rehearsal/rehearse.js')
+    const { rehearse } = await import('../../../../recovery/rehearsal/rehearse.js')
     const election = { context, mode: target.capabilities.mode }
     const rehearsal = await rehearse(services.cluster, plan, {
       ...election,

@@ -1,8 +1,8 @@
 import { isDone } from '../../../../election/apply/report.js'
-import type { Change } from '../../../../election/rehearsal/what-if/change.js'
-import { whyNotPossible } from '../../../../election/rehearsal/what-if/change-text.js'
 import { errorText } from '../../../../lib/text/error-text.js'
 import { ELECTION_ATTEMPTS } from '../../../../recovery/drive/election.js'
+import type { Change } from '../../../../recovery/rehearsal/what-if/change.js'
+import { whyNotPossible } from '../../../../recovery/rehearsal/what-if/change-text.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { WhatIfState } from '../../../model/rehearsal-state.js'
@@ -33,7 +33,7 @@ export async function openWhatIf(control: Control, services: ConsoleServices): P
   control.update((data) => ({ ...data, whatIf: begun }), 'now')
   const change = changerOf(control, begun)
   try {
-    const { captureCluster } = await import('../../../../election/rehearsal/capture/scenario-of.js')
+    const { captureCluster } = await import('../../../../recovery/rehearsal/capture/scenario-of.js')
     const { scenario } = await captureCluster(services.cluster, {
       durationMs: services.recoveryDurationMs,
       onProgress: (reading) => change({ reading }, 'soon'),
@@ -53,7 +53,7 @@ export async function tryChange(control: Control, tried: Change): Promise<void> 
   change({ trying: tried, problem: null })
   openChanged(control, results.length + 1)
   try {
-    const { rehearseOn } = await import('../../../../election/rehearsal/rehearse.js')
+    const { rehearseOn } = await import('../../../../recovery/rehearsal/rehearse.js')
     const { report, changes } = await rehearseOn(scenario, of.plan, {
       ...whatIf.of.result.election,
       electionAttempts: ELECTION_ATTEMPTS,

@@ -63,23 +63,23 @@ export function NowPanel({
 
 export function nowOf(view: AppView<ConsoleData>, width: number): Now {
   const { data, look } = view
-  const { guide, isCurrent } = data.steps
+  const { assessment, isCurrent } = data.steps
   const running = data.stepRun?.state === 'running' ? data.stepRun : null
   const alarms = data.outage?.alarms ?? []
-  const [next] = guide?.steps ?? []
-  const urgent = isCurrent ? guide?.steps.find(({ isUrgent }) => isUrgent) : undefined
+  const [next] = assessment?.steps ?? []
+  const urgent = isCurrent ? assessment?.steps.find(({ isUrgent }) => isUrgent) : undefined
   const dangers = [
     ...(urgent === undefined ? [] : [urgent.reason]),
     ...alarmTexts(alarms.filter((alarm) => urgent === undefined || !answers(urgent, alarm))),
   ]
   const { heading, tone, texts } = running === null ? standing(data) : underWay(running)
   const isNextUrgent = running === null && urgent !== undefined && urgent === next
-  const lost = guide === null ? null : recentLossLine(guide)
+  const lost = assessment === null ? null : recentLossLine(assessment)
   const all: readonly Text[] = [
     ...dangers.map((text): Text => ['danger', text]),
     ...(lost === null ? [] : [['offline', lost] as const]),
     ...(dangers.length > 0 && !isNextUrgent ? [['title', `${heading}.`] as const] : []),
-    ...(guide?.view.isLive === false
+    ...(assessment?.view.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident record.'] as const]
       : []),
     ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
@@ -114,33 +114,33 @@ function underWay({ title, text, lines }: StepRun): Standing {
 
 function standing(data: ConsoleData): Standing {
   const { steps, outage } = data
-  const { guide, problem } = steps
+  const { assessment, problem } = steps
   const notCurrent = notCurrentText(steps)
   const { snapshot } = data.watched
   if (outage === null || snapshot === null) {
     return { heading: 'Reading the cluster', tone: 'muted', texts: [['muted', 'What is offline is not known yet.']] }
   }
-  if (notCurrent !== null || guide === null) {
+  if (notCurrent !== null || assessment === null) {
     const tone = problem === null ? 'muted' : 'warning'
     return { heading: problem === null ? 'One moment' : 'No steps', tone, texts: [[tone, notCurrent ?? '']] }
   }
-  const [next] = guide.steps
+  const [next] = assessment.steps
   if (next === undefined) {
     const offline = outage.partitions.length
     const reachability = reachabilityIn(snapshot)
     const unanswered = reachability.ledByUnreachable.length + reachability.unserved.length
-    const account = guide.done.length > 0 ? shownAccount(data) : null
+    const account = assessment.done.length > 0 ? shownAccount(data) : null
     const isWell = offline + unanswered === 0
     const state =
       offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`
     return {
-      heading: isWell ? (guide.done.length > 0 ? 'Recovered' : 'Nothing to recover') : 'No step can help',
+      heading: isWell ? (assessment.done.length > 0 ? 'Recovered' : 'Nothing to recover') : 'No step can help',
       tone: isWell ? 'ok' : 'warning',
       texts: [
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
         ['offline', unservedText(reachability) ?? ''],
         ...(account === null ? [] : verdictTexts(account)).map((text): Text => ['plain', text]),
-        ['plain', leftBrokersText(guide) ?? ''],
+        ['plain', leftBrokersText(assessment) ?? ''],
       ],
     }
   }
@@ -178,7 +178,7 @@ function outputTexts(lines: readonly string[]): Text[] {
 function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
   const { steps, stepRun } = data
   if (stepRun?.state === 'running') return [span('key', 'ctrl-c'), ' stop this step']
-  const [next] = steps.guide?.steps ?? []
+  const [next] = steps.assessment?.steps ?? []
   if (!steps.isCurrent || next === undefined || list.cursor !== NEXT || ui.overlay !== null) return ''
   if (next.kind === 'wait') return [span('muted', 'This step ends by itself')]
   return [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]

@@ -25,7 +25,7 @@ const remembered = lastOf<OfflineRow>()
 /** Those at risk first, then in the order of their steps. */
 export function offlineRows(data: ConsoleData): Rows<OfflineRow> {
   const { outage, steps } = data
-  const rows = remembered([outage?.partitions, outage?.alarms, steps.guide], () => rowsOf(data))
+  const rows = remembered([outage?.partitions, outage?.alarms, steps.assessment], () => rowsOf(data))
   const keyAt = (index: number): string => {
     const row = rows[index]
     return row === undefined ? '' : partitionName(row.partition)
@@ -43,7 +43,7 @@ function rowsOf({ outage, steps }: ConsoleData): OfflineRow[] {
   let firstOfTopic = 0
   for (const partition of outage.partitions) {
     if (rows[firstOfTopic]?.partition.topic !== partition.topic) firstOfTopic = rows.length
-    const need = neededStep(steps.guide, partition)
+    const need = neededStep(steps.assessment, partition)
     const isAtRisk = atRisk.has(partition)
     let at = firstOfTopic
     while (at < rows.length && (rows[at]?.need?.step !== need?.step || rows[at]?.isAtRisk !== isAtRisk)) at += 1

@@ -9,7 +9,7 @@ import { type Line, span } from '../../../engine/layout/line.js'
 import { clauseWithin } from '../../../engine/layout/sentence.js'
 import { shownAccount } from '../../account/follow-account.js'
 import { countsOf } from '../../partitions/counts.js'
-import { sentSoFar } from '../../plan/run/sent-so-far.js'
+import { sentSoFar } from '../../plan/run/runs.js'
 import type { PanelPlace } from './panel-place.js'
 
 export const PROGRESS_HEIGHT = 2 + PANEL_EDGES

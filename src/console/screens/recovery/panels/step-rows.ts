@@ -19,9 +19,9 @@ export const NEXT = 'next'
 const remembered = lastOf<StepRow>()
 
 /** All steps of the incident, those that are done first. */
-export function stepRows({ steps: { guide } }: ConsoleData): Rows<StepRow> {
-  const { done = [], steps = [] } = guide ?? {}
-  const rows = remembered([guide], () =>
+export function stepRows({ steps: { assessment } }: ConsoleData): Rows<StepRow> {
+  const { done = [], steps = [] } = assessment ?? {}
+  const rows = remembered([assessment], () =>
     [
       ...done.map((summary, index) => ({ key: `done ${index}`, summary, step: null })),
       ...steps.map((step, index) => ({ key: index === 0 ? NEXT : step.id, summary: step, step })),

@@ -48,8 +48,8 @@ export function StepsPanel({ view, width, height }: PanelPlace): ReactElement {
   return <Panel title={titleOf(data)} lines={[...steps, ...details]} footer={footer} width={width} height={height} />
 }
 
-function titleOf({ steps: { guide } }: ConsoleData): string {
-  const { done = [], steps = [] } = guide ?? {}
+function titleOf({ steps: { assessment } }: ConsoleData): string {
+  const { done = [], steps = [] } = assessment ?? {}
   return done.length + steps.length === 0 ? 'Steps' : `Steps: ${done.length} of ${done.length + steps.length} done`
 }
 

@@ -202,7 +202,7 @@ function isPassing(error: unknown): boolean {
 /** A standby controller that is silent must not hold up every read. ms */
 const ANSWER_WITHIN_MS = 1_000
 
-export interface OwnUncleanRead {
+interface OwnUncleanRead {
   /** By controller id; one that did not report it is missing. */
   readonly values: ReadonlyMap<number, boolean>
   readonly isRefused: boolean
@@ -257,7 +257,7 @@ async function readOwnUnclean(
   return { values: new Map(values), isRefused }
 }
 
-export function problem(code: ReadProblem['code'], text: string): ReadProblem {
+function problem(code: ReadProblem['code'], text: string): ReadProblem {
   return { code, broker: null, text }
 }
 

@@ -1,0 +1,122 @@
+import { NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { Advice, Step } from '../../assessment/steps/step.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { freeName } from '../../lib/files/free-name.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
+import { savingWords } from '../../salvage/take/saving-words.js'
+import type { NextStep } from '../../views/text/command-line.js'
+import { readAnywayWords } from '../../views/text/taken-text.js'
+import { RECOVERY_DEFAULTS, type RecoveryOptions, type SelectionOptions } from '../options/recovery.js'
+import type { SalvageBeforeOption } from '../options/salvage.js'
+
+/** The commands that go on with a plan, with the options that it was made with. */
+
+type Steps = Pick<Advice, 'steps'>
+
+/** What `plan --output` takes here: it never overwrites. */
+function newPlanFile(): string {
+  return freeName('plan', '.json')
+}
+
+/** Whether the steps elect some of this plan, and none has to come before that. `elect --salvage` saves by itself. */
+function isDue({ partitions }: Plan, { steps }: Steps): boolean {
+  const planned = new Set(partitions.map(partitionName))
+  const decides = ({ action, isOptional, isUrgent, partitions: named }: Step): boolean => {
+    if (action.kind === 'elect') return named.some((partition) => planned.has(partitionName(partition)))
+    if (action.kind === 'save') return action.disk !== null || action.failingBrokers.length > 0
+    return isUrgent || !isOptional
+  }
+  return steps.find(decides)?.kind === 'elect'
+}
+
+/** After a plan was shown; `file`: where it was written, null: nowhere. */
+export function afterPlan(
+  plan: Plan,
+  advice: Steps,
+  file: string | null,
+  selection: { readonly options: SelectionOptions; readonly names: readonly string[] },
+  options: RecoveryOptions,
+): NextStep[] {
+  if (!isDue(plan, advice)) return []
+  if (file !== null) return [electing(file, plan, options)]
+  const { allOfflinePartitions, pathToJsonFile, topic = [], partition } = selection.options
+  const chosen = [
+    ...selection.names,
+    ...topic.flatMap((text) => ['--topic', text]),
+    ...(partition === undefined ? [] : ['--partition', partition.join(',')]),
+    ...(allOfflinePartitions === true ? ['--all-offline-partitions'] : []),
+    ...(pathToJsonFile === undefined ? [] : ['--path-to-json-file', pathToJsonFile]),
+  ]
+  return [
+    {
+      why: 'or write this plan to a file for elect',
+      words: ['plan', ...chosen, '--output', newPlanFile(), ...placementWords(plan), ...planningWords(options)],
+    },
+  ]
+}
+
+/** `outdated`: the cluster is not as it was when the plan was made. */
+export function afterDryRun(
+  plan: Plan,
+  advice: Steps,
+  file: string | null,
+  outdated: boolean,
+  options: ElectingOptions,
+): NextStep[] {
+  if (!outdated) return file !== null && isDue(plan, advice) ? [electing(file, plan, options)] : []
+  if (advice.steps.some(({ isUrgent }) => isUrgent)) return []
+  const asBefore = [...placementWords(plan), ...planningWords({ ...options, strategy: plan.strategy })]
+  const words = ['plan', '--all-offline-partitions', '--output', newPlanFile(), ...asBefore]
+  return [{ why: 'the cluster has changed since, so elect needs a new plan', words }]
+}
+
+function electing(file: string, { partitions }: Plan, options: ElectingOptions): NextStep {
+  return { why: 'or elect this plan (it asks first)', words: electWords(file, partitions, options) }
+}
+
+/** What was given to a command that planned, or elected. */
+type ElectingOptions = RecoveryOptions & Partial<SalvageBeforeOption>
+
+/** How this file's leaders are elected: with the options that were given, and what these partitions lose is saved first. */
+export function electWords(file: string, partitions: readonly PlannedPartition[], options: ElectingOptions): string[] {
+  const { recoveryElectionAttempts, timeLimitMs, salvage, maxBytesPerSecond, readFailingBroker = [] } = options
+  return [
+    'elect',
+    '--plan',
+    file,
+    ...savingWords(partitions, salvage),
+    ...(maxBytesPerSecond === undefined || maxBytesPerSecond === DEFAULT_MAX_BYTES_PER_SECOND
+      ? []
+      : ['--max-bytes-per-second', String(maxBytesPerSecond)]),
+    ...readAnywayWords(readFailingBroker),
+    ...planningWords(options),
+    ...(recoveryElectionAttempts === RECOVERY_DEFAULTS.recoveryElectionAttempts
+      ? []
+      : ['--recovery-election-attempts', String(recoveryElectionAttempts)]),
+    ...(timeLimitMs === undefined ? [] : ['--time-limit-ms', String(timeLimitMs)]),
+  ]
+}
+
+/** The options by which this plan prefers leaders among equal logs. Only commands that plan take them. */
+function placementWords({ placement }: Pick<Plan, 'placement'>): string[] {
+  const { preferBrokers, avoidBrokers, preferRacks } = placement ?? NO_PLACEMENT
+  return [
+    ...preferBrokers.flatMap((broker) => ['--prefer-broker', String(broker)]),
+    ...avoidBrokers.flatMap((broker) => ['--avoid-broker', String(broker)]),
+    ...preferRacks.flatMap((rack) => ['--prefer-rack', rack]),
+  ]
+}
+
+/** Options that decide what a plan says, where they are not the default. */
+function planningWords(options: RecoveryOptions): string[] {
+  const { strategy, accept = [], recoveryDurationMs, electionMethod } = options
+  return [
+    ...(strategy === RECOVERY_DEFAULTS.strategy ? [] : ['--strategy', strategy]),
+    ...(accept.length === 0 ? [] : ['--accept', accept.join(',')]),
+    ...(recoveryDurationMs === RECOVERY_DEFAULTS.recoveryDurationMs
+      ? []
+      : ['--recovery-duration-ms', String(recoveryDurationMs)]),
+    ...(electionMethod === RECOVERY_DEFAULTS.electionMethod ? [] : ['--election-method', electionMethod]),
+  ]
+}

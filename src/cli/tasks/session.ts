@@ -1,0 +1,140 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import { NO_CHOICES } from '../../assessment/steps/choices.js'
+import type { Progress } from '../../incident/record.js'
+import { progressAt } from '../../incident/store.js'
+import { isOpen } from '../../incident/update.js'
+import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
+import type { Broker } from '../../kafka/cluster/snapshot.js'
+import { fromControllersText } from '../../kafka/cluster/snapshot.js'
+import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
+import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import { configuredHoldMs } from '../../kafka/config/hold-time.js'
+import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { savedChoices } from '../../recovery/draft-store.js'
+import type { HostCommand } from '../../recovery/drive/operator.js'
+import type { DeclarePorts } from '../../recovery/drive/statement.js'
+import { localPorts } from '../../recovery/local-ports.js'
+import { assessFromRecord } from '../../recovery/read/from-record.js'
+import { type ReadOptions, type RecordPorts, readAssessment } from '../../recovery/read/read-assessment.js'
+import type { ConnectionOptions } from '../../views/text/command-line.js'
+import type { CommandContext } from '../process/context.js'
+import { type Connected, resolveTarget, type Target } from './connected.js'
+import { noteRemembered } from './journals.js'
+
+/** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
+export type SessionRead = { readonly connection: ConnectionOptions } & (
+  | { readonly assessment: Assessment; readonly connected: Connected }
+  | { readonly assessment: Assessment; readonly connected: null; readonly error: NoBrokerReachableError }
+)
+
+/** @throws NoBrokerReachableError if the steps come from the record alone */
+export function liveAssessmentOf(reading: SessionRead): Assessment {
+  if (reading.connected === null) throw reading.error
+  return reading.assessment
+}
+
+/** False: the steps come from the controllers or from the record, since no broker answers. */
+export function hasBroker({ connected, assessment }: SessionRead): boolean {
+  return connected !== null && fromControllersText(assessment.view.snapshot) === null
+}
+
+/** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
+export interface Session {
+  readonly target: Target
+  readonly ports: RecordPorts & DeclarePorts
+  /** The folder of the incident record. */
+  readonly folder: string
+  /** @throws NoBrokerReachableError if no broker answers and no incident is open */
+  read(): Promise<SessionRead>
+}
+
+/** The steps, for a command that is connected and has read some of the cluster already. */
+export function assessmentFor(connected: Connected, options: Partial<ReadOptions> = {}): Promise<Assessment> {
+  const { cluster, requestTimeoutMs } = connected
+  return readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, ...options })
+}
+
+/** The demo stops the simulated brokers itself, and so knows that its stops hold. It ignores the user's drafts. */
+export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES) } as const
+
+export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DeclarePorts {
+  const { memory, journals, servers, recordFolder } = target
+  const ports = localPorts({ folder: recordFolder, memory, journals, servers })
+  const holdMs = configuredHoldMs()
+  return {
+    ...ports,
+    ...(holdMs === null ? {} : { holdMs }),
+    choices: (clusterId) => savedChoices(inStateFolder('drafts'), clusterId),
+    canInspect: (broker) => inspectCommandOf(target, broker) !== null,
+  }
+}
+
+/** `stateFolder`: for journals and the record, instead of this user's. `own` replaces the ports of this machine. */
+export async function withSession<T>(
+  context: CommandContext,
+  options: ConnectionOptions,
+  use: (session: Session) => Promise<T>,
+  stateFolder?: string,
+  own: Partial<RecordPorts> = {},
+): Promise<T> {
+  const target = await resolveTarget(context, options, stateFolder)
+  const ports = { ...recordPortsOf(target), ...own }
+  const folder = target.recordFolder
+  let connected: Connected | null = null
+  const readLive = async (others: readonly Endpoint[]): Promise<SessionRead> => {
+    connected ??= await target.connect(others)
+    const options = { durationMs: connected.requestTimeoutMs }
+    const assessment = await context.interruption.whileReading(readAssessment(connected.forWholeRead(), ports, options))
+    return { assessment, connected, connection: connected.connection }
+  }
+  const disconnect = async (): Promise<void> => {
+    await connected?.cluster.close()
+    connected = null
+  }
+  const read = async (): Promise<SessionRead> => {
+    const first = await readLive([]).catch(onlyIfAllDown)
+    if (!(first instanceof NoBrokerReachableError)) return first
+    await disconnect()
+    const [known, ...others] = (await progressAt(folder, target.servers)).filter(({ progress }) => isOpen(progress))
+    // A step may have stopped the only broker that the operator named.
+    const addresses = known === undefined || others.length > 0 ? [] : addressesOf(known.progress, target.servers)
+    const second = addresses.length === 0 ? first : await readLive(addresses).catch(onlyIfAllDown)
+    if (!(second instanceof NoBrokerReachableError)) return second
+    await disconnect()
+    const assessment =
+      known === undefined || others.length > 0 ? null : await assessFromRecord(ports, known.clusterId, new Date())
+    if (assessment === null) {
+      await noteRemembered(context, target.servers, stateFolder)
+      throw first
+    }
+    return { assessment, connected: null, connection: withServers(options, addresses), error: first }
+  }
+  try {
+    return await use({ target, ports, folder, read })
+  } finally {
+    await disconnect()
+  }
+}
+
+/** Printed commands then reach whichever broker starts first, also from a machine without the record. */
+function withServers(options: ConnectionOptions, others: readonly Endpoint[]): ConnectionOptions {
+  if (options.bootstrapServer === undefined || (options.brokerEndpoint ?? []).length > 0) return options
+  const added = others.slice(0, MAX_ADDED).map(endpointText)
+  return { ...options, bootstrapServer: [options.bootstrapServer, ...added].join(',') }
+}
+
+function addressesOf({ brokers }: Progress, tried: readonly string[]): Endpoint[] {
+  return brokers.flatMap(({ host, port }) =>
+    host && port !== null && !tried.includes(`${host}:${port}`) ? [{ host, port }] : [],
+  )
+}
+
+/** Null: the profile has none that can be filled in, or no command of it may run. */
+export function inspectCommandOf(
+  { repairCommands, readOnly }: Pick<Target, 'repairCommands' | 'readOnly'>,
+  { id, host }: Pick<Broker, 'id' | 'host'>,
+): HostCommand | null {
+  const filled = fillCommand(repairCommands, 'inspect', { broker: id, host, logDir: null })
+  return filled.kind === 'command' && !readOnly ? { name: 'inspect', argv: filled.argv } : null
+}

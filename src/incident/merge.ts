@@ -1,0 +1,258 @@
+import { byTopicPartition, partitionName } from '../kafka/cluster/snapshot.js'
+import { mergeRanges } from '../kafka/replication/ranges.js'
+import { unionBy } from '../lib/groups.js'
+import { utcText } from '../lib/text/wording.js'
+import { DECLARATION_PHASES, type Declaration } from './detectors/declarations.js'
+import type { Remembered } from './detectors/remembered.js'
+import type { SeenEmpty } from './detectors/seen-empty.js'
+import type { SeenEmptyPartition } from './detectors/seen-partition.js'
+import { inOrder, type UnreadDisk } from './detectors/unread-disks.js'
+import { latestRuns } from './outdated-reads.js'
+import {
+  type HandledDisk,
+  type Progress,
+  type SeenLog,
+  type TimelineEntry,
+  type WatchedPartition,
+  wasRead,
+} from './record.js'
+
+/** Whether the first incident had finished before the second began. */
+export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
+  return finishedAt !== null && id !== null && finishedAt < new Date(id)
+}
+
+/**
+ * The local record with that of a colleague added. Records that overlap in time describe one incident. Of two separate
+ * incidents the later one counts.
+ */
+export function mergeProgress(local: Progress, imported: Progress): Progress {
+  if (imported.id === null || isEarlier(imported, local)) return local
+  if (isEarlier(local, imported)) return withoutCopies(imported)
+
+  const timeline = unionBy(local.timeline, imported.timeline, entryKey).sort((a, b) => a.at.getTime() - b.at.getTime())
+  const isImportLater = local.id === null || lastActivity(imported) > lastActivity(local)
+  const [earlier, later] = isImportLater ? [local, imported] : [imported, local]
+  // An earlier copy of the local record still lists the settings that were restored since.
+  const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
+  const truncatedBrokers = unite(local.truncatedBrokers ?? [], imported.truncatedBrokers ?? []).sort((a, b) => a - b)
+  const ranAfter = latestRuns([...(local.ranAfter ?? []), ...(imported.ranAfter ?? [])])
+  const isReadBy = (reader: Progress, broker: number): boolean =>
+    hasReadDisk(reader, broker) && !truncatedBrokers.includes(broker)
+  const stillUnread = (ours: readonly number[], theirs: readonly number[]): number[] =>
+    unite(
+      ours.filter((broker) => theirs.includes(broker) || !isReadBy(imported, broker)),
+      theirs.filter((broker) => !isReadBy(local, broker)),
+    )
+  return {
+    ...withoutCopies({ ...earlier, ...later }),
+    ...(local.copies === undefined ? {} : { copies: local.copies }),
+    id: local.id === null || imported.id < local.id ? imported.id : local.id,
+    servers: unite(local.servers, imported.servers).sort(),
+    brokers: unionBy(later.brokers, earlier.brokers, ({ id }) => id).sort((a, b) => a.id - b.id),
+    failedDirs: unionBy(
+      local.failedDirs,
+      imported.failedDirs,
+      ({ broker, path }) => `${broker} ${path}`,
+      (ours, theirs) => ({ ...ours, partitions: unite(ours.partitions, theirs.partitions) }),
+    ),
+    partitions: unionBy(local.partitions, imported.partitions, partitionName, (ours, theirs) => ({
+      ...mergeWatched(ours, theirs),
+      unknownOn: stillUnread(ours.unknownOn, theirs.unknownOn),
+    })).sort(byTopicPartition),
+    disks: unionBy(
+      local.disks,
+      imported.disks,
+      ({ broker }) => broker,
+      (ours, theirs) => ({
+        ...(readTime(theirs) > readTime(ours) ? theirs : ours),
+        read: unite(ours.read, theirs.read),
+        isGivenUp: ours.isGivenUp || theirs.isGivenUp,
+      }),
+    ),
+    unreadBrokers: stillUnread(local.unreadBrokers, imported.unreadBrokers).sort((a, b) => a - b),
+    ...(truncatedBrokers.length === 0 ? {} : { truncatedBrokers }),
+    ...(ranAfter.length === 0 ? {} : { ranAfter }),
+    settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
+    timeline,
+  }
+}
+
+/** The directories of a copy are paths of the machine that named them. */
+function withoutCopies({ copies: _, ...progress }: Progress): Progress {
+  return progress
+}
+
+function unite<T>(first: readonly T[], second: readonly T[]): T[] {
+  return [...new Set([...first, ...second])]
+}
+
+function entryKey({ at, text, step }: TimelineEntry): string {
+  return `${at.getTime()} ${step?.id} ${step?.result} ${text}`
+}
+
+function lastActivity({ timeline, finishedAt }: Progress): number {
+  return timeline.reduce((last, { at }) => Math.max(last, at.getTime()), finishedAt?.getTime() ?? 0)
+}
+
+function readTime({ readAt }: HandledDisk): number {
+  return readAt?.getTime() ?? 0
+}
+
+function hasReadDisk({ disks }: Progress, broker: number): boolean {
+  return disks.some((disk) => disk.broker === broker && wasRead(disk))
+}
+
+function mergeWatched(local: WatchedPartition, imported: WatchedPartition): WatchedPartition {
+  const [ourId, theirId] = [local.state?.topicId ?? null, imported.state?.topicId ?? null]
+  // The offsets of a topic that was created again have nothing to do with those of its predecessor.
+  if (ourId !== null && theirId !== null && ourId !== theirId) return local
+  const epochsAhead = (imported.state?.leaderEpoch ?? -1) - (local.state?.leaderEpoch ?? -1)
+  const later = epochsAhead > 0 ? imported : local
+  const united = (key: 'held' | 'cut' | 'givenUp' | 'produced'): WatchedPartition['held'] =>
+    mergeRanges([...local[key], ...imported[key]])
+  const lost = later.lost ?? local.lost ?? imported.lost
+  return {
+    ...later,
+    ...(lost && { lost }),
+    logs: unionBy(
+      local.logs,
+      imported.logs,
+      ({ log }) => log.broker,
+      (ours, theirs) => (isLater(theirs, ours) ? laterLog(theirs, imported, ours) : laterLog(ours, local, theirs)),
+    ),
+    held: united('held'),
+    cut: united('cut'),
+    givenUp: united('givenUp'),
+    saved: unionBy(
+      local.saved,
+      imported.saved,
+      ({ folder }) => folder,
+      (ours, theirs) => ({ ...ours, ranges: mergeRanges([...ours.ranges, ...theirs.ranges]) }),
+    ),
+    // A later election may have cut what was produced before it.
+    produced: epochsAhead === 0 ? united('produced') : later.produced,
+    producedRecords: Math.max(local.producedRecords, imported.producedRecords),
+  }
+}
+
+/** Within one leader epoch, a log that has shrunk is the later reading; otherwise logs only grow. */
+function isLater(log: SeenLog, other: SeenLog): boolean {
+  const order =
+    log.leaderEpoch - other.leaderEpoch ||
+    Number(log.hasShrunk === true) - Number(other.hasShrunk === true) ||
+    log.log.logEndOffset - other.log.logEndOffset ||
+    Number(log.source === 'disk') - Number(other.source === 'disk')
+  return order > 0
+}
+
+/** A reader that never saw the earlier log could not notice that committed records are missing. */
+function laterLog(later: SeenLog, { held }: WatchedPartition, earlier: SeenLog): SeenLog {
+  const committedEnd = earlier.log.highWatermark ?? earlier.log.logEndOffset
+  const isUnnoticed = later.log.logEndOffset < committedEnd && held.every(({ to }) => to + 1 < committedEnd)
+  return isUnnoticed || earlier.hasShrunk === true ? { ...later, hasShrunk: true } : later
+}
+
+/**
+ * The local safety facts with those of a colleague added. No local fact is dropped: the next reading of the cluster
+ * removes what no longer holds.
+ */
+export function mergeRemembered(local: Remembered, imported: Remembered): Remembered {
+  const declarations = (imported.declarations ?? []).reduce(withDeclaration, local.declarations ?? [])
+  return {
+    ...local,
+    servers: [...new Set([...local.servers, ...imported.servers])].sort(),
+    seenEmpty: unionBy(local.seenEmpty, imported.seenEmpty, ({ broker }) => broker, mergeSeenEmpty).sort(
+      (a, b) => a.broker - b.broker,
+    ),
+    wiped: unionBy(local.wiped, imported.wiped, logName),
+    unreadDisks: mergeUnread(local.unreadDisks, imported.unreadDisks),
+    ...(declarations.length === 0 ? {} : { declarations }),
+  }
+}
+
+/** A topic that was created again has other logs under the same name. */
+function logName(log: Pick<SeenEmptyPartition, 'topic' | 'partition' | 'topicId'>): string {
+  return `${partitionName(log)} ${log.topicId}`
+}
+
+function mergeSeenEmpty(local: SeenEmpty, imported: SeenEmpty): SeenEmpty {
+  const logsOf = ({ partitions, elected }: SeenEmpty): SeenEmptyPartition[] => [...partitions, ...elected]
+  const logs = unionBy(logsOf(local), logsOf(imported), logName, mergeEmptyLog)
+  const dangerous = new Set([...local.partitions, ...imported.partitions].map(logName))
+  return {
+    ...local,
+    seenAt: new Date(Math.max(local.seenAt.getTime(), imported.seenAt.getTime())),
+    partitions: logs.filter((log) => dangerous.has(logName(log))),
+    elected: logs.filter((log) => !dangerous.has(logName(log))),
+  }
+}
+
+function mergeEmptyLog(
+  { unsure, followsFirst, ...local }: SeenEmptyPartition,
+  imported: SeenEmptyPartition,
+): SeenEmptyPartition {
+  return {
+    ...local,
+    ...(followsFirst && imported.followsFirst && { followsFirst }),
+    ...(unsure === true && imported.unsure === true ? { unsure } : {}),
+    leaderEpoch: Math.max(local.leaderEpoch, imported.leaderEpoch),
+    logDir: local.logDir ?? imported.logDir,
+    held: unionBy(
+      local.held,
+      imported.held,
+      ({ broker }) => broker,
+      (ours, theirs) => (theirs.logEndOffset > ours.logEndOffset ? theirs : ours),
+    ),
+  }
+}
+
+/** The same election has reports under different paths on two machines, so the path does not identify an entry. */
+function mergeUnread(local: readonly UnreadDisk[], imported: readonly UnreadDisk[]): UnreadDisk[] {
+  const logsOf = (disks: readonly UnreadDisk[]): UnreadDisk[] =>
+    disks.flatMap((disk) => disk.partitions.map((log) => ({ ...disk, partitions: [log] })))
+  const keyOf = ({ broker, partitions }: UnreadDisk): string =>
+    `${broker} ${partitions.map((log) => `${logName(log)} ${log.leaderEpoch} ${log.electedLeader}`)}`
+  return inOrder(
+    unionBy(logsOf(local), logsOf(imported), keyOf, (ours, theirs) => ({
+      ...ours,
+      report: ours.report ?? theirs.report,
+    })),
+  )
+}
+
+/**
+ * Adds one imported declaration. If two operators disagree about a disk, neither answer is safe to act on: the local
+ * one is marked as contradicted, which raises an alarm and asks again.
+ */
+function withDeclaration(local: readonly Declaration[], imported: Declaration): readonly Declaration[] {
+  const replacing = (old: Declaration, next: Declaration): Declaration[] =>
+    local.map((declaration) => (declaration === old ? next : declaration))
+  const ofBroker = local.filter(({ broker }) => broker === imported.broker)
+  const ofDisk = ofBroker.filter(({ logDir }) => logDir === imported.logDir)
+  const same = ofDisk.find(({ at, disks }) => at.getTime() === imported.at.getTime() && disks === imported.disks)
+  if (same !== undefined) {
+    const isFurther = DECLARATION_PHASES.indexOf(imported.phase) > DECLARATION_PHASES.indexOf(same.phase)
+    const contradiction = same.contradiction ?? imported.contradiction
+    return replacing(same, {
+      ...same,
+      ...(isFurther ? { phase: imported.phase, lastLed: imported.lastLed } : {}),
+      ...(contradiction === undefined ? {} : { contradiction }),
+    })
+  }
+  const history: Declaration = withoutContradiction({ ...imported, phase: 'past' })
+  const rival = ofDisk.find(({ phase }) => phase !== 'past')
+  if (imported.phase === 'past') return [...local, imported]
+  if (rival === undefined) {
+    const isOutdated = imported.disks === 'intact' && ofBroker.some(({ at }) => at > imported.at)
+    return isOutdated ? local : [...local, imported]
+  }
+  if (rival.disks === imported.disks) return local
+  const contradiction =
+    rival.contradiction ?? `an imported declaration of ${utcText(imported.at)} says ${imported.disks}`
+  return [...replacing(rival, { ...rival, contradiction }), history]
+}
+
+function withoutContradiction({ contradiction: _, ...declaration }: Declaration): Declaration {
+  return declaration
+}

@@ -1,0 +1,152 @@
+import { randomBytes } from 'node:crypto'
+import { rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { z } from 'zod'
+import type { Draft, DraftEntry, DraftStorage, LoadedDraft } from '../assessment/plan/draft.js'
+import type { Plan, PlannedPartition } from '../assessment/plan/plan.js'
+import { type Choices, NO_CHOICES } from '../assessment/steps/choices.js'
+import { planOf } from '../election/files/plan-file.js'
+import { planToJson } from '../election/files/plan-json.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
+import { clusterFileName, readIfThere, replaceFile } from '../lib/files/cluster-file.js'
+import { makeFolder } from '../lib/files/make-folder.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import { firstIssue } from '../lib/schema-issue.js'
+import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
+import { errorText } from '../lib/text/error-text.js'
+
+/** Drafts in a folder of this machine, one file for each cluster, for their owner alone (folder 0700, file 0600). */
+export function nodeDraftStorage(folder: string): DraftStorage {
+  return {
+    async load(clusterId) {
+      const path = pathOf(folder, clusterId)
+      const bytes = await readIfThere(path)
+      if (bytes === null) return { kind: 'none' }
+      const loaded = parsed(bytes, path, clusterId)
+      if (loaded.kind !== 'damaged') return loaded
+      // Out of the way of the next save, which would replace it.
+      const kept = `${path}.damaged-${randomBytes(4).toString('hex')}`
+      const moved = await rename(path, kept).then(
+        () => true,
+        () => false,
+      )
+      return moved ? { ...loaded, path: kept } : loaded
+    },
+    async save(draft, now) {
+      const path = pathOf(folder, draft.clusterId)
+      if (draft.entries.size === 0) {
+        await rm(path, { force: true })
+        return
+      }
+      makeFolder(folder)
+      await replaceFile(path, draftFileText(draft, now))
+    },
+  }
+}
+
+/** The saved draft, for the steps. A damaged file stays where it is, so that the console still reports it. */
+export async function savedChoices(folder: string, clusterId: string): Promise<Choices> {
+  const path = pathOf(folder, clusterId)
+  try {
+    const bytes = await readIfThere(path)
+    const loaded = bytes === null ? null : parsed(bytes, path, clusterId)
+    if (loaded?.kind === 'damaged') return { ...NO_CHOICES, problem: loaded.problem }
+    return loaded?.kind === 'draft' ? loaded.draft : NO_CHOICES
+  } catch (error) {
+    return { ...NO_CHOICES, problem: errorText(error) }
+  }
+}
+
+function pathOf(folder: string, clusterId: string): string {
+  return join(folder, `draft-${clusterFileName(clusterId)}.json`)
+}
+
+function parsed(bytes: Uint8Array, path: string, clusterId: string): LoadedDraft {
+  try {
+    const { draft, savedAt } = draftOf(bytes, path)
+    if (draft.clusterId === clusterId) return { kind: 'draft', draft, savedAt }
+    return {
+      kind: 'damaged',
+      path,
+      problem: `${path}: is the draft of cluster ${draft.clusterId}, not of ${clusterId}`,
+    }
+  } catch (error) {
+    if (!(error instanceof InputFileError)) throw error
+    return { kind: 'damaged', path, problem: error.message }
+  }
+}
+
+const place = { topic: z.string(), partition: z.int().min(0).max(2_147_483_647) }
+const contents = z.object({
+  draftVersion: z.literal(1),
+  clusterId: z.string().min(1),
+  savedAt: z.iso.datetime(),
+  takenOut: z.array(z.object(place)),
+  accepted: z.array(z.object({ ...place, codes: z.array(z.enum(ACCEPTABLE_CODES)).min(1) })),
+  plan: z.unknown(),
+})
+
+/** A draft as text. What was looked at when each choice was made stands in `plan`, in the form of a plan file. */
+function draftFileText({ clusterId, entries }: Draft, savedAt: Date): string {
+  const all = [...entries.values()]
+  const plan: Plan = {
+    planId: 'draft',
+    clusterId,
+    createdAt: savedAt,
+    // Of single choices; each has its own.
+    method: 'reorder',
+    strategy: 'rank',
+    partitions: all.flatMap(({ choice }) => (choice.kind === 'takenOut' ? [] : [choice.planned])),
+    skipped: [],
+  }
+  return `${JSON.stringify({
+    draftVersion: 1,
+    clusterId,
+    savedAt: savedAt.toISOString(),
+    takenOut: all.flatMap(({ topic, partition, choice }) => (choice.kind === 'takenOut' ? [{ topic, partition }] : [])),
+    accepted: all.flatMap(({ topic, partition, choice }) =>
+      choice.kind === 'accepted' ? [{ topic, partition, codes: choice.codes }] : [],
+    ),
+    plan: planToJson(plan),
+  })}\n`
+}
+
+/** Throws InputFileError at the first thing that does not fit. */
+export function draftOf(bytes: Uint8Array, file: string): { readonly draft: Draft; readonly savedAt: Date } {
+  const document = readStrictJson(bytes, file)
+  const parsed = contents.safeParse(document.value)
+  if (!parsed.success) {
+    const { path, message } = firstIssue(parsed.error)
+    throw document.errorAt(path, message ?? 'does not fit')
+  }
+  const { clusterId, savedAt, takenOut, accepted, plan } = parsed.data
+  const codes = new Map(accepted.map((entry) => [partitionName(entry), entry.codes]))
+  const entries: DraftEntry[] = [
+    ...takenOut.map(({ topic, partition }): DraftEntry => ({ topic, partition, choice: { kind: 'takenOut' } })),
+    ...planOf(inside(document, plan)).partitions.map((planned) => entryOf(planned, codes.get(partitionName(planned)))),
+  ]
+  const draft = { clusterId, entries: new Map(entries.map((entry) => [partitionName(entry), entry])) }
+  return { draft, savedAt: new Date(savedAt) }
+}
+
+function entryOf(
+  planned: PlannedPartition,
+  codes: readonly (typeof ACCEPTABLE_CODES)[number][] | undefined,
+): DraftEntry {
+  const { topic, partition } = planned
+  const choice =
+    codes === undefined ? { kind: 'leader' as const, planned } : { kind: 'accepted' as const, codes, planned }
+  return { topic, partition, choice }
+}
+
+/** The part under `plan`, whose errors still name their place in the whole file. */
+function inside(document: JsonDocument, value: unknown): JsonDocument {
+  return {
+    file: document.file,
+    value,
+    isWrittenAsFraction: (path) => document.isWrittenAsFraction(['plan', ...path]),
+    errorAt: (path, what) => document.errorAt(['plan', ...path], what),
+    place: (path) => document.place(['plan', ...path]),
+  }
+}

@@ -1,0 +1,163 @@
+import { existsSync } from 'node:fs'
+import { hostname, userInfo } from 'node:os'
+import { basename, join } from 'node:path'
+import { z } from 'zod'
+import type { Plan } from '../../assessment/plan/plan.js'
+import type { RecoveryReport } from '../../election/apply/outcome.js'
+import { planFilePieces, planToJson } from '../../election/files/plan-json.js'
+import { planInReport, reportFromJson } from '../../election/files/report-file.js'
+import { reportToJson } from '../../election/files/report-json.js'
+import { digestOf, type IncidentExport } from '../../incident/export-file.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { readRegularFile } from '../../lib/files/input-file.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
+import { writeNewFile } from '../../lib/files/new-file.js'
+import { packageVersion } from '../../lib/files/package-version.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { firstIssue } from '../../lib/schema-issue.js'
+import { pathText } from '../../lib/strict-json.js'
+import { errorText } from '../../lib/text/error-text.js'
+import type { SalvageReport } from '../../salvage/events.js'
+import { salvageFromJson, salvageToJson } from '../../salvage/report.js'
+
+/** One election of this machine, with all that it was decided on. */
+export interface KeptRun {
+  readonly endedAt: Date
+  /** Null: an earlier version kept it. */
+  readonly by: RunBy | null
+  /** The profile's label, else the servers that were connected to; null: an earlier version kept it. */
+  readonly clusterName: string | null
+  readonly report: RecoveryReport
+  readonly plan: Plan
+  /** What was saved before; null: nothing was. */
+  readonly salvage: SalvageReport | null
+}
+
+export interface RunBy {
+  /** Who logged in: the user before `sudo`. Null: this user has no name. */
+  readonly user: string | null
+  readonly host: string
+  /** Of this program. */
+  readonly version: string
+}
+
+export function runByThisUser(): RunBy {
+  return { user: process.env.SUDO_USER ?? userName(), host: hostname(), version: packageVersion() }
+}
+
+function userName(): string | null {
+  try {
+    return userInfo().username
+  } catch {
+    // Containers run as ids without a passwd entry.
+    return null
+  }
+}
+
+/** The document of a report file: that of `elect --json`, with what was known before and around it. */
+export function keptRunToJson(run: KeptRun) {
+  return { ...aroundPlan(run), plan: planToJson(run.plan) }
+}
+
+/** The text of its file, in pieces that can be gone through again. */
+function keptRunPieces(run: KeptRun): Iterable<string> {
+  const open = JSON.stringify(aroundPlan(run)).slice(0, -1)
+  return {
+    *[Symbol.iterator]() {
+      yield `${open},"plan":`
+      yield* planFilePieces(run.plan)
+      yield '}\n'
+    },
+  }
+}
+
+function aroundPlan({ endedAt, by, clusterName, report, salvage }: KeptRun) {
+  return {
+    endedAt: endedAt.toISOString(),
+    by,
+    clusterName,
+    ...reportToJson(report),
+    salvage: salvage === null ? null : salvageToJson(salvage),
+  }
+}
+
+const run = reportFromJson.extend({
+  // The first release wrote neither `requests` nor `stands`; `restore` does not find the orders that it left.
+  requests: reportFromJson.shape.requests.nullable().default(null),
+  ordersLeft: z.array(reportFromJson.shape.ordersLeft.element.extend({ stands: z.boolean().default(false) })),
+  endedAt: z.iso.datetime(),
+  by: z.object({ user: z.string().nullable(), host: z.string(), version: z.string() }).nullable().default(null),
+  clusterName: z.string().nullable().default(null),
+  salvage: salvageFromJson.nullable().default(null),
+})
+
+/** Reads back what keptRunToJson wrote, of earlier versions, too. @throws InputFileError at the first thing that does not fit */
+export function keptRunFromJson(value: unknown, file: string): KeptRun {
+  const errorAt = (path: readonly (string | number)[], what: string) =>
+    new InputFileError(`${file}: ${path.length === 0 ? '' : `${pathText([...path])}: `}${what}`)
+  const parsed = run.safeParse(value)
+  if (!parsed.success) {
+    const { path, message } = firstIssue(parsed.error)
+    throw errorAt(path, message ?? 'is not the report of an election')
+  }
+  const { endedAt, by, clusterName, salvage, ...report } = parsed.data
+  const plan = planInReport({ value, errorAt })
+  // Total losses are taken from the plan: reports of earlier versions do not mark them.
+  const total = new Set(plan.partitions.filter(({ loss }) => loss.all).map(partitionName))
+  const mark = (partition: TopicPartition): { all?: true } => (total.has(partitionName(partition)) ? { all: true } : {})
+  const outcome = report.outcome.map((entry) =>
+    entry.loss.predicted === null ? entry : { ...entry, loss: { ...entry.loss, ...mark(entry) } },
+  )
+  const saved = salvage && { ...salvage, partitions: salvage.partitions.map((entry) => ({ ...entry, ...mark(entry) })) }
+  return { endedAt: new Date(endedAt), by, clusterName, report: { ...report, outcome }, plan, salvage: saved }
+}
+
+/** Every folder that holds what was saved before an election. */
+export function foldersOf({ folder, otherFolders = [] }: NonNullable<KeptRun['salvage']>): string[] {
+  return [folder, ...otherFolders]
+}
+
+/** Where a report is, or one line that says why it is nowhere. */
+export type SavedReport = { readonly path: string } | { readonly problem: string }
+
+/** Writes the report of an election as a new file of this folder, which is made if it is missing. Never rejects: the election is done. */
+export async function keepRun(folder: string, run: Omit<KeptRun, 'by'>): Promise<SavedReport> {
+  const time = run.endedAt.toISOString().replace(/[:.]/g, '')
+  const path = join(folder, `report-${time}-${run.plan.planId.slice(0, 8)}.json`)
+  try {
+    makeFolder(folder)
+    await writeNewFile(path, keptRunPieces({ ...run, by: runByThisUser() }))
+    return { path }
+  } catch (error) {
+    return { problem: errorText(error) }
+  }
+}
+
+type ExportedReport = IncidentExport['reports'][number]
+
+/** A report, or the plan of a runbook, as an export holds it. @throws InputFileError or SyntaxError */
+export async function reportContents(path: string): Promise<ExportedReport['contents']> {
+  return JSON.parse(new TextDecoder().decode(await readRegularFile(path)))
+}
+
+/**
+ * Puts an exported report into the local folder of reports, unless it is there. Only the name of a kept report is
+ * taken from the export; any other file is named after its contents. No file is replaced.
+ */
+export async function importReport(
+  folder: string,
+  { path: original, contents }: ExportedReport,
+): Promise<{ readonly path: string; readonly isNew: boolean }> {
+  const digest = digestOf(contents)
+  const name = basename(original)
+  const names = [...(/^report-[\w-]{1,100}\.json$/.test(name) ? [name] : []), `imported-${digest.slice(0, 16)}.json`]
+  for (const path of names.map((candidate) => join(folder, candidate))) {
+    if (!existsSync(path)) {
+      makeFolder(folder)
+      await writeNewFile(path, `${JSON.stringify(contents)}\n`)
+      return { path, isNew: true }
+    }
+    if ((await reportContents(path).then(digestOf, () => null)) === digest) return { path, isNew: false }
+  }
+  throw new Error(`${join(folder, names.at(-1) ?? '')} is damaged; move it away and import again`)
+}

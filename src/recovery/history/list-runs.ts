@@ -1,0 +1,158 @@
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { incompleteIn, isDone, type LossSums, lossSums } from '../../election/apply/report.js'
+import { readRegularFile } from '../../lib/files/input-file.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { salvageTotals } from '../../salvage/report.js'
+import { foldersOf, type KeptRun, keptRunFromJson } from './kept-run.js'
+
+/** One earlier election, as lists show it. */
+export interface EarlierRun extends Pick<KeptRun, 'endedAt' | 'by' | 'clusterName'> {
+  /** Its file's name without what all have: `2026-12-17T101821123Z-1f3a2b4c`. */
+  readonly id: string
+  readonly path: string
+  readonly clusterId: string
+  readonly planId: string
+  /** Partitions of the input. */
+  readonly partitions: number
+  readonly elected: number
+  /** Neither elected nor led before. */
+  readonly notElected: number
+  readonly lost: LossSums
+  /** Records that were saved before; null: nothing was to be saved. */
+  readonly saved: number | null
+}
+
+/** A file that is no report, or is damaged. */
+interface DamagedReport {
+  readonly path: string
+  /** One line, with the path in it. */
+  readonly problem: string
+}
+
+export interface EarlierRuns {
+  /** Newest first. */
+  readonly runs: readonly EarlierRun[]
+  readonly damaged: readonly DamagedReport[]
+}
+
+const REPORT_FILE = /^report-(.+)\.json$/
+
+/** The elections whose reports are in this folder; none where there is no such folder. @throws InputFileError if it cannot be read */
+export async function earlierRuns(folder: string): Promise<EarlierRuns> {
+  const runs: EarlierRun[] = []
+  const damaged: DamagedReport[] = []
+  // One at a time: a report of 200,000 partitions takes some hundred MB.
+  for (const id of await reportIds(folder)) {
+    const path = pathOf(folder, id)
+    try {
+      runs.push(summaryOf(id, path, await readRun(path)))
+    } catch (error) {
+      damaged.push({ path, problem: errorText(error) })
+    }
+  }
+  return { runs: runs.sort((a, b) => b.endedAt.getTime() - a.endedAt.getTime()), damaged }
+}
+
+/** The salvage folders that the reports of a cluster name. Reports that cannot be read are skipped. */
+export async function salvageFoldersOf(folder: string, clusterId: string): Promise<string[]> {
+  const found: string[] = []
+  for (const id of await reportIds(folder).catch(() => [])) {
+    const run = await readRun(pathOf(folder, id)).catch(() => null)
+    if (run?.plan.clusterId === clusterId && run.salvage !== null) found.push(...foldersOf(run.salvage))
+  }
+  return found
+}
+
+export interface KeptReport {
+  readonly path: string
+  readonly run: KeptRun
+}
+
+/** The reports of one cluster that ended at a wanted time, oldest first. `problems`: files that cannot be read. */
+export async function reportsOf(
+  folder: string,
+  clusterId: string,
+  isWanted: (endedAt: Date) => boolean,
+): Promise<{ readonly reports: readonly KeptReport[]; readonly problems: readonly string[] }> {
+  const reports: KeptReport[] = []
+  const problems: string[] = []
+  for (const id of (await reportIds(folder)).reverse()) {
+    const path = pathOf(folder, id)
+    try {
+      const run = await readRun(path)
+      if (run.plan.clusterId === clusterId && isWanted(run.endedAt)) reports.push({ path, run })
+    } catch (error) {
+      problems.push(errorText(error))
+    }
+  }
+  return { reports, problems }
+}
+
+/** @throws InputFileError for what is missing, damaged or no report */
+export async function readRun(path: string): Promise<KeptRun> {
+  const bytes = await readRegularFile(path)
+  let value: unknown
+  try {
+    value = JSON.parse(new TextDecoder().decode(bytes))
+  } catch {
+    throw new InputFileError(`${path}: damaged: it is not JSON`)
+  }
+  return keptRunFromJson(value, path)
+}
+
+/**
+ * The path of the report that `name` means: `last`, or a part of its id that no other has.
+ * @throws InputFileError if there is none, or more than one
+ */
+export async function findRun(folder: string, name: string): Promise<string> {
+  const ids = await reportIds(folder)
+  const [last] = ids
+  if (last === undefined)
+    throw new InputFileError(
+      `${folder}: no election has kept a report yet; kafka-recovery history lists interrupted ones`,
+    )
+  const found = name === 'last' ? [last] : ids.filter((id) => id.includes(name))
+  const [only, ...others] = found.includes(name) ? [name] : found
+  if (only === undefined) throw new InputFileError(`${name}: no such election, see kafka-recovery history`)
+  if (others.length > 0)
+    throw new InputFileError(
+      `${name}: is part of ${found.length} ids (${found.slice(0, 3).join(', ')}), give more of it`,
+    )
+  return pathOf(folder, only)
+}
+
+/** Newest first: they begin with the time. */
+async function reportIds(folder: string): Promise<string[]> {
+  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return []
+    throw new InputFileError(`${folder}: cannot be read (${error.code ?? 'unknown error'})`)
+  })
+  return names
+    .flatMap((name) => REPORT_FILE.exec(name)?.[1] ?? [])
+    .sort()
+    .reverse()
+}
+
+function pathOf(folder: string, id: string): string {
+  return join(folder, `report-${id}.json`)
+}
+
+function summaryOf(id: string, path: string, { endedAt, by, clusterName, report, plan, salvage }: KeptRun): EarlierRun {
+  const { outcome, summary } = report
+  return {
+    id,
+    path,
+    endedAt,
+    by,
+    clusterName,
+    clusterId: plan.clusterId,
+    planId: plan.planId,
+    partitions: outcome.length,
+    elected: summary.elected ?? 0,
+    notElected: outcome.filter((one) => !isDone(one)).length,
+    lost: lossSums(outcome, incompleteIn(plan)),
+    saved: salvage === null ? null : salvageTotals(salvage).records,
+  }
+}

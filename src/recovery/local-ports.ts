@@ -1,0 +1,52 @@
+import { access } from 'node:fs/promises'
+import { join } from 'node:path'
+import { findRestorable, isUnfinished, unfinishedOn } from '../election/journal/found.js'
+import type { JournalPlace } from '../election/journal/journal.js'
+import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
+import { nodeRunRecords } from '../incident/repair-runs.js'
+import { nodeDirectoriesStore } from '../incident/seen-placements-file.js'
+import { nodeProgressStore } from '../incident/store.js'
+import { identityOf, openLogDirs } from '../salvage/log-dir/mounted-log-dir.js'
+import { MANIFEST_NAME } from '../salvage/manifest-file.js'
+import type { DeclarePorts } from './drive/statement.js'
+import type { RecordPorts } from './read/read-assessment.js'
+
+/** What a front end has of a cluster before it is connected. */
+export interface LocalState {
+  /** The folder of the incident record. */
+  readonly folder: string
+  readonly memory: SeenEmptyStorage
+  readonly journals: Omit<JournalPlace, 'now'>
+  readonly servers: readonly string[]
+}
+
+/** The guide's ports on this machine's files. */
+export function localPorts({ folder, memory, journals, servers }: LocalState): RecordPorts & DeclarePorts {
+  return {
+    memory,
+    progress: nodeProgressStore(folder),
+    directories: nodeDirectoriesStore(folder),
+    runs: nodeRunRecords(folder),
+    servers,
+    async leftByElections(clusterId) {
+      // That the journals cannot be read is said when a command starts, and refuses every election.
+      const found = unfinishedOn(await findRestorable(journals.storage, journals.processes).catch(() => []), clusterId)
+      const ordersLeft = found
+        .flatMap(({ contents }) => contents?.left ?? [])
+        .map(({ topic, partition }) => ({ topic, partition }))
+      return { ordersLeft, hasUnfinishedJournal: found.some(isUnfinished) }
+    },
+    hasSalvage: (path) =>
+      access(join(path, MANIFEST_NAME)).then(
+        () => true,
+        () => false,
+      ),
+    async identify(path, options) {
+      if (options?.mayRun === true) return identityOf(path)
+
+      const [dir] = await openLogDirs([path])
+      if (dir === undefined) throw new Error(`'${path}' names no log directory`)
+      return dir
+    },
+  }
+}

@@ -1,0 +1,72 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { loadIncident } from '../../incident/incident-stores.js'
+import type { Reading } from '../../incident/reading.js'
+import type { Incident } from '../../incident/record.js'
+import { isOpen } from '../../incident/update.js'
+import type { ClusterSnapshot, PartitionState } from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
+import { observeAndAssess, type RecordPorts } from './read-assessment.js'
+
+/**
+ * The steps while no broker answers, from the record alone: a step may have stopped the last broker that was up.
+ * Null: the cluster has no open incident. Rejects with one line if the record is damaged.
+ */
+export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
+  const incident = await loadIncident(ports, clusterId)
+  return isOpen(incident.progress) ? observeAndAssess(rememberedView(incident, clusterId, now), incident, ports) : null
+}
+
+function rememberedView(incident: Incident, clusterId: string, readAt: Date): Reading {
+  const { progress, remembered } = incident
+  const stopped = new Set((remembered.declarations ?? []).filter(({ by }) => by === 'stop').map(({ broker }) => broker))
+  const snapshot: ClusterSnapshot = {
+    clusterId,
+    simulated: clusterId.startsWith('SIMULATED'),
+    controller: null,
+    readAt,
+    brokers: progress.brokers.map((broker) => ({ ...broker, state: 'down' })),
+    partitions: progress.partitions.flatMap(({ state }) => (state === null ? [] : [withoutLeader(state, stopped)])),
+    internalTopics: new Set(),
+    logDirs: null,
+    topicConfigs: new Map(),
+    quorum: null,
+    problems: [],
+  }
+  const none = new Set<never>()
+  return {
+    snapshot,
+    isLive: false,
+    logs: new Map(),
+    alarms: [],
+    doubts: [],
+    planning: {
+      ...clusterContext(snapshot),
+      elections: 'stock',
+      strategy: 'rank',
+      accepted: none,
+      reassigning: none,
+      internalTopics: none,
+      emptyBrokers: none,
+    },
+    moveTargets: new Map(),
+    ordersLeft: [],
+    hasUnfinishedJournal: false,
+    missingFolders: none,
+  }
+}
+
+/**
+ * Any replica that was in sync or eligible may lead when it returns, since the order of the stops is unknown. The ELR is
+ * not read while there is a leader: a broker that a step has stopped may have entered it.
+ */
+function withoutLeader(state: PartitionState, stopped: ReadonlySet<number>): PartitionState {
+  const offline = { ...state, offlineReplicas: state.replicas }
+  if (state.leader === null) return offline
+  const eligible = state.elr ?? state.replicas.filter((id) => stopped.has(id))
+  return {
+    ...offline,
+    leader: null,
+    leaderEpoch: state.leaderEpoch + 1,
+    isr: [...new Set([...state.isr, ...eligible])],
+  }
+}

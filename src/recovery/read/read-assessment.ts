@@ -1,0 +1,220 @@
+import { type Assessment, assessing } from '../../assessment/assessment.js'
+import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
+import { electionsBy } from '../../assessment/plan/election-method.js'
+import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
+import { withInspectable } from '../../assessment/steps/inspect-rules.js'
+import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
+import { readMoveTargets } from '../../election/apply/move-replicas.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import { alarmsAndDoubts, withRememberedAlarms } from '../../incident/detectors/alarms.js'
+import { declaredBrokers } from '../../incident/detectors/declarations.js'
+import { unavailable } from '../../incident/detectors/led-to-read.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import {
+  type IncidentStores,
+  keepFacts,
+  loadFacts,
+  notKept,
+  recordApplied,
+  recordedLogs,
+} from '../../incident/incident-stores.js'
+import { hasNoQuorum } from '../../incident/observe-nodes.js'
+import { WATCH_LIMIT } from '../../incident/observe-partitions.js'
+import type { Reading } from '../../incident/reading.js'
+import { type Incident, NO_PROGRESS, type Progress } from '../../incident/record.js'
+import { isOpen, observing, update } from '../../incident/update.js'
+import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
+import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
+import { takeSnapshot } from '../../kafka/cluster/cluster.js'
+import {
+  type Broker,
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  passedOverIn,
+} from '../../kafka/cluster/snapshot.js'
+import { clusterContext } from '../../kafka/replication/planning-context.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
+import { type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
+
+export type ClusterToRead = LogsCluster & DirectoryCluster & Pick<Cluster, 'pendingMoves'>
+
+/** What the guide needs of this machine. */
+export interface RecordPorts extends IncidentStores {
+  /** The addresses at which the cluster is reached. */
+  readonly servers: readonly string[]
+  /** What interrupted elections have left on a cluster. Never rejects. */
+  leftByElections(clusterId: string): Promise<Pick<Reading, 'ordersLeft' | 'hasUnfinishedJournal'>>
+  hasSalvage(folder: string): Promise<boolean>
+  /** What the operator has chosen by hand. Never rejects. Absent: nothing. */
+  readonly choices?: (clusterId: string) => Promise<Choices>
+  /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
+  readonly canInspect?: (broker: Broker) => boolean
+  /** How long a protective stop must be seen to hold. Absent: the default. ms */
+  readonly holdMs?: number
+}
+
+export interface ReadOptions extends LogOptions {
+  /** A snapshot that was just read, with ELR, configurations and quorum. It is used if it has the log directories. */
+  readonly snapshot?: ClusterSnapshot
+  /** This run's last assessment. Its unchanged partitions are not kept twice, and facts that it could not store still count. */
+  readonly previous?: Assessment
+  readonly capabilities?: Capabilities
+  /** Reject if the pending reassignments cannot be read. The steps do without them, and a plan for Kafka's tools cannot. */
+  readonly needsMoves?: boolean
+  /** Also read and record what these log directories hold. */
+  readonly directories?: DirectoryQuery
+}
+
+/** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
+export async function readAssessment(
+  cluster: ClusterToRead,
+  ports: RecordPorts,
+  options: ReadOptions,
+): Promise<Assessment> {
+  const { snapshot: given, previous } = options
+  const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous?.view.snapshot ?? given) : given
+  const { clusterId } = first
+  const stored = await ports.progress.load(clusterId).then(
+    (progress) => ({ progress, trouble: null }),
+    (error: unknown) => ({ progress: NO_PROGRESS, trouble: notKept(error) }),
+  )
+  const last = previous?.view.snapshot.clusterId === clusterId ? previous.incident.remembered : undefined
+  const facts: Facts = {
+    before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
+    add: (before, event) => keepFacts(ports.memory, clusterId, event, before),
+  }
+  const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
+    ...options,
+    expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
+    alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
+  })
+  const { snapshot, offline } = examined
+  const { withoutRecords } = declaredBrokers(remembered.declarations)
+  const mayMove = snapshot.partitions.filter(
+    ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
+  )
+  const capabilities =
+    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
+  const [moveTargets, left, missingFolders, voters] = await Promise.all([
+    capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
+      ? readMoveTargets(cluster, mayMove).catch((error: unknown) =>
+          options.needsMoves ? Promise.reject(error) : NO_MOVES,
+        )
+      : NO_MOVES,
+    ports.leftByElections(snapshot.clusterId),
+    missingFoldersOf(stored.progress, ports),
+    configuredVoters(cluster, snapshot),
+  ])
+  const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
+  const view: Reading = {
+    snapshot,
+    isLive: true,
+    logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
+    alarms,
+    doubts: unsure,
+    planning: {
+      ...clusterContext(snapshot),
+      elections: capabilities === null || offline.length === 0 ? 'stock' : electionsBy('auto', capabilities),
+      strategy: 'rank',
+      accepted: new Set(),
+      reassigning: new Set(moveTargets.keys()),
+      internalTopics: snapshot.internalTopics,
+      emptyBrokers: new Set(examined.allEmpty.keys()),
+    },
+    ...(capabilities && { capabilities }),
+    moveTargets,
+    ...left,
+    ...voters,
+    missingFolders,
+  }
+  const assessment = await observeAndAssess(view, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const { directories, durationMs } = options
+  return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
+}
+
+const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
+
+/** Without a quorum no controller names the voters, while a broker still reports its own configuration. */
+async function configuredVoters(
+  cluster: ClusterToRead,
+  snapshot: ClusterSnapshot,
+): Promise<Pick<Reading, 'configuredVoters'>> {
+  const broker = hasNoQuorum(snapshot) ? snapshot.brokers.find(({ state }) => state === 'up') : undefined
+  const read = broker === undefined ? null : await cluster.brokerConfig(broker.id)
+  return read?.kind === 'read' && read.voters !== undefined ? { configuredVoters: read.voters } : {}
+}
+
+/** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */
+export async function observeAndAssess(
+  read: Reading,
+  before: Incident,
+  ports: IncidentStores & Pick<RecordPorts, 'servers' | 'canInspect' | 'holdMs' | 'choices'>,
+  trouble: string | null = null,
+): Promise<Assessment> {
+  const at = read.snapshot.readAt
+  const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
+  const incident = await runInSlices(observing(before, observed), sharedSlices)
+  const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
+  const held = { ...read, alarms, ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }) }
+  const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
+  const choices = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
+  const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
+  const troubled = async (text: string): Promise<Assessment> => {
+    const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
+    return advise({ ...view, alarms: [...view.alarms, alarm] })
+  }
+  if (trouble !== null) return troubled(trouble)
+  const advice = await advise(view)
+  if (before.remembered.trouble !== undefined) return advice
+  if (advice.steps.length === 0 && !isOpen(before.progress)) {
+    return { ...advice, view, incident: { ...incident, progress: before.progress } }
+  }
+  const advised: IncidentEvent = {
+    type: 'advised',
+    next: advice.steps[0] ?? null,
+    nodes: nodesAskedBy(advice.steps),
+    at,
+  }
+  const applied = { before, after: update(incident, advised) }
+  return recordApplied(ports, view.snapshot.clusterId, [observed, advised], applied).then(
+    (recorded) => ({ ...advice, view, incident: recorded }),
+    (error: unknown) => troubled(notKept(error)),
+  )
+}
+
+function withDiskLogs(view: Reading, incident: Incident): Reading {
+  const diskLogs = diskLogsIn(incident, view.snapshot)
+  if (diskLogs === NO_DISK_LOGS) return view
+  return { ...view, logs: new Map([...view.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
+}
+
+/**
+ * The partitions with a leader whose logs are read: the watched ones, those whose fenced replica can still be read,
+ * those whose only replica in sync could come back shorter while the others are unavailable, and those in which an
+ * unclean election has passed over an unavailable replica.
+ */
+function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
+  const { brokers } = clusterContext(snapshot)
+  const watched = new Map(partitions.map((partition) => [partitionName(partition), partition]))
+  let room = WATCH_LIMIT - watched.size
+  return snapshot.partitions.filter((state) => {
+    if (state.leader === null) return false
+    const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
+    if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
+    if (room <= 0 || state.isr.length === state.replicas.length) return false
+    const away = unavailable(state, brokers)
+    const isAtRisk =
+      (away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))) ||
+      passedOverIn(snapshot, state).length > 0
+    if (isAtRisk) room -= 1
+    return isAtRisk
+  })
+}
+
+async function missingFoldersOf({ partitions }: Progress, { hasSalvage }: RecordPorts): Promise<ReadonlySet<string>> {
+  const folders = [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))]
+  const found = await Promise.all(folders.map(hasSalvage))
+  return new Set(folders.filter((_, index) => found[index] !== true))
+}

@@ -1,0 +1,223 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
+import { committedLossAtLeast, distinctOffsets, lossOf, lossUnder } from '../../../src/kafka/replication/loss.js'
+import type { LostRange } from '../../../src/kafka/replication/ranges.js'
+import { agreement } from '../../../src/kafka/replication/truncation.js'
+import { histories, REPLICAS } from '../../recovery/histories.js'
+import {
+  keptUnder,
+  logEnd,
+  lostUnder,
+  partFrom,
+  type SimulatedLog,
+  type SimulatedRecord,
+  toldLog,
+} from '../../recovery/record-by-record.js'
+import { replicaLog } from '../../recovery/scenario-evidence.js'
+import { runs } from '../../runs.js'
+
+/** `npm run test:long` draws four times as many. */
+const RUNS = { numRuns: runs(750) }
+const pair = fc.tuple(fc.nat(REPLICAS - 1), fc.nat(REPLICAS - 1)).filter(([leader, follower]) => leader !== follower)
+
+function records(ranges: readonly LostRange[]): SimulatedRecord[] {
+  return ranges.flatMap(({ from, to, epoch }) =>
+    Array.from({ length: to - from + 1 }, (_, i) => ({ offset: from + i, epoch: epoch! })),
+  )
+}
+
+// Proves the interval arithmetic against logs that were really written, cut and copied, compared record by record.
+describe('loss against a record-by-record comparison', () => {
+  it('names exactly the records that a follower loses', () => {
+    fc.assert(
+      fc.property(histories(), pair, (logs, [l, f]) => {
+        const loss = lossOf(toldLog(l, logs[l]!), toldLog(f, logs[f]!))
+        const lost = lostUnder(logs[l]!, logs[f]!)
+        expect(records(loss.ranges)).toEqual(lost)
+        expect(loss.offsets).toBe(lost.length)
+      }),
+      RUNS,
+    )
+  })
+
+  it('names no record that the leader had until retention deleted it', () => {
+    fc.assert(
+      fc.property(histories(), pair, (logs, [l, f]) => {
+        const { deleted, records: left } = logs[l]!
+        fc.pre(left.length > 0)
+        const lost = records(lossOf(toldLog(l, logs[l]!), toldLog(f, logs[f]!)).ranges)
+        expect(lost.filter(({ offset, epoch }) => deleted.get(offset) === epoch)).toEqual([])
+      }),
+      RUNS,
+    )
+  })
+
+  it('counts each lost record once, however many replicas hold it', () => {
+    fc.assert(
+      fc.property(histories(), fc.nat(REPLICAS - 1), (logs, l) => {
+        const told = logs.map((log, broker) => toldLog(broker, log))
+        const loss = lossUnder(told[l]!, told, [0, 1, 2])
+        const distinct = new Set(
+          logs.flatMap((log) => lostUnder(logs[l]!, log).map(({ offset, epoch }) => `${epoch}@${offset}`)),
+        )
+        expect(loss.atLeast).toBe(distinct.size)
+        expect(loss.known).toBe(distinct.size)
+        const sum = loss.perReplica.reduce((total, { offsets }) => total + offsets!, 0)
+        expect(sum).toBeGreaterThanOrEqual(loss.atLeast)
+      }),
+      RUNS,
+    )
+  })
+
+  it('agrees on the offset from which a follower is cut', () => {
+    fc.assert(
+      fc.property(histories(), pair, (logs, [l, f]) => {
+        const kept = keptUnder(logs[l]!, logs[f]!)
+        fc.pre(kept.size > 0)
+        expect(agreement(toldLog(l, logs[l]!), toldLog(f, logs[f]!))).toBe(Math.max(...kept) + 1)
+      }),
+      RUNS,
+    )
+  })
+
+  it('counts as committed what lies below the high watermark and after the cut, never too much', () => {
+    fc.assert(
+      fc.property(histories(), pair, fc.nat(30), (logs, [l, f], lag) => {
+        const leader = logs[l]!
+        const follower = logs[f]!
+        const highWatermark = Math.max(0, logEnd(follower) - lag)
+        const committed = follower.records.filter(({ offset }) => offset < highWatermark)
+        // Where they part below the leader's log start, its epochs tell more than its records, but not all that it once held.
+        const seen = lostUnder(leader, follower).filter(
+          ({ offset }) => offset < highWatermark && offset >= leader.logStart,
+        )
+        const parted = committed.filter(({ offset }) => offset >= partFrom(leader, follower))
+        const told = [toldLog(l, leader), toldLog(f, follower, highWatermark)]
+        const atLeast = committedLossAtLeast(told[0]!, told)
+        expect(atLeast).toBeLessThanOrEqual(parted.length)
+        expect(atLeast).toBeGreaterThanOrEqual(seen.length)
+      }),
+      RUNS,
+    )
+  })
+})
+
+/** The log as its broker reports it, with the epochs of its oldest records forgotten. */
+function forgetful(broker: number, log: SimulatedLog, forgotten: number): ReplicaLog {
+  const told = toldLog(broker, log)
+  const from = told.logStartOffset + forgotten
+  const floor = told.epochs.findLast(({ startOffset }) => startOffset <= from)
+  if (forgotten === 0 || floor === undefined || from >= told.logEndOffset) return told
+  const later = told.epochs.filter(({ startOffset }) => startOffset > from)
+  const epochs = [{ epoch: floor.epoch, startOffset: from }, ...later]
+  return { ...told, epochs, epochCoverage: 'partial' }
+}
+
+// The epochs of the oldest records are unknown on one side or on both: nothing of them can be promised.
+describe('loss where a history does not reach down to the log start', () => {
+  const forgotten = fc.tuple(fc.nat(12), fc.nat(12))
+
+  it('is unknown or right, and names no record as lost that both hold', () => {
+    fc.assert(
+      fc.property(histories(), pair, forgotten, (logs, [l, f], [ofLeader, ofFollower]) => {
+        const told = [forgetful(l, logs[l]!, ofLeader), forgetful(f, logs[f]!, ofFollower)]
+        const loss = lossOf(told[0]!, told[1]!)
+        const lost = lostUnder(logs[l]!, logs[f]!)
+        if (loss.offsets !== null) expect(loss.offsets).toBe(lost.length)
+        const offsets = new Set(lost.map(({ offset }) => offset))
+        for (const { from, to } of loss.ranges) {
+          for (let offset = from; offset <= to; offset++) expect(offsets).toContain(offset)
+        }
+        const under = lossUnder(told[0]!, told, [l, f])
+        expect(under.known).toBe(loss.offsets)
+        expect(under.atLeast).toBeLessThanOrEqual(lost.length)
+      }),
+      RUNS,
+    )
+  })
+
+  it('is unknown after DeleteRecords and a crash, where Kafka cuts nothing and leaves the logs different (issue 10)', () => {
+    const returned = replicaLog(2, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })
+    const other = replicaLog(3, { logStartOffset: 0, logEndOffset: 9, epochs: [[0, 0]] })
+    expect(agreement(returned, other)).toBe(9)
+    expect(lossOf(returned, other)).toEqual({ broker: 3, offsets: null, ranges: [] })
+    expect(lossUnder(returned, [returned, other], [2, 3])).toMatchObject({ known: null, atLeast: 0 })
+  })
+
+  it('still names what is lost at least', () => {
+    const leader = replicaLog(2, { logStartOffset: 0, logEndOffset: 9, epochs: [[0, 0]] })
+    const returned = replicaLog(3, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })
+    expect(lossOf(leader, returned)).toEqual({
+      broker: 3,
+      offsets: null,
+      ranges: [
+        { from: 9, to: 11, epoch: null },
+        { from: 12, to: 14, epoch: 1 },
+      ],
+    })
+  })
+
+  it('is known where nothing is kept, and where what is kept has known epochs', () => {
+    const returned = replicaLog(3, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })
+    const empty = replicaLog(2, { logStartOffset: 0, logEndOffset: 0, epochs: [] })
+    expect(lossOf(empty, returned).offsets).toBe(15)
+    const later = replicaLog(2, { logStartOffset: 13, logEndOffset: 15, epochs: [[1, 13]] })
+    expect(lossOf(later, returned).offsets).toBe(0)
+  })
+})
+
+describe('loss', () => {
+  const log = (broker: number, logStartOffset: number, logEndOffset: number, ...epochs: [number, number][]) =>
+    replicaLog(broker, { logStartOffset, logEndOffset, epochs, highWatermark: logEndOffset })
+
+  it.each([
+    ['a follower that has missed a deletion', log(1, 700, 900, [3, 700]), log(2, 0, 800, [3, 0]), 0, 0],
+    ['a follower that retention has passed', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0]), 0, 0],
+    ['a topic that has expired', log(1, 700, 700), log(2, 0, 700, [0, 0]), 0, 0],
+    ['a longer follower', log(1, 700, 900, [3, 700]), log(2, 0, 950, [3, 0]), 50, 50],
+    ['an epoch that the leader never had', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0], [4, 500]), 100, 0],
+    ['a leader that has begun again there', log(1, 700, 700), log(2, 0, 950, [3, 0]), 950, 250],
+  ])("below the leader's log start, for %s", (_, leader, follower, lost, committed) => {
+    expect([lossOf(leader, follower).offsets, committedLossAtLeast(leader, [follower])]).toEqual([lost, committed])
+  })
+
+  it('is unknown where a log has records without epochs, and then the partition has no known loss', () => {
+    const withEpochs = replicaLog(1, { logStartOffset: 0, logEndOffset: 10, epochs: [[0, 0]] })
+    const without = replicaLog(2, { logStartOffset: 0, logEndOffset: 12, epochs: [] })
+    expect(lossOf(withEpochs, without)).toEqual({ broker: 2, offsets: null, ranges: [] })
+    expect(lossOf(without, withEpochs)).toEqual({ broker: 1, offsets: null, ranges: [] })
+    expect(lossUnder(withEpochs, [withEpochs, without], [1, 2])).toMatchObject({ known: null, atLeast: 0 })
+    expect(committedLossAtLeast(withEpochs, [withEpochs, without])).toBe(0)
+  })
+
+  it('is nothing for an empty replica, even under a leader without epochs', () => {
+    const empty = replicaLog(1, { logStartOffset: 7, logEndOffset: 7, epochs: [] })
+    const without = replicaLog(2, { logStartOffset: 0, logEndOffset: 12, epochs: [] })
+    expect(lossOf(without, empty).offsets).toBe(0)
+  })
+
+  it('is a lower bound as soon as one replica was not read', () => {
+    const leader = replicaLog(1, { logStartOffset: 0, logEndOffset: 10, epochs: [[0, 0]] })
+    expect(lossUnder(leader, [leader], [1, 2])).toEqual({ known: null, atLeast: 0, perReplica: [] })
+  })
+
+  it('does not count offsets one by one', () => {
+    const huge = 2 ** 52
+    const leader = replicaLog(1, { logStartOffset: 0, logEndOffset: 1, epochs: [[0, 0]] })
+    const follower = replicaLog(2, { logStartOffset: 0, logEndOffset: huge, epochs: [[0, 0]] })
+    expect(lossOf(leader, follower).offsets).toBe(huge - 1)
+  })
+
+  it('merges overlapping ranges of one epoch, and keeps those of different epochs apart', () => {
+    expect(
+      distinctOffsets([
+        { from: 0, to: 9, epoch: 1 },
+        { from: 5, to: 14, epoch: 1 },
+        { from: 15, to: 15, epoch: 1 },
+        { from: 7, to: 8, epoch: 1 },
+        { from: 0, to: 9, epoch: 2 },
+      ]),
+    ).toBe(26)
+  })
+})
