@@ -158,7 +158,6 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     await runs.underWay
     keeper.tick(control)
     await keeper.settled()
-    await directories.underWay
     return { ...end, farewell: farewellLines(control.data, new Date()) }
   } finally {
     clearInterval(clock)
@@ -166,7 +165,7 @@ export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
     stopWatching()
     directories.stop()
     watcher.stop()
-    await live.stop()
+    await Promise.all([live.stop(), directories.underWay])
   }
 }
 

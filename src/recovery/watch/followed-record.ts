@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Remembered } from '../../incident/detectors/remembered.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Progress } from '../../incident/record.js'
+import type { SeenCluster } from '../../incident/seen-placements.js'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { errorText } from '../../lib/text/error-text.js'
 
@@ -9,10 +10,13 @@ import { errorText } from '../../lib/text/error-text.js'
 export class FollowedRecord implements IncidentStores {
   readonly memory: FollowedStore<Remembered>
   readonly progress: FollowedStore<Progress>
+  /** Followed only so that `close` covers it. */
+  readonly directories?: FollowedStore<SeenCluster>
 
-  constructor({ memory, progress }: IncidentStores) {
+  constructor({ memory, progress, directories }: IncidentStores) {
     this.memory = followStore(memory, (remembered) => remembered)
     this.progress = followStore(progress, operatorFacts)
+    if (directories !== undefined) this.directories = followStore(directories, () => null)
   }
 
   /** What another writer has changed since the last call. steps: one was done, so the cluster may have changed too. */
@@ -22,7 +26,7 @@ export class FollowedRecord implements IncidentStores {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.memory.close(), this.progress.close()])
+    await Promise.all([this.memory.close(), this.progress.close(), this.directories?.close()])
   }
 }
 

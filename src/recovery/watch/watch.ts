@@ -364,13 +364,12 @@ export class Watch {
     return { snapshot, known, wellLed: this.#wellLed, ...(capabilities === null ? {} : { capabilities }) }
   }
 
-  async #read(known: Partial<ReadOptions>, { memory, progress }: IncidentStores = this.#record): Promise<Assessment> {
+  async #read(known: Partial<ReadOptions>, stores: IncidentStores = this.#record): Promise<Assessment> {
     const { cluster, requestTimeoutMs: durationMs } = this.sources
-    const ports = { ...this.sources.ports, memory, progress, choices: async () => this.#choices }
+    const ports = { ...this.sources.ports, ...stores, choices: async () => this.#choices }
     const previous = this.#live === null ? {} : { previous: this.#live }
     // A repair stays as it was while a step runs, like the steps.
-    const followed =
-      this.#directories === null || progress !== this.#record.progress ? {} : { directories: this.#directories }
+    const followed = this.#directories === null || stores !== this.#record ? {} : { directories: this.#directories }
     try {
       const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous, ...followed })
       // The record must not be shown an older state after a newer one: it would find the same wipe again.

@@ -47,7 +47,7 @@ it('is asked for, read from each broker by one request, and shown beside the off
   expect([questions, asked.length]).toEqual([1, 3])
 
   data = { ...data, listsTimes: true }
-  const at = (columns: number) => new DrawnConsole(data, { columns, rows: 24 }).show('group', { group: 'B' })
+  const at = (columns: number) => new DrawnConsole(data, { columns, rows: 40 }).show('group', { group: 'B' })
   expect(at(80).text).toMatch(/orders-0 +12,310 \(7\) +1\.1 MiB +2026-12-17 03:07 +750 \+ \?/)
   expect(at(80).text).toMatch(/clickstream-57 .* \? +1,083 \+ \?/)
   expect(at(60).text).toMatch(/orders-0 +2026-12-17 03:07 +750 \+ \?/)

@@ -5,6 +5,7 @@ import { plainText } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { afterEvent, newRun } from '../../../src/console/model/run-progress.js'
 import { TABS } from '../../../src/console/screens/tabs.js'
+import type { SeenCluster } from '../../../src/incident/seen-placements.js'
 import type { Broker, ClusterSnapshot, LogDir } from '../../../src/kafka/cluster/snapshot.js'
 
 // The numbers behind the views' names say the same as the views themselves.
@@ -28,12 +29,17 @@ const dir = (id: number, path: string, state: LogDir['state']): LogDir => ({
   replicaCount: null,
   replicas: null,
 })
-const failedBefore = (id: number) => ({
-  broker: id,
-  path: '/data/b',
-  seenAt: new Date(0),
-  replicas: 4,
-  lost: { since: new Date(0), replicas: 4 },
+const failedBefore = (id: number): SeenCluster => ({
+  brokers: [],
+  directories: [
+    {
+      broker: id,
+      path: '/data/b',
+      seenAt: new Date(0),
+      replicas: [],
+      lost: { since: new Date(0), exact: true, replicas: [] },
+    },
+  ],
 })
 
 const elected = { type: 'outcome', outcome: { topic: 'orders', partition: 0, result: 'elected', leader: 2 } } as never
@@ -67,10 +73,8 @@ describe('the tabs', () => {
     const brokers = [broker(1, 'up'), broker(2, 'down')]
     const logDirs = [dir(1, '/data/a', 'online')]
     expect(label('log-dirs', { brokers, logDirs })).toBe('Log dirs 0')
-    expect(label('log-dirs', { brokers, logDirs }, [failedBefore(2)])).toBe('Log dirs 1')
-    expect(label('log-dirs', { brokers, logDirs: [dir(1, '/data/a', 'offline')] }, [failedBefore(2)])).toBe(
-      'Log dirs 2',
-    )
+    expect(label('log-dirs', { brokers, logDirs }, failedBefore(2))).toBe('Log dirs 1')
+    expect(label('log-dirs', { brokers, logDirs: [dir(1, '/data/a', 'offline')] }, failedBefore(2))).toBe('Log dirs 2')
   })
 
   it('counts what is still to be elected: less while a run goes on, and not what it has just elected', () => {
