@@ -51,7 +51,7 @@ export interface ElectionTerms {
 /** Whether this code was acknowledged for this partition: typed, given with --accept, or accepted when it was planned. */
 export type IsAccepted = (code: AcknowledgedCode, planned: PlannedPartition) => boolean
 
-/** What electing this plan wants, given the diagnosis. Pure. */
+/** What electing this plan wants. Pure. */
 export function electionTerms({ partitions }: Pick<Plan, 'partitions'>, ground: PolicyGround): ElectionTerms {
   const refused: RefusedPartition[] = []
   const wanted = new Map<AcknowledgedCode, PlannedPartition[]>()
