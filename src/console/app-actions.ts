@@ -3,7 +3,6 @@ import type { Action } from './engine/keys/registry.js'
 import type { Leaving } from './leaving.js'
 import type { ConsoleData } from './model/console-data.js'
 import type { ConsoleServices } from './model/services.js'
-import { forgetEarlier, takeUpEarlier } from './screens/plan/draft/draft-keeper.js'
 import { openSavedPlan } from './screens/plan/draft/open-saved-plan.js'
 import { waitOrStop } from './screens/plan/draft/waiting.js'
 import { openRestore } from './screens/restore/restore-state.js'
@@ -32,24 +31,6 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
       label: 'open plan',
       argument: 'FILE',
       run: ({ control }, argument) => openSavedPlan(control, services, argument),
-    }),
-    action({
-      id: 'draft.takeUp',
-      keys: ['Y'],
-      label: 'restore your earlier choices',
-      changes: true,
-      hint: 'earlier choices',
-      hintOrder: 5,
-      enabled: ({ data }) => data.earlierDraft !== null,
-      run: ({ control }) => takeUpEarlier(control),
-    }),
-    action({
-      id: 'draft.forget',
-      keys: [],
-      label: 'forget the earlier choices',
-      changes: true,
-      enabled: ({ data }) => data.earlierDraft !== null,
-      run: ({ control }) => forgetEarlier(control),
     }),
     action({
       id: 'wait',

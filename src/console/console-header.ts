@@ -12,7 +12,6 @@ import { attempted, isSaving, phaseText } from './model/run-progress.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
 import { missingBrokers } from './screens/partitions/counts.js'
-import { partitionsText } from './screens/plan/draft/plan-words.js'
 import { waitingText } from './screens/plan/draft/waiting.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
 import { TABS, tabOf } from './screens/tabs.js'
@@ -92,19 +91,11 @@ export function lostText({
   ]
 }
 
-/** What earlier runs and consoles have left, with the key that takes it up. */
-function offers({ unfinished, earlierDraft }: ConsoleData): string[] {
+/** What earlier runs have left, with the key that restores it. */
+function offers({ unfinished }: ConsoleData): string[] {
+  if (unfinished.length === 0) return []
   const orders = unfinished.reduce((sum, { contents }) => sum + (contents?.left.length ?? 0), 0)
-  return [
-    ...(unfinished.length === 0
-      ? []
-      : [`An earlier run may have left ${counted(orders, 'assignment')} re-ordered. Press R to restore.`]),
-    ...(earlierDraft === null
-      ? []
-      : [
-          `Choices of ${clockText(earlierDraft.savedAt)} for ${partitionsText(earlierDraft.draft.entries.size)}: restore them? Y`,
-        ]),
-  ]
+  return [`An earlier run may have left ${counted(orders, 'assignment')} re-ordered. Press R to restore.`]
 }
 
 function stepText({ stepRun }: ConsoleData): string | null {

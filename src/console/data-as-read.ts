@@ -44,7 +44,6 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     records: null,
     rehearsal: null,
     whatIf: null,
-    earlierDraft: null,
     plan: null,
     saving: SAVE_FIRST,
     run: null,

@@ -1,4 +1,5 @@
 import { countsInWords } from '../election/apply/report.js'
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { ageText, clockText, wholeNumber } from './engine/layout/amounts.js'
@@ -22,7 +23,16 @@ export function farewellLines(data: ConsoleData, now: Date): FarewellLine[] {
     ...reportLines(data),
     ...salvageLines(data),
     ...planLines(data, now),
+    ...choiceLines(data),
   ]
+}
+
+function choiceLines({ draft, outage, place }: ConsoleData): string[] {
+  const kept = [...(draft?.entries.values() ?? [])].filter(
+    (entry) => entry.choice.kind !== 'accepted' && findPartition(outage?.partitions ?? [], entry) !== undefined,
+  )
+  if (kept.length === 0 || !place.filesKept) return []
+  return [`Your choices for ${partitionsText(kept.length)} are kept: recover and the next console follow them.`]
 }
 
 /** The connection is lost: what stands here may have changed since. */

@@ -52,7 +52,7 @@ export async function savedChoices(folder: string, clusterId: string): Promise<C
     const bytes = await readIfThere(path)
     const loaded = bytes === null ? null : parsed(bytes, path, clusterId)
     if (loaded?.kind === 'damaged') return { ...NO_CHOICES, problem: loaded.problem }
-    return loaded?.kind === 'draft' ? loaded.draft : NO_CHOICES
+    return loaded?.kind === 'draft' ? { ...loaded.draft, savedAt: loaded.savedAt } : NO_CHOICES
   } catch (error) {
     return { ...NO_CHOICES, problem: errorText(error) }
   }

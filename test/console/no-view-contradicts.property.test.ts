@@ -54,6 +54,10 @@ function contradictions(data: ConsoleData): string[] {
       'says that a broker that is gone probably holds more': gone.some((id) =>
         new RegExp(`\\b${id}\\b[^.;]* probably hold`).test(notes),
       ),
+      'blames a start for the loss of an election':
+        /partition: Start .* lost/.test(notes) &&
+        !notes.includes('If you elected now') &&
+        plan.partitions.some((one) => partitionName(one) === name),
       'considers the start of a broker that is gone': checks.some(({ broker }) => isGone(broker)),
       'forbids the next start': starts.some(
         ({ state, broker }) => state === 'ready' && checks.find((one) => one.broker === broker)?.objections.length,

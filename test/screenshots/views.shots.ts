@@ -60,7 +60,7 @@ function rackNightFile(): string {
   return path
 }
 
-const ALL_READ = / A .* 2,\d\d\d /
+const ALL_READ = / B .* 2,\d\d\d /
 
 describe.each(['dark', 'light'] as const)('on a %s terminal', (name) => {
   beforeEach(() => {
@@ -106,7 +106,8 @@ describe.each(['dark', 'light'] as const)('on a %s terminal', (name) => {
     start('demo', '--scenario', rackNightFile())
     await screen.waitFor('enter do step 1')
     await press('1', ALL_READ)
-    await press('a', /2,\d\d\d to elect/)
+    await press('b', 'gone 7 8 9')
+    await press('gone 7 8 9\r', /2,\d\d\d to elect/)
     await shoot('plan', 'the plan')
     screen.send('a')
     await acknowledge(screen, 'elect')
@@ -121,7 +122,7 @@ describe.each(['dark', 'light'] as const)('on a %s terminal', (name) => {
     await screen.waitFor(/ 1,000 done/)
     await shoot('run', 'a recovery under way')
     await screen.waitFor(/2,\d\d\d elected/)
-    await screen.waitFor('[1]Partitions 65')
+    await screen.waitFor('[1]Partitions 25')
     await screen.waitFor('DO NOW')
     await shoot('report', 'the report')
     await press('5', '>[5]Activity')

@@ -360,7 +360,7 @@ describe('the text that confirms', () => {
 })
 
 describe('choices made by hand', () => {
-  it('outlive the console: offered at the next start, taken up only as far as they hold', async () => {
+  it('outlive the console: the next one takes them up', async () => {
     const started = await night()
     const first = await started.open()
     await planA(first)
@@ -372,13 +372,11 @@ describe('choices made by hand', () => {
     await first.waitFor('11 to elect')
     first.send('q')
     await first.exited
+    expect(first.text()).toContain('Your choices for 2 partitions are kept')
 
     const second = await started.open()
-    await second.waitFor('for 2 partitions: restore them? Y')
-    await planA(second)
-    second.send('Y')
-    await second.waitFor('Choices restored: 2 partitions')
-    await second.waitFor('11 to elect')
+    await second.waitFor('still hold for 2 partitions')
+    await second.waitFor(/ A .* 11 /)
     expect(started.writes()).toEqual([])
   })
 })

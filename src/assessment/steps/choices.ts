@@ -1,3 +1,4 @@
+import type { Progress } from '../../incident/record.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Draft, DraftChoice } from '../plan/draft.js'
@@ -7,9 +8,16 @@ import { changedSince } from '../plan/stale.js'
 export interface Choices extends Pick<Draft, 'entries'> {
   /** Why the saved choices could not be read. */
   readonly problem?: string
+  /** Absent: they are being made now. */
+  readonly savedAt?: Date
 }
 
 export const NO_CHOICES: Choices = { entries: new Map() }
+
+/** Whether choices were saved before this incident began. A partition that was taken out then must not stay offline now. */
+export function isOfEarlierIncident({ savedAt }: Pick<Choices, 'savedAt'>, { id }: Progress): boolean {
+  return savedAt !== undefined && id !== null && savedAt < new Date(id)
+}
 
 /** A choice as the rules take it. outdated: the partition has changed since, so the rules choose, and the step says so. */
 export type Choice =

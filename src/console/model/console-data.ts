@@ -85,8 +85,6 @@ export interface ConsoleData {
   readonly offlineHistory: readonly OfflineSince[]
   /** Null until the cluster's id is known. */
   readonly draft: Draft | null
-  /** Choices of an earlier console that were not taken up yet, and when they were saved. */
-  readonly earlierDraft: { readonly draft: Draft; readonly savedAt: Date } | null
   /** What the Plan screen shows; null: nothing was planned yet. */
   readonly plan: OpenedPlan | null
   /** For every plan of this console. */

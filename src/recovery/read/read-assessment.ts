@@ -1,7 +1,7 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
-import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
+import { type Choices, isOfEarlierIncident, NO_CHOICES } from '../../assessment/steps/choices.js'
 import { withInspectable } from '../../assessment/steps/inspect-rules.js'
 import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
@@ -159,7 +159,8 @@ export async function observeAndAssess(
   const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
   const held = { ...read, alarms, ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }) }
   const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
-  const choices = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
+  const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
+  const choices = isOfEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
   const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
   const troubled = async (text: string): Promise<Assessment> => {
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }

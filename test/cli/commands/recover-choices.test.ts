@@ -31,3 +31,16 @@ test('status, plan and recover follow a leader that the console has saved in its
   expect(exit).toBe(0)
   expect(unwrapped(stdout)).toMatch(/orders-0 broker 1 200 .*Produced 200 records/)
 })
+
+test.each([
+  ['this incident', 1, false],
+  ['an earlier incident', -1, true],
+])('a partition that was taken out of the plan in %s (%i h) is elected: %s', async (_, hours, isElected) => {
+  const night = await played(loadNamedScenario('longest-is-not-best'))
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  const { cluster } = JSON.parse((await night.run('status', '--json')).stdout)
+  const entries = new Map([['orders-0', { topic: 'orders', partition: 0, choice: { kind: 'takenOut' } } as const]])
+  const savedAt = new Date(Date.now() + hours * 3_600_000)
+  await nodeDraftStorage(inStateFolder('drafts')).save({ clusterId: cluster.id, entries }, savedAt)
+  expect(/Elect broker 2 for orders-0/.test((await night.run('status')).stdout)).toBe(isElected)
+})

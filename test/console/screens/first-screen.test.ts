@@ -40,7 +40,7 @@ describe('the first screen of the default night', () => {
   it('draws the replicas of the partition at risk, and the progress, where there is room', () => {
     const text = shown(data, 100, 30)
     expect(text).toMatch(/Replicas of ledger-0 .* broker 6 empty 0 .* broker 4 █{16} 48,210 .* broker 5 █{15} 48,190/)
-    expect(text).toMatch(/Best copy read broker 4 .* Kafka's pick broker 6/)
+    expect(text).toMatch(/Best live copy broker 4 .* Kafka's pick broker 6/)
     expect(text).toMatch(/Online █+░+ 58 of 74 partitions Records 0 cut/)
   })
 

@@ -152,6 +152,7 @@ export function partitionNotes(partition: OfflinePartition, data: ConsoleData, w
   const chosen = choiceText(choice)
   const step = steps.isCurrent ? steps.assessment?.verdicts.of(partition)?.step : null
   const decided = outage === null ? null : electionOf(partition, choice, outage)
+  const isElsewhere = step != null && step.kind !== 'elect'
   const word = outage?.assessment == null ? null : wordedBy(outage.assessment)
   return [
     ...(chosen === null ? [] : [sentence(chosen)]),
@@ -160,7 +161,9 @@ export function partitionNotes(partition: OfflinePartition, data: ConsoleData, w
     ...(decided === null || word === null
       ? []
       : isPlanned(decided)
-        ? word(decided).warnings.map(({ text }) => sentence(text))
+        ? word(decided).warnings.map(({ text }, index) =>
+            sentence(index === 0 && isElsewhere ? `If you elected now instead: ${text}` : text),
+          )
         : skippedNotes(decided, where)),
   ]
 }

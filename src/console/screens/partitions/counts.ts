@@ -44,7 +44,7 @@ const unreadBrokers = onceFor((partitions: readonly OfflinePartition[]) => {
   const found = { away: new Set<number>(), disk: new Set<number>(), late: new Set<number>() }
   for (const { evidence } of partitions) {
     for (const replica of evidence?.replicas ?? []) {
-      if (replica.kind === 'read') continue
+      if (replica.kind === 'read' || replica.onDisk?.isWhole === true) continue
       const { broker, cause } = replica
       found[cause === 'down' || cause === 'fenced' ? 'away' : cause === 'offlineLogDir' ? 'disk' : 'late'].add(broker)
     }

@@ -1,18 +1,25 @@
 import type { Draft, DraftStorage } from '../../../../assessment/plan/draft.js'
+import { isOfEarlierIncident } from '../../../../assessment/steps/choices.js'
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../../lib/text/error-text.js'
 import { checkDraft } from '../../../../recovery/watch/selection-plan.js'
 import type { ConsoleControl } from '../../../app/screen.js'
+import { clockText } from '../../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { changeDraft } from './change-draft.js'
 import { partitionsText } from './plan-words.js'
 
 type Control = ConsoleControl<ConsoleData>
 
+interface EarlierDraft {
+  readonly draft: Draft
+  readonly savedAt: Date
+}
+
 /** Keeps the choices made by hand between consoles. */
 export interface DraftKeeper {
-  /** After any change of the data: loads what an earlier console left, once, and saves what was chosen since. */
+  /** After any change of the data: takes up what an earlier console left, once, and saves what was chosen since. */
   tick(control: Control): void
   /** Everything that was chosen is on the disk, or the operator was reported. */
   settled(): Promise<void>
@@ -21,6 +28,8 @@ export interface DraftKeeper {
 export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
   let saved: Draft | null = null
   let loading = false
+  /** Loaded, and waiting for the logs that it is checked against. */
+  let earlier: EarlierDraft | null = null
   let work: Promise<void> = Promise.resolve()
 
   async function load(control: Control, clusterId: string): Promise<void> {
@@ -29,8 +38,7 @@ export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
       if (found.kind === 'damaged') {
         control.notice(`${found.problem}; what was there is kept at ${found.path}`, 'warning')
       } else if (found.kind === 'draft') {
-        const { draft, savedAt } = found
-        control.update((data) => ({ ...data, earlierDraft: { draft, savedAt } }))
+        earlier = found
       }
     } catch (error) {
       control.notice(`Choices of earlier consoles cannot be read: ${errorText(error)}`, 'warning')
@@ -40,10 +48,8 @@ export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
   async function save(control: Control, draft: Draft): Promise<void> {
     // Overtaken by a later choice.
     if (control.data.draft !== draft) return
-    const { earlierDraft } = control.data
-    // What was not taken up yet stays on offer: it is only forgotten when the operator says so.
     const whole =
-      earlierDraft === null ? draft : { ...draft, entries: new Map([...earlierDraft.draft.entries, ...draft.entries]) }
+      earlier === null ? draft : { ...draft, entries: new Map([...earlier.draft.entries, ...draft.entries]) }
     try {
       await storage.save(whole, new Date())
     } catch (error) {
@@ -53,6 +59,7 @@ export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
 
   return {
     tick(control) {
+      if (earlier !== null && takeUp(control, earlier)) earlier = null
       const { draft } = control.data
       if (draft === null) return
       if (!loading) {
@@ -68,22 +75,21 @@ export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
   }
 }
 
-/** Takes up the choices of an earlier console, as far as they still hold; what became of the others is reported. */
-export function takeUpEarlier(control: Control): void {
-  const { earlierDraft, outage, watched } = control.data
-  if (earlierDraft === null || outage === null) return
+/**
+ * Takes up the choices of an earlier console that still hold, as the commands do, and reports the others.
+ * @returns false: the logs are still being read
+ */
+function takeUp(control: Control, earlier: EarlierDraft): boolean {
+  const { outage, watched } = control.data
+  if (outage?.assessment == null) return false
+  if (isOfEarlierIncident(earlier, outage.assessment.incident.progress)) return true
   const checked = checkDraft(
-    earlierDraft.draft,
+    earlier.draft,
     outage,
     (partition) => findPartition(watched.snapshot?.partitions ?? [], partition)?.leader ?? null,
   )
-  const unread = checked.filter(({ status }) => status.kind === 'unread')
-  if (unread.length > 0) {
-    control.notice(`${partitionsText(unread.length)} of them are being read: try again in a moment.`, 'warning')
-    return
-  }
+  if (checked.some(({ status }) => status.kind === 'unread')) return false
   const good = checked.filter(({ status }) => status.kind === 'asPlanned')
-  control.update((data) => ({ ...data, earlierDraft: null }))
   changeDraft(control, (draft) => ({
     ...draft,
     // A choice made since stands above an earlier one.
@@ -94,21 +100,13 @@ export function takeUpEarlier(control: Control): void {
       ...draft.entries,
     ]),
   }))
-  const lost = checked.flatMap(({ status, ...one }) =>
-    status.kind === 'changed' || status.kind === 'gone' ? [`${partitionName(one)}: ${status.what}`] : [],
+  const changed = checked.flatMap(({ status, ...one }) =>
+    status.kind === 'changed' ? `${partitionName(one)}: ${status.what}` : [],
   )
-  const [first] = lost
-  control.notice(
-    `Choices restored: ${partitionsText(good.length)}.${first === undefined ? '' : ` Not restored, because they no longer apply: ${lost.length} (${first})`}`,
-    first === undefined ? 'ok' : 'warning',
-  )
-}
-
-/** The earlier choices are given up: the next save replaces them. */
-export function forgetEarlier(control: Control): void {
-  control.update((data) => ({
-    ...data,
-    earlierDraft: null,
-    draft: data.draft === null ? null : { ...data.draft },
-  }))
+  if (good.length + changed.length === 0) return true
+  const dropped =
+    changed.length === 0 ? '' : ` Dropped, because they no longer apply: ${changed.length} (${changed[0]})`
+  const kept = `Your choices of ${clockText(earlier.savedAt)} still hold for ${partitionsText(good.length)}.`
+  control.notice(kept + dropped, changed.length === 0 ? 'ok' : 'warning')
+  return true
 }

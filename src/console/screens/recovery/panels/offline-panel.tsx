@@ -1,6 +1,8 @@
 import type { ReactElement } from 'react'
 import type { ReplicaRead } from '../../../../kafka/cluster/replica-log.js'
+import { diskLog, type ReplicaLog } from '../../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { isEmptyLog } from '../../../../kafka/replication/rank.js'
 import { count } from '../../../../lib/text/wording.js'
 import type { OfflinePartition } from '../../../../recovery/watch/outage.js'
 import { windowTop } from '../../../components/list.js'
@@ -108,23 +110,25 @@ function replicaLines(
   if (partition.evidence === null) return [[span('muted', 'Reading the logs.')]]
   const { replicas } = partition.evidence
   const best = partition.best?.broker
-  const furthest = Math.max(1, ...replicas.map((replica) => (replica.kind === 'read' ? replica.logEndOffset : 0)))
-  const nameOf = ({ broker }: ReplicaRead): string => `broker ${broker} `
+  const logOf = (replica: ReplicaRead): ReplicaLog | undefined =>
+    replica.kind === 'read' ? replica : replica.onDisk?.log
+  const furthest = Math.max(1, ...replicas.map((replica) => logOf(replica)?.logEndOffset ?? 0))
+  const nameOf = (replica: ReplicaRead): string => `broker ${replica.broker} ${diskLog(replica) ? '(disk) ' : ''}`
   const names = Math.max(0, ...replicas.map((replica) => nameOf(replica).length))
   const numbers = count(furthest).length + 1
   const room = Math.max(1, width - names - numbers)
   const bars = replicas.map((replica): Line => {
     const name = pad(nameOf(replica), names, 'left')
-    const standing = replicaWords(replica)
-    if (replica.kind !== 'read') return [name, span('unknown', `? ${standing}`)]
-    const end = pad(count(replica.logEndOffset), numbers, 'right')
-    if (standing === 'empty') return [name, span('offline', pad('empty', room, 'left') + end)]
-    const bar = profile.screenReader ? 'ends at' : barParts(replica.logEndOffset / furthest, room, glyphs, 1).done
+    const log = logOf(replica)
+    if (log === undefined) return [name, span('unknown', `? ${replicaWords(replica)}`)]
+    const end = pad(count(log.logEndOffset), numbers, 'right')
+    if (isEmptyLog(log)) return [name, span('offline', pad('empty', room, 'left') + end)]
+    const bar = profile.screenReader ? 'ends at' : barParts(log.logEndOffset / furthest, room, glyphs, 1).done
     return [name, span(replica.broker === best ? 'ok' : 'muted', pad(bar, room, 'left')), end]
   })
   return [
     ...bars,
-    [span('muted', 'Best copy read  '), best === undefined ? 'none' : span('ok', `broker ${best}`)],
+    [span('muted', 'Best live copy  '), best === undefined ? 'none' : span('ok', `broker ${best}`)],
     ...(pick === null
       ? []
       : [[span('muted', "Kafka's pick    "), span(pick === best ? 'plain' : 'warning', `broker ${pick}`)]]),
