@@ -48,11 +48,13 @@ describe('1,200 of 1,800 partitions offline', () => {
     expect(wanted).toHaveLength(partitionsOf('betterMissing').length + 1)
     expect(stdout).toMatch(/ recover[\s\\]+--bootstrap-server[\s\\\d.:,]+$/)
     const totals = lines.slice(decision - 4, decision)
-    expect(totals[0]).toMatch(/: 1,150 partitions planned, 50 awaiting your decision, 0 with a leader already$/)
+    expect(totals[0]).toMatch(
+      /: 1,150 partitions planned, 50 waiting for a broker, 0 awaiting your decision, 0 with a leader already$/,
+    )
     expect(totals[1]).toMatch(
       /^to elect: 1,150 \(.*\), lost at least [\d,]+ \+ \?, of it committed at least [\d,]+ \+ \?$/,
     )
-    expect(totals[2]).toBe('needs your decision: noCandidate 50')
+    expect(totals[2]).toBe('The recovery steps would not elect these now.')
     // A script finds each of them.
     expect(stderr.match(/^audit-\d+: noCandidate: /gm)).toHaveLength(50)
 

@@ -170,7 +170,7 @@ describe('elect on a terminal', () => {
     const above = lines.slice(question - 8, question).join(' ')
     expect(above).toMatch(/1,150 +partitions +planned/)
     expect(above).toMatch(/lost at least [\d,]+ \+ \?/)
-    expect(above).toContain('needs your decision: noCandidate 50')
+    expect(above).toContain('The recovery steps would not elect these now.')
     expect(above.replace(/ +/g, ' ')).toMatch(/offsets on .* will be cut and NOT saved first: --salvage DIR saves them/)
     // Groups where a script gets each by name, and the sum last.
     expect(lines.join('\n')).not.toMatch(/^audit-\d+: skipped/m)

@@ -97,7 +97,7 @@ function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim
   const json = planToJson(plan)
   const warnings = plan.partitions.flatMap((planned) => planned.warnings.map(({ text }) => text)).join('; ')
   const promising = /brokers? ([\d, and]+) cannot be elected now and (?:probably )?holds? more/g
-  const isElectedNow = plan.partitions.length > 0 && !/steps do not elect/.test(planSummary(plan).join('\n'))
+  const isElectedNow = plan.partitions.length > 0 && !/steps would not elect/.test(planSummary(plan).join('\n'))
   return [
     own,
     { view: 'the group', verdict: VERDICT_OF_GROUP[summary.group] },

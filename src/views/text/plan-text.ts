@@ -157,6 +157,7 @@ export function planSummary(plan: Plan): string[] {
   const left = leftOf(plan).filter(({ verdict }) => verdict !== 'waiting')
   const led = plan.skipped.length - left.length - waiting.length
   const later = partitions.filter(({ verdict }) => verdict === 'waiting' || verdict === 'held')
+  const laterText = later.length === partitions.length ? 'these' : namesText(later, false, 3)
   const lost = summedLoss(partitions)
   const committed =
     lost.allIn !== undefined && partitions.every(({ committedAtLeast }) => committedAtLeast === 0)
@@ -169,9 +170,7 @@ export function planSummary(plan: Plan): string[] {
     ...(partitions.length === 0
       ? []
       : [`to elect: ${numberText(partitions.length)} (${methods}), lost ${leastLossText(lost)}, ${committed}`]),
-    ...(later.length === 0
-      ? []
-      : [`The recovery steps do not elect ${counted(later.length, 'planned partition')} now: ${namesText(later)}.`]),
+    ...(later.length === 0 ? [] : [`The recovery steps would not elect ${laterText} now.`]),
     ...(left.length === 0 ? [] : [`needs your decision: ${codesText(left)}`]),
     ...(unknown.length === 0 ? [] : [`${unknownLossText(unknown.map(({ evidence }) => evidence))}.`]),
     ...totalLossLines(partitions).map((line) => `WARNING: ${line}`),

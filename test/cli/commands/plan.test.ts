@@ -28,7 +28,7 @@ test('plan says that the steps wait for a broker that is declared intact', async
   const { planned, skipped, text } = await planAfter('intact')
   expect([planned.verdict, skipped.verdict]).toEqual(['waiting', 'waiting'])
   expect(text).toContain('1 waiting for a broker, 0 awaiting your decision')
-  expect(text).toContain('The recovery steps do not elect 1 planned partition now: orders-0.')
+  expect(text).toContain('The recovery steps would not elect these now.')
   expect(text).toContain('broker 3 cannot be elected now and probably holds more')
 })
 
@@ -41,6 +41,6 @@ test.each(['gone', 'emptied'])(
       code: 'betterMissing',
       text: expect.stringContaining('waiting does not help'),
     })
-    expect(text).not.toMatch(/probably holds more|do not elect/)
+    expect(text).not.toMatch(/probably holds more|would not elect/)
   },
 )
