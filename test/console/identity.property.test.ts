@@ -4,7 +4,7 @@ import { planToElect } from '../../src/console/model/opened-plan.js'
 import { PARTITION_MARKS } from '../../src/console/screens/listing/partition-lists.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { WatchedNight } from '../recovery/watch/watched-night.js'
-import { RUNS, runs } from '../runs.js'
+import { runs } from '../runs.js'
 import { NightConsole } from './app/night-console.js'
 
 // Proves, on the real console's state, with random clusters that change in any way at any moment, and random keys: what a read brings never changes what is marked,
@@ -272,8 +272,10 @@ class Operator {
 
 /** `npm run test:long` draws four times as many. */
 
+const RUNS = Math.max(4, runs(15))
+
 describe('identity', () => {
-  it('is by topic and partition, whatever changes under the cursor', { timeout: 120_000 }, async () => {
+  it('is by topic and partition, whatever changes under the cursor', { timeout: 60_000 + 10_000 * RUNS }, async () => {
     let elections = 0
     await fc.assert(
       fc.asyncProperty(
@@ -296,7 +298,7 @@ describe('identity', () => {
           }
         },
       ),
-      { numRuns: Math.max(4, runs(15)), seed: 20_251_130 },
+      { numRuns: RUNS, seed: 20_251_130 },
     )
     // Else nothing would be proven of them.
     expect(elections).toBeGreaterThan(RUNS)

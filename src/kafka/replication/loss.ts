@@ -25,9 +25,10 @@ export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly
   const [from, to] = [Math.max(logStartOffset, leader.logStartOffset), agreement(leader, follower)]
   // A list that has grown keeps room for more: this one has none, and many are kept.
   const ranges = byEpoch(follower, to > from ? to : deletedUpTo(leader, follower), logEndOffset).slice()
-  const keepsUnknown = to > from && Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower)) > from
-  if (ranges.length === 0) return withoutRanges(broker, keepsUnknown ? null : 0)
-  if (keepsUnknown) return { broker, offsets: null, ranges }
+  const isUnknown =
+    to > from ? Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower)) > from : mayHaveDiverged(leader, follower)
+  if (ranges.length === 0) return withoutRanges(broker, isUnknown ? null : 0)
+  if (isUnknown) return { broker, offsets: null, ranges }
   return { broker, offsets: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0), ranges }
 }
 
@@ -41,6 +42,12 @@ function deletedUpTo({ logStartOffset, epochs: [first] }: EpochHistory, follower
   // Epochs ascend, so what the leader has deleted had no later one than its first record.
   const diverged = follower.epochs.find(({ epoch }) => epoch > first.epoch)
   return Math.min(logStartOffset, diverged?.startOffset ?? logStartOffset)
+}
+
+/** Whether the follower's records below the leader's log start lack epochs, and may be later than all that the leader has deleted. */
+function mayHaveDiverged({ logStartOffset, epochs: [first] }: EpochHistory, follower: EpochHistory): boolean {
+  const isBelow = follower.logStartOffset < Math.min(logStartOffset, epochsKnownFrom(follower))
+  return isBelow && first !== undefined && (follower.epochs[0]?.epoch ?? 0) > first.epoch
 }
 
 /** What a stopped broker's disk loses when `leader` leads. */

@@ -145,6 +145,12 @@ describe('loss where a history does not reach down to the log start', () => {
     expect(lossUnder(returned, [returned, other], [2, 3])).toMatchObject({ known: null, atLeast: 0 })
   })
 
+  it("is unknown where records without epochs lie below the leader's log start, before a later epoch", () => {
+    const leader = replicaLog(1, { logStartOffset: 1, logEndOffset: 2, epochs: [[0, 1]] })
+    const follower = replicaLog(2, { logStartOffset: 0, logEndOffset: 2, epochs: [[1, 1]] })
+    expect(lossOf(leader, follower)).toEqual({ broker: 2, offsets: null, ranges: [{ from: 1, to: 1, epoch: 1 }] })
+  })
+
   it('still names what is lost at least', () => {
     const leader = replicaLog(2, { logStartOffset: 0, logEndOffset: 9, epochs: [[0, 0]] })
     const returned = replicaLog(3, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })

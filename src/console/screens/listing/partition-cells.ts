@@ -1,6 +1,7 @@
 import { codeWords } from '../../../assessment/plan/code-words.js'
 import { type DraftChoice, plannedByHand } from '../../../assessment/plan/draft.js'
-import { isPlanned, type PlannedPartition, type SkippedPartition } from '../../../assessment/plan/plan.js'
+import type { PlannedPartition } from '../../../assessment/plan/plan.js'
+import { isPlanned, type SkippedPartition } from '../../../assessment/plan/plan.js'
 import { wordedBy } from '../../../assessment/plan-of.js'
 import { diskLog, type ReplicaRead } from '../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
@@ -152,7 +153,6 @@ export function partitionNotes(partition: OfflinePartition, data: ConsoleData, w
   const chosen = choiceText(choice)
   const step = steps.isCurrent ? steps.assessment?.verdicts.of(partition)?.step : null
   const decided = outage === null ? null : electionOf(partition, choice, outage)
-  const isElsewhere = step != null && step.kind !== 'elect'
   const word = outage?.assessment == null ? null : wordedBy(outage.assessment)
   return [
     ...(chosen === null ? [] : [sentence(chosen)]),
@@ -161,11 +161,17 @@ export function partitionNotes(partition: OfflinePartition, data: ConsoleData, w
     ...(decided === null || word === null
       ? []
       : isPlanned(decided)
-        ? word(decided).warnings.map(({ text }, index) =>
-            sentence(index === 0 && isElsewhere ? `If you elected now instead: ${text}` : text),
-          )
+        ? warningNotes(word(decided), step == null || step.kind === 'elect')
         : skippedNotes(decided, where)),
   ]
+}
+
+/** The warnings are about an election, and must not read as the cost of another step. */
+function warningNotes({ warnings }: PlannedPartition, isElected: boolean): string[] {
+  const notes = warnings.map(({ text }) => sentence(text))
+  return isElected || notes.length === 0
+    ? notes
+    : [`If you elected now, these would apply. ${notes[0]}`, ...notes.slice(1)]
 }
 
 function skippedNotes({ code, reason }: SkippedPartition, where: ToldIn): string[] {
