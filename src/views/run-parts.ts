@@ -17,7 +17,6 @@ import { knownLog, type ReplicaRead } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { unknownLossText } from '../kafka/replication/loss.js'
 import { commandText } from '../lib/text/command-text.js'
-import { terminalText } from '../lib/text/terminal-text.js'
 import {
   capitalized,
   count,
@@ -29,6 +28,7 @@ import {
 } from '../lib/text/wording.js'
 import { foldersOf, type KeptRun } from '../recovery/history/kept-run.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
+import { markdownText } from './render.js'
 
 /** One table of what is said about an election; text and Markdown are made of the same. Cells are not escaped. */
 export interface RunPart {
@@ -233,14 +233,4 @@ export function runMarkdown(parts: readonly RunPart[]): string[] {
 
 function tableRow(cells: readonly string[], cellText = markdownText): string {
   return `| ${cells.map(cellText).join(' | ')} |`
-}
-
-/**
- * Text that Markdown shows as it is, in a cell of a table: names and errors come from the cluster. No HTML, link, picture, entity or emphasis begins in it, and
- * no address in it becomes a link by itself.
- */
-export function markdownText(text: string): string {
-  return terminalText(text)
-    .replace(/[\\`*_{}[\]<>|~&#!$]/g, '\\$&')
-    .replace(/:(?=\/\/)|(?<=www)\.|@/gi, (character) => `&#${character.charCodeAt(0)};`)
 }

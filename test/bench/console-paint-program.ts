@@ -1,8 +1,9 @@
-import { type ListColumn, listScreen } from '../../src/console/app/list-screen.js'
+import { listScreen } from '../../src/console/app/list-screen.js'
 import { runConsole } from '../../src/console/app/run-console.js'
-import { wholeNumber } from '../../src/console/engine/layout/amounts.js'
-import { span } from '../../src/console/engine/layout/line.js'
 import { openTerminal } from '../../src/console/engine/terminal/terminal.js'
+import { wholeNumber } from '../../src/views/layout/amounts.js'
+import type { Column } from '../../src/views/layout/columns.js'
+import { span } from '../../src/views/layout/line.js'
 
 // The program that console-paint.bench.ts measures: the console over a list of partitions. BENCH_ROWS; BENCH_SAME: ms between data that is new
 // but equal; BENCH_CHANGE: ms between data in which a hundred rows changed and one left.
@@ -13,7 +14,7 @@ interface Row {
   readonly lost: number
 }
 
-const COLUMNS: readonly ListColumn<Row>[] = [
+const COLUMNS: readonly Column<Row>[] = [
   { title: 'partition', min: 20, want: 'rest', cut: 'middle', cell: ({ name }) => name },
   { title: 'replicas', min: 12, want: 12, cell: () => '7x 2+ 4+' },
   { title: 'best', min: 5, want: 5, align: 'right', cell: ({ index }) => String(index % 9) },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { lostText } from '../../src/console/console-header.js'
-import { clockText } from '../../src/console/engine/layout/amounts.js'
 import type { ClusterSnapshot } from '../../src/kafka/cluster/snapshot.js'
+import { clockText } from '../../src/views/layout/amounts.js'
 
 // What stands above every view while nothing can be read.
 

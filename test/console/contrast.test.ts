@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { drawLine, selectedLine, span } from '../../src/console/engine/layout/line.js'
-import { LOOKS, themeFor } from '../../src/console/engine/terminal/theme.js'
+import { drawLine, LOOKS, themeFor } from '../../src/console/engine/terminal/theme.js'
 import { COLOURS, type Colour, PALETTES as KNOWN } from '../../src/lib/text/terminal-colours.js'
+import { selectedLine, span } from '../../src/views/layout/line.js'
 
 // Computes how well each colour of the theme can be read, by WCAG 2.1 ("contrast ratio"), on the terminals that people have.
 

@@ -2,7 +2,8 @@ import fc from 'fast-check'
 import { marked, type Token } from 'marked'
 import { expect, it } from 'vitest'
 import { terminalText } from '../../src/lib/text/terminal-text.js'
-import { markdownText, runMarkdown } from '../../src/views/run-parts.js'
+import { markdownText } from '../../src/views/render.js'
+import { runMarkdown } from '../../src/views/run-parts.js'
 
 /** What a reader sees of a cell, if all of it is plain text; else the kinds of tokens in it. */
 function shown(tokens: readonly Token[]): string {

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react'
+import type { Line } from '../../views/layout/line.js'
 import { PANEL_EDGES, Panel, panelColumns, panelRows } from '../components/panel.js'
-import type { Line } from '../engine/layout/line.js'
 import { type ListScreenProps, listScreenLines } from './list-screen.js'
 
 interface ListPanelProps<Data, Row> extends ListScreenProps<Data, Row> {

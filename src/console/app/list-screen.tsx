@@ -1,26 +1,14 @@
 import type { ReactElement } from 'react'
+import type { Document } from '../../views/document.js'
+import { type Column, tableLayout } from '../../views/layout/columns.js'
+import { type Line, plainText, spansOf } from '../../views/layout/line.js'
+import { documentLines } from '../../views/render.js'
 import { Lines } from '../components/lines.js'
 import { listLines, positionLine } from '../components/list.js'
 import type { Action } from '../engine/keys/registry.js'
-import { type ColumnSpec, columnWidths, rowSpans, titleSpans } from '../engine/layout/columns.js'
-import { type Line, plainText, type Span } from '../engine/layout/line.js'
-import type { Glyphs } from '../engine/terminal/glyphs.js'
 import { cursorOf } from '../state/list-state.js'
 import { createRows, type RowKind, type Rows } from '../state/rows.js'
 import type { ActionContext, AppView, Screen } from './screen.js'
-
-/** What a cell is drawn with. */
-export interface CellRoom {
-  /** Of its column. */
-  readonly width: number
-  readonly glyphs: Glyphs
-}
-
-/** A column, and what a row shows in it. */
-export interface ListColumn<Row> extends ColumnSpec {
-  /** `room` null: the filter asks for the words alone. */
-  readonly cell: (row: Row, room: CellRoom | null) => Span
-}
 
 /** How a list shows beside its columns, and what stands around it. */
 export interface ListLook<Data, Row> {
@@ -49,7 +37,7 @@ export interface ListSpec<Data, Row extends object>
   /** All rows, before filter and sort; the same array while nothing changed (`lastOf`). */
   all(view: AppView<Data>): readonly Row[]
   /** By the rows that there are and the columns of the screen. None: every row is a line. */
-  columns(rows: readonly Row[], width: number): readonly ListColumn<Row>[]
+  columns(rows: readonly Row[], width: number): readonly Column<Row>[]
   /** What the filter looks through, where it is not what the cells show. */
   words?(row: Row): string
   /** `rowsOf`: the rows as they show. */
@@ -79,7 +67,7 @@ export function listScreen<Data, Row extends object>(spec: ListSpec<Data, Row>):
 /** A list whose rows something else keeps, since several screens show them. */
 export interface RowsSpec<Data, Row> extends ListLook<Data, Row>, Pick<Screen<Data>, 'id' | 'title' | 'actions'> {
   rows(view: AppView<Data>): Rows<Row>
-  columns(view: AppView<Data>): readonly ListColumn<Row>[]
+  columns(view: AppView<Data>): readonly Column<Row>[]
 }
 
 export function rowsScreen<Data, Row>(spec: RowsSpec<Data, Row>): Screen<Data> {
@@ -93,8 +81,8 @@ export function rowsScreen<Data, Row>(spec: RowsSpec<Data, Row>): Screen<Data> {
   }
 }
 
-function wordsIn<Row>(row: Row, columns: readonly ListColumn<Row>[]): string {
-  return plainText(columns.flatMap(({ cell }) => [cell(row, null), '  ']))
+function wordsIn<Row>(row: Row, columns: readonly Column<Row>[]): string {
+  return plainText(columns.flatMap(({ cell }) => [...spansOf(cell(row, null)), '  ']))
 }
 
 /** A screen that is text, line by line, with what can be done about it. */
@@ -134,10 +122,44 @@ export function textScreen<Data>({ parts, lines, empty, actions = [], ...spec }:
   })
 }
 
+/** A screen that shows a document, with what can be done about it. */
+export interface DocumentSpec<Data> extends Omit<TextSpec<Data>, 'lines'> {
+  document(view: AppView<Data>): Document
+}
+
+/** A document as a list: it can be gone through and filtered, and only its visible lines are made. */
+export function documentScreen<Data>({
+  parts,
+  document,
+  empty,
+  actions = [],
+  ...spec
+}: DocumentSpec<Data>): Screen<Data> {
+  const rows = lastOf<{ readonly key: string; readonly line: () => Line }>()
+  return listScreen({
+    ...spec,
+    key: ({ key }) => key,
+    markable: false,
+    words: ({ line }) => plainText(line()),
+    sorts: [{ id: 'asReported', label: 'as reported', compare: null }],
+    all: (view: AppView<Data>) => {
+      // A cursor stands before each line.
+      const page = { width: view.body.columns - 4, all: true, glyphs: view.look.glyphs }
+      return rows([...parts(view), page.width], () =>
+        documentLines(document(view), page).map((line, index) => ({ key: `#${index}`, line })),
+      )
+    },
+    columns: () => [],
+    line: ({ line }) => line(),
+    empty: () => empty,
+    actions: () => actions,
+  })
+}
+
 export interface ListScreenProps<Data, Row> {
   readonly view: AppView<Data>
   readonly rows: Rows<Row>
-  readonly columns: readonly ListColumn<Row>[]
+  readonly columns: readonly Column<Row>[]
   readonly look: ListLook<Data, Row>
 }
 
@@ -151,8 +173,8 @@ export function listScreenLines<Data, Row>({ view, rows, columns, look }: ListSc
   const { list } = view
   const { glyphs } = view.look
   const { columns: width, rows: height } = view.body
-  const widths = columnWidths(columns, width - 3)
-  const titles: readonly Line[] = columns.length === 0 ? [] : [['   ', ...titleSpans(columns, widths, glyphs.ellipsis)]]
+  const layout = tableLayout(columns, rows.rows, width - 3, glyphs)
+  const titles: readonly Line[] = columns.length === 0 ? [] : [['   ', ...spansOf(layout.titles)]]
   const { key, index } = cursorOf(list, rows)
   const details = look.details?.((key === null ? undefined : rows.rows[index]) ?? null, view) ?? []
   const kept = look.detailRows?.(width) ?? details.length
@@ -165,11 +187,6 @@ export function listScreenLines<Data, Row>({ view, rows, columns, look }: ListSc
   // A long head gives way, so that the list can still be gone through.
   const headRoom = height - titles.length - below.length - Math.min(LEAST_ROWS, rows.rows.length)
   const above = [...(look.head?.(view) ?? []).slice(0, Math.max(1, headRoom)), ...titles]
-  const cells = (row: Row) =>
-    columns.map(({ cell }, at) => {
-      const own = widths[at] ?? null
-      return own === null ? '' : cell(row, { width: own, glyphs })
-    })
   const shown = listLines(
     {
       rows,
@@ -177,7 +194,7 @@ export function listScreenLines<Data, Row>({ view, rows, columns, look }: ListSc
       width,
       height: Math.max(1, height - above.length - below.length),
       empty: `   ${look.empty(view)}`,
-      row: (row) => look.line?.(row, view) ?? rowSpans(columns, widths, cells(row), glyphs.ellipsis),
+      row: (row) => look.line?.(row, view) ?? layout.row(row),
     },
     glyphs,
   )

@@ -1,4 +1,4 @@
-import { wholeNumber } from '../engine/layout/amounts.js'
+import { wholeNumber } from '../../views/layout/amounts.js'
 import type { ActionContext } from './screen.js'
 
 /** Says that the filter of the list that is shown passes none of its rows; null: it does, or there is none. */

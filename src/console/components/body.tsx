@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react'
-import type { Line } from '../engine/layout/line.js'
+import type { Line } from '../../views/layout/line.js'
 import type { Size } from '../engine/terminal/terminal.js'
 import { Lines } from './lines.js'
 

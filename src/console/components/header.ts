@@ -1,11 +1,11 @@
 import { cutMiddle } from '../../lib/text/cut-middle.js'
 import { displayWidth } from '../../lib/text/display-width.js'
-import { ageText } from '../engine/layout/amounts.js'
-import { type Line, lineWidth, type Span, span, withRight } from '../engine/layout/line.js'
-import { sentenceLines } from '../engine/layout/sentence.js'
-import { wrapSentence } from '../engine/layout/wrap.js'
-import type { Glyphs } from '../engine/terminal/glyphs.js'
-import type { Token } from '../engine/terminal/theme.js'
+import { ageText } from '../../views/layout/amounts.js'
+import type { Glyphs } from '../../views/layout/glyphs.js'
+import type { Token } from '../../views/layout/line.js'
+import { type Line, lineWidth, type Span, span, withRight } from '../../views/layout/line.js'
+import { sentenceLines } from '../../views/layout/sentence.js'
+import { wrapSentence } from '../../views/layout/wrap.js'
 
 /** What is always in sight. */
 export interface HeaderFacts {

@@ -1,5 +1,5 @@
 import { displayWidth, tailWithin } from '../../lib/text/display-width.js'
-import { type Line, type Span, span } from '../engine/layout/line.js'
+import { type Line, type Span, span } from '../../views/layout/line.js'
 import type { LineEdit } from '../state/line-edit.js'
 import type { Look } from './look.js'
 

@@ -1,4 +1,4 @@
-import type { Glyphs } from '../engine/terminal/glyphs.js'
+import type { Glyphs } from '../../views/layout/glyphs.js'
 
 /** One cell as high as the share, 0 to 1: full only where nothing is missing, and blank only where there is nothing. */
 export function levelCell(share: number, { levels }: Pick<Glyphs, 'levels'>): string {

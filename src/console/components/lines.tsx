@@ -1,7 +1,8 @@
 import { Box, Text, Transform, useIsScreenReaderEnabled } from 'ink'
 import type { ReactElement } from 'react'
-import { drawLine, type Line, plainText } from '../engine/layout/line.js'
+import { type Line, plainText } from '../../views/layout/line.js'
 import { useLineMarks } from '../engine/painter/line-marks.js'
+import { drawLine } from '../engine/terminal/theme.js'
 import { useLook } from './look.js'
 
 /**

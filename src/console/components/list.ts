@@ -1,6 +1,6 @@
-import { wholeNumber } from '../engine/layout/amounts.js'
-import { type Line, type Span, selectedLine, span, spansOf } from '../engine/layout/line.js'
-import type { Glyphs } from '../engine/terminal/glyphs.js'
+import { wholeNumber } from '../../views/layout/amounts.js'
+import type { Glyphs } from '../../views/layout/glyphs.js'
+import { type Line, type Span, selectedLine, span, spansOf } from '../../views/layout/line.js'
 import { type Cursor, cursorOf, type ListState, type ListWindow } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
 

@@ -1,6 +1,6 @@
 import { createContext, useContext } from 'react'
 import type { Background } from '../../lib/text/terminal-colours.js'
-import { type Glyphs, glyphsFor } from '../engine/terminal/glyphs.js'
+import { type Glyphs, glyphsFor } from '../../views/layout/glyphs.js'
 import type { TerminalProfile } from '../engine/terminal/profile.js'
 import { type Theme, themeFor } from '../engine/terminal/theme.js'
 

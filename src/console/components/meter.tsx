@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react'
-import { type Line, lineWidth, span, spansOf } from '../engine/layout/line.js'
+import { type Line, lineWidth, span, spansOf } from '../../views/layout/line.js'
 
 import { Lines } from './lines.js'
 import { useLook } from './look.js'

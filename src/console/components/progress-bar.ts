@@ -1,4 +1,4 @@
-import type { Glyphs } from '../engine/terminal/glyphs.js'
+import type { Glyphs } from '../../views/layout/glyphs.js'
 
 /** The cells of a bar: full only when all is done. `share`: 0 to 1; `least`: so many cells are done in any case. */
 export function barParts(

@@ -1,5 +1,5 @@
-import { type Line, span } from '../engine/layout/line.js'
-import type { Glyphs } from '../engine/terminal/glyphs.js'
+import type { Glyphs } from '../../views/layout/glyphs.js'
+import { type Line, span } from '../../views/layout/line.js'
 
 /** A rule over the whole width, with a title in it if there is one. */
 export function ruleLine(title: string, width: number, glyphs: Glyphs): Line {

@@ -1,10 +1,11 @@
 import '../app/react-mode.js'
 import type { Profile } from '../../kafka/config/profiles.js'
-import { type ListColumn, listScreen } from '../app/list-screen.js'
+import type { Column } from '../../views/layout/columns.js'
+import { type Line, span } from '../../views/layout/line.js'
+import { wrapSentence } from '../../views/layout/wrap.js'
+import { listScreen } from '../app/list-screen.js'
 import { type ConsoleEnd, runConsole } from '../app/run-console.js'
 import type { Screen } from '../app/screen.js'
-import { type Line, span } from '../engine/layout/line.js'
-import { wrapSentence } from '../engine/layout/wrap.js'
 import type { Terminal } from '../engine/terminal/terminal.js'
 import { colourToken } from '../engine/terminal/theme.js'
 
@@ -19,7 +20,7 @@ interface PickerData {
 /** How the picker ended. `picked`: connected, and the screen is free. */
 export type PickerEnd = ConsoleEnd | { readonly kind: 'picked' }
 
-const COLUMNS: readonly ListColumn<Profile>[] = [
+const COLUMNS: readonly Column<Profile>[] = [
   {
     title: 'cluster',
     min: 16,

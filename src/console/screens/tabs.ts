@@ -1,6 +1,6 @@
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { type Broker, partitionName } from '../../kafka/cluster/snapshot.js'
-import { wholeNumber } from '../engine/layout/amounts.js'
+import { wholeNumber } from '../../views/layout/amounts.js'
 import type { ConsoleData } from '../model/console-data.js'
 import { planToElect } from '../model/opened-plan.js'
 import { left } from '../model/run-progress.js'

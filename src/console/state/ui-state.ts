@@ -1,6 +1,5 @@
-import type { Line } from '../engine/layout/line.js'
-import { asSentence, type Sentence } from '../engine/layout/sentence.js'
-import type { Token } from '../engine/terminal/theme.js'
+import type { Line, Token } from '../../views/layout/line.js'
+import { asSentence, type Sentence } from '../../views/layout/sentence.js'
 import type { LineEdit } from './line-edit.js'
 import { type ListState, newList } from './list-state.js'
 

@@ -3,8 +3,8 @@ import { bottomLines } from '../../../src/console/app/bottom.js'
 import type { ActionContext } from '../../../src/console/app/screen.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
-import { lineWidth, plainText } from '../../../src/console/engine/layout/line.js'
 import { lineOf } from '../../../src/console/state/line-edit.js'
+import { lineWidth, plainText } from '../../../src/views/layout/line.js'
 
 // The palette says why a command does nothing now, to the end.
 

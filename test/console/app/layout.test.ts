@@ -6,9 +6,9 @@ import type { ActionContext } from '../../../src/console/app/screen.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { PANEL_EDGES } from '../../../src/console/components/panel.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { lineOf } from '../../../src/console/state/line-edit.js'
 import { newUi, type Overlay } from '../../../src/console/state/ui-state.js'
+import { plainText } from '../../../src/views/layout/line.js'
 
 // Proves that alarms, however long, leave room for what is confirmed: its first lines and the text to type are in sight before a key counts.
 

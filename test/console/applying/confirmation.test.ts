@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { plainText } from '../../../src/console/engine/layout/line.js'
-import { blockLines } from '../../../src/console/engine/layout/sentence.js'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
+import { plainText } from '../../../src/views/layout/line.js'
+import { blockLines } from '../../../src/views/layout/sentence.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 

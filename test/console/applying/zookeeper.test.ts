@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { compareLines } from '../../../src/console/screens/compare/compare-lines.js'
 import { comparedPartition } from '../../../src/console/screens/compare/compared.js'
 import type { Capabilities } from '../../../src/kafka/cluster/cluster.js'
+import { plainText } from '../../../src/views/layout/line.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 

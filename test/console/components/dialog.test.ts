@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { dialogContent } from '../../../src/console/components/dialog.js'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { lineOf } from '../../../src/console/state/line-edit.js'
+import { plainText } from '../../../src/views/layout/line.js'
 
 // What has to be known before something is confirmed can be read whole, on the smallest screen.
 

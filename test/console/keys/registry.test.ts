@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { hintLine } from '../../../src/console/app/bottom.js'
 import { type Action, createRegistry } from '../../../src/console/engine/keys/registry.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
+import { plainText } from '../../../src/views/layout/line.js'
 
 // Proves: dispatch, help, palette and hints come from the same actions, and two actions never want one key.
 

@@ -1,13 +1,13 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ageText, durationText } from '../../../src/console/engine/layout/amounts.js'
-import { type ColumnSpec, columnWidths, rowSpans } from '../../../src/console/engine/layout/columns.js'
-import { cutEnd, sized } from '../../../src/console/engine/layout/cut.js'
-import { cutLine, drawLine, lineWidth, plainText, span, withRight } from '../../../src/console/engine/layout/line.js'
-import { wrapSentence } from '../../../src/console/engine/layout/wrap.js'
-import { themeFor } from '../../../src/console/engine/terminal/theme.js'
+import { drawLine, themeFor } from '../../../src/console/engine/terminal/theme.js'
 import { cutMiddle } from '../../../src/lib/text/cut-middle.js'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
+import { ageText, durationText } from '../../../src/views/layout/amounts.js'
+import { type ColumnSpec, columnWidths, rowSpans } from '../../../src/views/layout/columns.js'
+import { cutEnd, sized } from '../../../src/views/layout/cut.js'
+import { cutLine, lineWidth, plainText, span, withRight } from '../../../src/views/layout/line.js'
+import { wrapSentence } from '../../../src/views/layout/wrap.js'
 
 // Proves: nothing is ever wider than its room, no number is cut off a partition, no control character gets through, no word is lost.
 

@@ -1,13 +1,13 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type Line, lineWidth, plainText, span } from '../../../src/console/engine/layout/line.js'
+import { type Line, lineWidth, plainText, span } from '../../../src/views/layout/line.js'
 import {
   asSentence,
   clauseWithin,
   factLines,
   headingLines,
   wholeSentences,
-} from '../../../src/console/engine/layout/sentence.js'
+} from '../../../src/views/layout/sentence.js'
 
 // What does not fit goes on in the next line, or is left out as a whole and counted: nothing ends in the middle of what it says.
 

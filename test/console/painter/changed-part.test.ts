@@ -1,9 +1,9 @@
 import { createRequire } from 'node:module'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { drawLine, type Line, selectedLine, span } from '../../../src/console/engine/layout/line.js'
 import { updateBytes } from '../../../src/console/engine/painter/update.js'
-import { type Token, themeFor } from '../../../src/console/engine/terminal/theme.js'
+import { drawLine, themeFor } from '../../../src/console/engine/terminal/theme.js'
+import { type Line, selectedLine, span, type Token } from '../../../src/views/layout/line.js'
 import { runs } from '../../runs.js'
 import { screenCells } from '../../terminal/harness/screen-cells.js'
 

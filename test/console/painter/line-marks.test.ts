@@ -4,8 +4,8 @@ import { createElement } from 'react'
 import { describe, expect, it } from 'vitest'
 import { Lines } from '../../../src/console/components/lines.js'
 import { LookProvider, lookFor } from '../../../src/console/components/look.js'
-import { span } from '../../../src/console/engine/layout/line.js'
 import { createLineMarks, LineMarksProvider } from '../../../src/console/engine/painter/line-marks.js'
+import { span } from '../../../src/views/layout/line.js'
 
 // Proves: a frame with marks, expanded, is the frame that Ink would have made of the lines themselves.
 

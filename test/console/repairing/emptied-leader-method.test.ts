@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { runRefusal } from '../../../src/assessment/repair/run-refusal.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
-import { clockText } from '../../../src/console/engine/layout/amounts.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
 import { chooseNextMethod } from '../../../src/console/screens/repair/repair-actions.js'
 import {
@@ -14,6 +13,7 @@ import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.j
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { clockText } from '../../../src/views/layout/amounts.js'
 import { memoryStore } from '../../memory-store.js'
 import { memoryPorts } from '../../repair/memory-ports.js'
 import { watchedCluster } from '../../repair/watched-cluster.js'

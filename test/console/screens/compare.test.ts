@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { type Comparison, comparePartition } from '../../../src/assessment/comparison/comparison.js'
 import type { EpochSegment } from '../../../src/assessment/comparison/ruler.js'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { kafkaText } from '../../../src/console/screens/compare/compare-lines.js'
 import { rulerLines } from '../../../src/console/screens/compare/ruler-lines.js'
 import { whatIfLines } from '../../../src/console/screens/compare/what-if-lines.js'
+import { plainText } from '../../../src/views/layout/line.js'
 import { planningContext } from '../../recovery/scenario-evidence.js'
 
 // The ruler and the losses of the comparison.

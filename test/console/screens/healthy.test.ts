@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { healthLines } from '../../../src/console/screens/partitions/health-lines.js'
 import { NOTHING_REMEMBERED, type Remembered } from '../../../src/incident/detectors/remembered.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
+import { plainText } from '../../../src/views/layout/line.js'
 import { memoryStore } from '../../memory-store.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { codeWords } from '../../../src/assessment/plan/code-words.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { partitionNotes } from '../../../src/console/screens/listing/partition-cells.js'
 import { codeExplanation } from '../../../src/console/screens/plan/draft/group-words.js'
 import { planRows, rowDetails } from '../../../src/console/screens/plan/draft/plan-rows.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { electionOf } from '../../../src/recovery/watch/selection-plan.js'
+import { plainText } from '../../../src/views/layout/line.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 

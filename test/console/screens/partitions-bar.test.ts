@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { partitionsBar } from '../../../src/console/screens/partitions/about-lines.js'
+import { plainText } from '../../../src/views/layout/line.js'
 
 const look = (screenReader: boolean) =>
   lookFor({ colours: false, attributes: false, unicode: false, addressable: true, screenReader })

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { levelCell, sparkline } from '../../../src/console/components/levels.js'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import { offlineOver, withOffline } from '../../../src/console/model/offline-history.js'
 import { offlineLines } from '../../../src/console/screens/activity/activity-screen.js'
 import { type MappedBroker, rackMap } from '../../../src/console/screens/cluster/brokers-screen.js'
+import { plainText } from '../../../src/views/layout/line.js'
 
 // Pictures: each says what its numbers say, in ASCII, and in words where it is spoken.
 

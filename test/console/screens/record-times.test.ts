@@ -1,9 +1,9 @@
 import { beforeAll, expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
-import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { readRecordTimes } from '../../../src/console/screens/listing/record-times.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { lineWidth } from '../../../src/views/layout/line.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 // When last records were written: read once it was agreed to, of no broker with a failed disk, and only once.

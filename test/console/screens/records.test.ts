@@ -1,9 +1,9 @@
 import { beforeAll, expect, it } from 'vitest'
-import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { SeenPartition } from '../../../src/salvage/compare/diverging-records.js'
 import type { ShownEntry } from '../../../src/salvage/show/shown-record.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { lineWidth } from '../../../src/views/layout/line.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 // The records where the logs of a partition part. Whoever produced them may have put anything into them.

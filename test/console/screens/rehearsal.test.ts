@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
-import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
 import { openWhatIf, tryChange, undoChange } from '../../../src/console/screens/plan/run/what-if.js'
 import { type OpenCopy, openCopy } from '../../../src/recovery/rehearsal/open-copy.js'
 import { rehearse } from '../../../src/recovery/rehearsal/rehearse.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { lineWidth } from '../../../src/views/layout/line.js'
 import { planRecovery } from '../../read-status.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { lineWidth } from '../../../src/console/engine/layout/line.js'
 import type { CommandRun } from '../../../src/console/model/command-run.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
 import { dirRows } from '../../../src/console/screens/cluster/log-dirs-screen.js'
@@ -17,6 +16,7 @@ import {
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { lineWidth } from '../../../src/views/layout/line.js'
 import { memoryPorts, readRepair } from '../../repair/memory-ports.js'
 import { failed, logDir, partition, snapshotOf } from '../../repair/night.js'
 import { emptiedLeaderNight } from '../../terminal/harness/emptied-leader-night.js'

@@ -8,7 +8,6 @@ import { type Look, LookProvider, lookFor } from '../../../src/console/component
 import { headerOf } from '../../../src/console/console-header.js'
 import { asRead, firstData } from '../../../src/console/data-as-read.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
-import { type Line, plainText } from '../../../src/console/engine/layout/line.js'
 import type { Size } from '../../../src/console/engine/terminal/terminal.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
@@ -24,6 +23,7 @@ import { readServerList } from '../../../src/kafka/config/bootstrap-servers.js'
 import { monotonicTimers } from '../../../src/lib/clock.js'
 import type { Scenario, ScenarioEvent } from '../../../src/simulator/scenario/scenario-schema.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
+import { type Line, plainText } from '../../../src/views/layout/line.js'
 import { memoryPorts, watchedUntil, watchOn } from '../steps-on.js'
 
 /**

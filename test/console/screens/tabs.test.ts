@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { headerLines } from '../../../src/console/components/header.js'
 import { lookFor } from '../../../src/console/components/look.js'
-import { plainText } from '../../../src/console/engine/layout/line.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { afterEvent, newRun } from '../../../src/console/model/run-progress.js'
 import { TABS } from '../../../src/console/screens/tabs.js'
 import type { SeenCluster } from '../../../src/incident/seen-placements.js'
 import type { Broker, ClusterSnapshot, LogDir } from '../../../src/kafka/cluster/snapshot.js'
+import { plainText } from '../../../src/views/layout/line.js'
 
 // The numbers behind the views' names say the same as the views themselves.
 

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { glyphsFor } from '../../../src/console/engine/terminal/glyphs.js'
 import { terminalProfile } from '../../../src/console/engine/terminal/profile.js'
-import { type Token, themeFor } from '../../../src/console/engine/terminal/theme.js'
+import { themeFor } from '../../../src/console/engine/terminal/theme.js'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
+import { glyphsFor } from '../../../src/views/layout/glyphs.js'
+import type { Token } from '../../../src/views/layout/line.js'
 
 // Proves what the environment says about a terminal, and that looks follow from that alone.
 

@@ -6,31 +6,11 @@ import {
   PALETTES,
   type Sgr,
 } from '../../../lib/text/terminal-colours.js'
-import { glyphsFor } from './glyphs.js'
+import { terminalText } from '../../../lib/text/terminal-text.js'
+import { glyphsFor } from '../../../views/layout/glyphs.js'
+import type { LabelToken, Token } from '../../../views/layout/line.js'
+import { cutLine, type Line, type Span, spansOf, textOf, tokenOf, withText } from '../../../views/layout/line.js'
 import type { TerminalProfile } from './profile.js'
-
-/** What a text means. How that looks is decided here alone; a word or a glyph must carry the meaning as well. */
-export type Token =
-  | 'plain'
-  | 'title'
-  | 'muted'
-  | 'selected'
-  | 'active'
-  | 'marked'
-  | 'offline'
-  | 'danger'
-  | 'alarm'
-  | 'warning'
-  | 'ok'
-  | 'unknown'
-  | 'key'
-  | 'input'
-  | 'caret'
-  | 'simulated'
-  | LabelToken
-
-/** The name of a saved cluster in the colour that its owner gave it: a help to the eye, the name itself says which it is. */
-export type LabelToken = `label.${ProfileColour}`
 
 export function colourToken(colour: ProfileColour): LabelToken {
   return `label.${colour}`
@@ -107,4 +87,24 @@ export function themeFor(profile: TerminalProfile, background: Background | null
       return text === '' ? '' : set + inner + reset
     },
   }
+}
+
+/** The line as the terminal gets it: escaped, cut to `width`, with the theme's sequences. */
+export function drawLine(line: Line, width: number, theme: Theme): string {
+  const parts = joined(spansOf(cutLine(line, width, theme.ellipsis)))
+  const drawn = parts.map((part) => theme.style(tokenOf(part), terminalText(textOf(part)))).join('')
+  const [first] = parts
+  return typeof first === 'object' && first.isSelected === true ? theme.style('selected', drawn) : drawn
+}
+
+/** Neighbours of one meaning as one piece: each piece costs its sequences. */
+export function joined(parts: readonly Span[]): readonly Span[] {
+  const pieces: Span[] = []
+  for (const part of parts) {
+    const last = pieces.at(-1)
+    if (last !== undefined && tokenOf(last) === tokenOf(part))
+      pieces[pieces.length - 1] = withText(last, textOf(last) + textOf(part))
+    else pieces.push(part)
+  }
+  return pieces
 }

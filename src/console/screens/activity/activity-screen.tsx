@@ -2,15 +2,16 @@ import { writeNewFile } from '../../../lib/files/new-file.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { terminalText } from '../../../lib/text/terminal-text.js'
 import { counted } from '../../../lib/text/wording.js'
-import { type ListColumn, type ListLook, ListScreen } from '../../app/list-screen.js'
+import { clockText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { cutEnd } from '../../../views/layout/cut.js'
+import type { Token } from '../../../views/layout/line.js'
+import { type Line, lineWidth, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
+import { type ListLook, ListScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { sparkline } from '../../components/levels.js'
 import type { Look } from '../../components/look.js'
-import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
-import { cutEnd } from '../../engine/layout/cut.js'
-import { type Line, lineWidth, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
-import type { Token } from '../../engine/terminal/theme.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { offlineOver } from '../../model/offline-history.js'
 import type { ListState } from '../../state/list-state.js'
@@ -61,7 +62,7 @@ async function save({ data, control }: Context, rows: readonly ActivityRow[], pa
   }
 }
 
-const NO_COLUMNS: readonly ListColumn<ActivityRow>[] = []
+const NO_COLUMNS: readonly Column<ActivityRow>[] = []
 
 const LOOK: ListLook<ConsoleData, ActivityRow> = {
   head: ({ data, body, look }) => offlineLines(data, body.columns, look),

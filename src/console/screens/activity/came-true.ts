@@ -2,7 +2,7 @@ import { CUT_SEGMENTS_SHORT } from '../../../incident/detectors/alarm-lines.js'
 import { unavailable } from '../../../incident/detectors/led-to-read.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import { clockText } from '../../engine/layout/amounts.js'
+import { clockText } from '../../../views/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { partitionsText } from '../plan/draft/plan-words.js'
 

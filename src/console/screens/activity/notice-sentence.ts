@@ -5,8 +5,8 @@ import { displayWidth } from '../../../lib/text/display-width.js'
 import { terminalText } from '../../../lib/text/terminal-text.js'
 import { brokerList } from '../../../lib/text/wording.js'
 import type { Notice } from '../../../recovery/watch/notices.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import type { Token } from '../../engine/terminal/theme.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import type { Token } from '../../../views/layout/line.js'
 import { partitionsText } from '../plan/draft/plan-words.js'
 
 /** How many names a sentence lists; the others are counted. */

@@ -7,12 +7,13 @@ import {
   SHOWN_WITH_BROKERS,
 } from '../../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../../lib/groups.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { clockText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, span } from '../../../views/layout/line.js'
+import { factLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { wrapSentence } from '../../../views/layout/wrap.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { clockText, wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, span } from '../../engine/layout/line.js'
-import { factLines, sentenceLines } from '../../engine/layout/sentence.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { brokerStepsText, stepNumber } from '../../steps/step-lines.js'
 import { openRow } from '../listing/open-row.js'
@@ -22,10 +23,10 @@ import { GROUP_SCREEN } from '../partitions/overview-screen.js'
 
 const BROKERS_SCREEN = 'brokers'
 
-function columnsFor(rows: readonly BrokerRow[], width: number): readonly ListColumn<BrokerRow>[] {
+function columnsFor(rows: readonly BrokerRow[], width: number): readonly Column<BrokerRow>[] {
   const address = width < 76 ? 10 : Math.min(28, Math.max(7, ...rows.map(({ broker }) => addressOf(broker).length)))
   const state = rows.some(({ broker }) => broker.state === 'unreachable') ? 11 : 6
-  const columns: (ListColumn<BrokerRow> & { readonly left?: boolean })[] = [
+  const columns: (Column<BrokerRow> & { readonly left?: boolean })[] = [
     { title: 'broker', min: 6, want: 6, align: 'right', cell: ({ broker }) => String(broker.id) },
     {
       title: 'state',

@@ -1,12 +1,13 @@
 import { type ListedDirectory, listDirectories } from '../../../incident/directories.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../../incident/seen-placements.js'
 import type { ClusterSnapshot, PartitionState } from '../../../kafka/cluster/snapshot.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { bytesText, clockText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import type { Token } from '../../../views/layout/line.js'
+import { span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
-import { bytesText, clockText, wholeNumber } from '../../engine/layout/amounts.js'
-import { span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
-import type { Token } from '../../engine/terminal/theme.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { openRow } from '../listing/open-row.js'
 import { openRepair, repairKey } from '../repair/repair-state.js'
@@ -16,7 +17,7 @@ const LOG_DIRS_SCREEN = 'log-dirs'
 export const DIR_SCREEN = 'dir'
 
 /** As wide as what all of them hold: there are few, and no number is cut. */
-function columnsFor(rows: readonly DirRow[], width: number): readonly ListColumn<DirRow>[] {
+function columnsFor(rows: readonly DirRow[], width: number): readonly Column<DirRow>[] {
   const widest = (least: number, of: (row: DirRow) => string) => Math.max(least, ...rows.map((row) => of(row).length))
   const free = widest(4, freeText)
   const state = widest(5, stateText)

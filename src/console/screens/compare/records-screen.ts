@@ -6,13 +6,14 @@ import { brokerList, offsetsText } from '../../../lib/text/wording.js'
 import type { OfflinePartition } from '../../../recovery/watch/outage.js'
 import { compareRecords, type SeenReplica } from '../../../salvage/compare/diverging-records.js'
 import { type RecordCells, recordCells } from '../../../salvage/show/record-cells.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { ageText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, type Span, span } from '../../../views/layout/line.js'
+import { headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { wrapSentence } from '../../../views/layout/wrap.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, ConsoleControl, Screen } from '../../app/screen.js'
 import { sectionLines } from '../../components/section.js'
-import { ageText, wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 
@@ -120,7 +121,7 @@ function replicaRows(replica: SeenReplica, width: number): RecordRow[] {
 /** "2026-12-17 ": where all records are of one day its title says it, and the cells have the time alone. */
 const DAY = 'YYYY-MM-DD '.length
 
-export function recordColumns(rows: readonly RecordRow[]): readonly ListColumn<RecordRow>[] {
+export function recordColumns(rows: readonly RecordRow[]): readonly Column<RecordRow>[] {
   const cells = rows.flatMap((row) => (row.kind === 'record' ? row.cells : []))
   const days = new Set(cells.map(({ time }) => time.slice(0, DAY)))
   const [day = ''] = days
@@ -139,7 +140,7 @@ export function recordColumns(rows: readonly RecordRow[]): readonly ListColumn<R
     { title: 'key', min: Math.min(12, key), want: key, cell: cell((one) => one.key) },
     { title: 'value', min: 12, want: 'rest', cell: cell((one) => one.value) },
     ...(noted
-      ? [{ title: 'notes', min: 12, want: 30, drop: 1, cell: cell((one) => one.note) } satisfies ListColumn<RecordRow>]
+      ? [{ title: 'notes', min: 12, want: 30, drop: 1, cell: cell((one) => one.note) } satisfies Column<RecordRow>]
       : []),
   ]
 }

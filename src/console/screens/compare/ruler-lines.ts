@@ -3,11 +3,11 @@ import { replacedDiskText } from '../../../assessment/comparison/replica-history
 import { columnScale, cutsOf, scaleSegments } from '../../../assessment/comparison/ruler.js'
 import { NOT_WHOLE } from '../../../kafka/replication/loss.js'
 import { brokerList, capitalized, utcText } from '../../../lib/text/wording.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import { pad } from '../../../views/layout/cut.js'
+import { type Line, type Span, span, withRight } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
 import type { Look } from '../../components/look.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { pad } from '../../engine/layout/cut.js'
-import { type Line, type Span, span, withRight } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
 
 /** The logs drawn from where they part: one row for each replica, the same offset in the same column everywhere. */
 export function rulerLines({ ruler, parting, replicas }: Comparison, width: number, look: Look): Line[] {

@@ -5,11 +5,11 @@ import { isPlanned } from '../../../assessment/plan/plan.js'
 import { distinctOffsets } from '../../../kafka/replication/loss.js'
 import type { LostRange } from '../../../kafka/replication/ranges.js'
 import { lossText } from '../../../lib/text/wording.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { pad } from '../../engine/layout/cut.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import { pad } from '../../../views/layout/cut.js'
+import { type Line, type Span, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
+import { wrapSentence } from '../../../views/layout/wrap.js'
 
 /**
  * What every candidate would lose, before anything is chosen. `chosen`: by hand. `explained`: the code of a

@@ -2,12 +2,12 @@ import type { Broker, ClusterSnapshot, PartitionState } from '../../../kafka/clu
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { ledStanding } from '../../../kafka/replication/in-sync.js'
 import { addTo } from '../../../lib/groups.js'
-import type { ListColumn } from '../../app/list-screen.js'
-import { span } from '../../engine/layout/line.js'
+import type { Column, ColumnSpec } from '../../../views/layout/columns.js'
+import { span } from '../../../views/layout/line.js'
 import { STANDING_WORDS } from './led-lists.js'
 
 /** What a list of partitions that have a leader shows of each. */
-export function ledColumns(snapshot: ClusterSnapshot | null): readonly ListColumn<PartitionState>[] {
+export function ledColumns(snapshot: ClusterSnapshot | null): readonly (Column<PartitionState> & ColumnSpec)[] {
   const brokers = new Map(snapshot?.brokers.map((broker) => [broker.id, broker]))
   const configs = snapshot?.topicConfigs
   return [

@@ -6,7 +6,7 @@ import {
 } from '../../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, type LedStanding, ledStanding } from '../../../kafka/replication/in-sync.js'
 import { groupBy } from '../../../lib/groups.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ListState } from '../../state/list-state.js'
 import { createScopedRows, type Rows } from '../../state/rows.js'

@@ -7,8 +7,8 @@ import {
   type WantedTimes,
   whyNotToRead,
 } from '../../../recovery/read/last-record-time.js'
+import { clockText } from '../../../views/layout/amounts.js'
 import type { ConsoleControl } from '../../app/screen.js'
-import { clockText } from '../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 

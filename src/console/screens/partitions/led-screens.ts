@@ -1,9 +1,10 @@
 import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
-import { type ListColumn, rowsScreen } from '../../app/list-screen.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { span } from '../../../views/layout/line.js'
+import { headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { rowsScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { span } from '../../engine/layout/line.js'
-import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { openCompare } from '../compare/open-compare.js'
 import { ledColumns } from '../listing/led-columns.js'
@@ -62,7 +63,7 @@ function headLines({ view, body }: AppView<ConsoleData>) {
   return [...headingLines(heading, '', body.columns), ...explained]
 }
 
-const TOPIC_COLUMNS: readonly ListColumn<LedTopic>[] = [
+const TOPIC_COLUMNS: readonly Column<LedTopic>[] = [
   { title: 'topic', min: 20, want: 'rest', cut: 'middle', cell: ({ topic }) => topic },
   { title: 'partitions', min: 10, want: 10, align: 'right', cell: ({ partitions }) => wholeNumber(partitions) },
   {

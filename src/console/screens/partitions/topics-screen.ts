@@ -1,8 +1,9 @@
 import { lossText } from '../../../lib/text/wording.js'
-import { type ListColumn, rowsScreen } from '../../app/list-screen.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { span } from '../../../views/layout/line.js'
+import { rowsScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { span } from '../../engine/layout/line.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { groupPlanActions, listPlanActions } from '../listing/list-actions.js'
@@ -14,7 +15,7 @@ import { countsOf } from './counts.js'
 import { GROUP_SCREEN, TOPICS_SCREEN } from './overview-screen.js'
 
 /** `underMinIsr`: by topic. */
-const columnsFor = (underMinIsr: ReadonlyMap<string, number>): readonly ListColumn<TopicRollUp>[] => [
+const columnsFor = (underMinIsr: ReadonlyMap<string, number>): readonly Column<TopicRollUp>[] => [
   { title: 'topic', min: 20, want: 'rest', cut: 'middle', cell: ({ topic }) => topic },
   { title: 'offline', min: 10, want: 10, align: 'right', cell: ({ partitions }) => wholeNumber(partitions.length) },
   // Its other partitions: these have a leader.

@@ -5,11 +5,11 @@ import {
   type TopicPartition,
 } from '../../../kafka/cluster/snapshot.js'
 import { brokerList } from '../../../lib/text/wording.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import { type Line, type Span, span } from '../../../views/layout/line.js'
+import { factLines } from '../../../views/layout/sentence.js'
 import type { AppView } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { factLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { FinishedRun } from '../../model/run-progress.js'
 

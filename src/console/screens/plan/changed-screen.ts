@@ -3,11 +3,12 @@ import { capitalized } from '../../../lib/text/wording.js'
 import type { ChangedPartition, ChangeResult } from '../../../recovery/rehearsal/what-if/apply-change.js'
 import { changeText } from '../../../recovery/rehearsal/what-if/change.js'
 import { changeCaveats, changedText, changeSummary } from '../../../recovery/rehearsal/what-if/change-text.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, span } from '../../../views/layout/line.js'
+import { headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
 import { ruleLine } from '../../components/section.js'
-import { type Line, span } from '../../engine/layout/line.js'
-import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { WhatIfState } from '../../model/rehearsal-state.js'
 import { lostText } from './draft/plan-words.js'
@@ -19,7 +20,7 @@ interface ChangedRow {
   readonly changed: ChangedPartition
 }
 
-const CHANGED_COLUMNS: readonly ListColumn<ChangedRow>[] = [
+const CHANGED_COLUMNS: readonly Column<ChangedRow>[] = [
   { title: 'partition', min: 16, want: 'rest', cut: 'middle', cell: ({ key }) => key },
   {
     title: 'leader',

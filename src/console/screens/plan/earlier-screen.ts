@@ -3,11 +3,12 @@ import { utcText } from '../../../lib/text/wording.js'
 import { type InterruptedRun, interruptedText } from '../../../recovery/history/interrupted-runs.js'
 import type { EarlierRun } from '../../../recovery/history/list-runs.js'
 import type { History } from '../../../recovery/history/read-history.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Span, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { type Span, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { openRow } from '../listing/open-row.js'
@@ -22,7 +23,7 @@ type Row = { readonly key: string; readonly at: Date; readonly cells: Cells } & 
 
 type Cells = Readonly<Record<'cluster' | 'elected' | 'lost' | 'saved', Span>>
 
-const COLUMNS: readonly ListColumn<Row>[] = [
+const COLUMNS: readonly Column<Row>[] = [
   { title: 'time', min: 23, want: 23, cell: ({ at }) => utcText(at) },
   { title: 'cluster', min: 8, want: 'rest', cut: 'middle', cell: ({ cells }) => cells.cluster },
   { title: 'elected', min: 11, want: 13, align: 'right', cell: ({ cells }) => cells.elected },

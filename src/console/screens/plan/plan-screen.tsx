@@ -3,14 +3,15 @@ import { codeWords, needDecision } from '../../../assessment/plan/code-words.js'
 import { leadsEmpty } from '../../../assessment/plan/gravity.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { displayWidth } from '../../../lib/text/display-width.js'
-import { type ListColumn, type ListLook, ListScreen, textScreen } from '../../app/list-screen.js'
+import { ageText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, type Span, span } from '../../../views/layout/line.js'
+import { factLines, headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { type ListLook, ListScreen, textScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { Lines } from '../../components/lines.js'
 import { partitionsPosition } from '../../components/partitions-position.js'
 import { sectionLines } from '../../components/section.js'
-import { ageText, wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { factLines, headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { type OpenedPlan, planToElect } from '../../model/opened-plan.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -24,7 +25,7 @@ import { RunView } from './run/run-view.js'
 import { sentOfPlan } from './run/runs.js'
 
 /** With changes there is more to say of a row. Not by what is in sight: columns must not jump while the list scrolls. */
-const columnsFor = (changed: boolean): readonly ListColumn<PlanRow>[] => [
+const columnsFor = (changed: boolean): readonly Column<PlanRow>[] => [
   { title: 'partition', min: 20, want: 'rest', cut: 'middle', cell: ({ key }) => key },
   {
     title: 'leader',

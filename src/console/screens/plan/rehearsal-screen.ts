@@ -3,13 +3,14 @@ import { incompleteIn, outcomeLossText, RESULT_WORDS } from '../../../election/a
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { RehearsedPartition } from '../../../recovery/rehearsal/compare.js'
 import { differenceText } from '../../../recovery/rehearsal/compare.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { ageText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, type Span, span } from '../../../views/layout/line.js'
+import { factLines, headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { ruleLine } from '../../components/section.js'
 import type { Action } from '../../engine/keys/registry.js'
-import { ageText, wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, type Span, span } from '../../engine/layout/line.js'
-import { factLines, headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { RehearsalState } from '../../model/rehearsal-state.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -27,7 +28,7 @@ interface RehearsalRow {
   readonly bound: boolean
 }
 
-const COLUMNS: readonly ListColumn<RehearsalRow>[] = [
+const COLUMNS: readonly Column<RehearsalRow>[] = [
   { title: 'partition', min: 16, want: 'rest', cut: 'middle', cell: ({ key }) => key },
   { title: 'leader', min: 6, want: 6, align: 'right', cell: ({ partition }) => String(partition.leader ?? '-') },
   { title: 'in sync', min: 7, want: 12, drop: 1, cell: ({ partition }) => partition.isr.join(' ') || '-' },

@@ -14,14 +14,15 @@ import { diskLogOn } from '../../../kafka/replication/loss.js'
 import { commandText } from '../../../lib/text/command-text.js'
 import { capitalized } from '../../../lib/text/wording.js'
 import { salvageTotals, savedText } from '../../../salvage/report.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { durationText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, plainText, type Span, span } from '../../../views/layout/line.js'
+import { factLines, headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { wrapSentence } from '../../../views/layout/wrap.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { partitionsPosition } from '../../components/partitions-position.js'
 import { ruleLine } from '../../components/section.js'
-import { durationText, wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, plainText, type Span, span } from '../../engine/layout/line.js'
-import { factLines, headingLines, sentenceLines } from '../../engine/layout/sentence.js'
-import { wrapSentence } from '../../engine/layout/wrap.js'
 import { copySequence } from '../../engine/terminal/sequences.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { FinishedRun } from '../../model/run-progress.js'
@@ -45,7 +46,7 @@ type ReportRow =
     }
   | { readonly kind: 'text'; readonly key: string; readonly line: Line }
 
-const COLUMNS: readonly ListColumn<ReportRow>[] = [
+const COLUMNS: readonly Column<ReportRow>[] = [
   { title: 'partition', min: 16, want: 'rest', cut: 'middle', cell: ({ key }) => key },
   {
     title: 'result',

@@ -1,10 +1,11 @@
 import { type Change, changeText } from '../../../recovery/rehearsal/what-if/change.js'
-import { type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { wholeNumber } from '../../../views/layout/amounts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { span } from '../../../views/layout/line.js'
+import { headingLines, sentenceLines } from '../../../views/layout/sentence.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
-import { wholeNumber } from '../../engine/layout/amounts.js'
-import { span } from '../../engine/layout/line.js'
-import { headingLines, sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { stateOnCopy, type WhatIfState } from '../../model/rehearsal-state.js'
 import { openRow } from '../listing/open-row.js'
@@ -22,7 +23,7 @@ interface BrokerRow {
   readonly tried: string
 }
 
-const BROKER_COLUMNS: readonly ListColumn<BrokerRow>[] = [
+const BROKER_COLUMNS: readonly Column<BrokerRow>[] = [
   { title: 'broker', min: 6, want: 6, align: 'right', cell: ({ key }) => key },
   {
     title: 'on the copy',

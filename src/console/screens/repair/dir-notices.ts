@@ -1,4 +1,4 @@
-import { clockText } from '../../engine/layout/amounts.js'
+import { clockText } from '../../../views/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
 /** How long the header names a directory that failed while this console is open, and of one that is there again. ms */

@@ -6,14 +6,15 @@ import {
 } from '../../../assessment/repair/progress.js'
 import { returnedText } from '../../../assessment/repair/run-refusal.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { durationText, wholeNumber } from '../../../views/layout/amounts.js'
+import type { CellRoom, Column } from '../../../views/layout/columns.js'
+import type { Glyphs } from '../../../views/layout/glyphs.js'
+import { type Line, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
 import { REPLICA_WORDS } from '../../../views/repair-lines.js'
-import { type CellRoom, type ListColumn, lastOf, listScreen } from '../../app/list-screen.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { barParts } from '../../components/progress-bar.js'
-import { durationText, wholeNumber } from '../../engine/layout/amounts.js'
-import { type Line, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
-import type { Glyphs } from '../../engine/terminal/glyphs.js'
 import type { ConsoleData, RepairState } from '../../model/console-data.js'
 import { openCompare } from '../compare/open-compare.js'
 import { openRow } from '../listing/open-row.js'
@@ -68,7 +69,7 @@ function headLines(
 
 const isMoving = ({ state }: ReplicaProgress) => state === 'catchingUp'
 
-const COLUMNS: readonly ListColumn<ReplicaProgress>[] = [
+const COLUMNS: readonly Column<ReplicaProgress>[] = [
   { title: 'partition', min: 12, want: 'rest', cut: 'middle', cell: partitionName },
   {
     title: 'caught up',

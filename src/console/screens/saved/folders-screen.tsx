@@ -4,12 +4,13 @@ import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { count, counted, utcText } from '../../../lib/text/wording.js'
 import { totalLossLine } from '../../../views/account-parts.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
 import { SummaryAndList } from '../../app/list-panel.js'
-import { type ListColumn, type ListLook, lastOf } from '../../app/list-screen.js'
+import { type ListLook, lastOf } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
-import { type Line, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { SavedFolder } from '../../model/saved-state.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -107,11 +108,11 @@ function folderRow(saved: SavedFolder): FolderRow {
 }
 
 /** A cell of a folder that could be read. What another one holds is unknown. */
-function known(text: (row: FolderRow) => string): ListColumn<FolderRow>['cell'] {
+function known(text: (row: FolderRow) => string): Column<FolderRow>['cell'] {
   return (row) => (typeof row.manifest === 'string' ? span('unknown', '?') : text(row))
 }
 
-const COLUMNS: readonly ListColumn<FolderRow>[] = [
+const COLUMNS: readonly Column<FolderRow>[] = [
   { title: 'folder', min: 16, want: 28, cut: 'middle', cell: ({ folder }) => basename(folder) },
   { title: 'partitions', min: 10, want: 10, align: 'right', cell: known(({ partitions }) => count(partitions.length)) },
   { title: 'records', min: 7, want: 11, align: 'right', cell: known(({ records }) => count(records)) },

@@ -4,11 +4,12 @@ import { bytesText } from '../../../lib/text/bytes.js'
 import { brokerList, count, recordTimeText } from '../../../lib/text/wording.js'
 import type { SalvagedFile } from '../../../salvage/manifest.js'
 import { savedPartitions } from '../../../salvage/reading/saved-partition.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { type Line, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
 import { ListPanel } from '../../app/list-panel.js'
-import { type ListColumn, type ListLook, lastOf } from '../../app/list-screen.js'
+import { type ListLook, lastOf } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
-import { type Line, span } from '../../engine/layout/line.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { newList } from '../../state/list-state.js'
@@ -75,7 +76,7 @@ function offsetsOf({ ranges }: SalvagedFile): string {
   return first === undefined ? 'none' : `${count(first.from)} to ${count(ranges.at(-1)?.to ?? first.to)}`
 }
 
-const COLUMNS: readonly ListColumn<SalvagedFile>[] = [
+const COLUMNS: readonly Column<SalvagedFile>[] = [
   {
     title: 'partition',
     min: 14,

@@ -1,10 +1,11 @@
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../../lib/text/wording.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
 import { ListPanel } from '../../app/list-panel.js'
-import { type ListColumn, type ListLook, lastOf } from '../../app/list-screen.js'
+import { type ListLook, lastOf } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
-import { sentenceLines } from '../../engine/layout/sentence.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ReadPage, SavedPage } from '../../model/saved-state.js'
 import { createRows, type Rows } from '../../state/rows.js'
@@ -16,7 +17,7 @@ type Context = ActionContext<ConsoleData>
 /** The saved records of one replica, a page at a time. Keys, values and headers are escaped. */
 export function savedRecordsScreen(): Screen<ConsoleData> {
   const all = lastOf<RecordRow>()
-  const columns = lastOf<ListColumn<RecordRow>>()
+  const columns = lastOf<Column<RecordRow>>()
   const make = createRows<RecordRow>({
     key: ({ key }) => key,
     words: (row) => (row.kind === 'record' ? Object.values(row.cells).join(' ') : ''),

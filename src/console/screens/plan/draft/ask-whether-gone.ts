@@ -1,8 +1,8 @@
 import { mayHold } from '../../../../assessment/steps/partition.js'
 import { hasRole, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
 import { brokerList } from '../../../../lib/text/wording.js'
+import { wholeNumber } from '../../../../views/layout/amounts.js'
 import type { ConsoleControl } from '../../../app/screen.js'
-import { wholeNumber } from '../../../engine/layout/amounts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 
 export interface Awaited {

@@ -2,7 +2,7 @@ import { codeWords } from '../../../../assessment/plan/code-words.js'
 import type { Plan, SkippedPartition } from '../../../../assessment/plan/plan.js'
 import { countUp } from '../../../../lib/groups.js'
 import type { Outage } from '../../../../recovery/watch/outage.js'
-import { wholeNumber } from '../../../engine/layout/amounts.js'
+import { wholeNumber } from '../../../../views/layout/amounts.js'
 
 export { summedLoss as lossOf } from '../../../../assessment/plan/loss-summary.js'
 export { lossText as lostText } from '../../../../lib/text/wording.js'

@@ -9,9 +9,9 @@ import {
   expectedSalvage,
 } from '../../../../salvage/take/expected-salvage.js'
 import { cutText, notReadTexts, onlyOnDisksLines, willBeCutText } from '../../../../salvage/take/saving-words.js'
-import { bytesText } from '../../../engine/layout/amounts.js'
-import { type Span, span } from '../../../engine/layout/line.js'
-import type { Sentence } from '../../../engine/layout/sentence.js'
+import { bytesText } from '../../../../views/layout/amounts.js'
+import { type Span, span } from '../../../../views/layout/line.js'
+import type { Sentence } from '../../../../views/layout/sentence.js'
 import type { Place } from '../../../model/console-data.js'
 
 /** The last that was worked out for these partitions, and of which dangers. */

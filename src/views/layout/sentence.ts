@@ -1,7 +1,7 @@
-import { displayWidth } from '../../../lib/text/display-width.js'
-import { capitalized } from '../../../lib/text/wording.js'
-import type { Token } from '../terminal/theme.js'
+import { displayWidth } from '../../lib/text/display-width.js'
+import { capitalized } from '../../lib/text/wording.js'
 import { cutEnd } from './cut.js'
+import type { Token } from './line.js'
 import { type Line, lineWidth, type Span, span, spansOf, withRight } from './line.js'
 import { wrapSentence } from './wrap.js'
 

@@ -1,5 +1,5 @@
-import { displayWidth, headWithin } from '../../../lib/text/display-width.js'
-import { terminalText } from '../../../lib/text/terminal-text.js'
+import { displayWidth, headWithin } from '../../lib/text/display-width.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
 
 export type Align = 'left' | 'right'
 

@@ -1,6 +1,6 @@
-import { displayWidth } from '../../../lib/text/display-width.js'
-import { terminalText } from '../../../lib/text/terminal-text.js'
-import type { Theme, Token } from '../terminal/theme.js'
+import type { ProfileColour } from '../../kafka/config/profile-schema.js'
+import { displayWidth } from '../../lib/text/display-width.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
 import { cutEnd } from './cut.js'
 
 /** A piece of a line: plain text, or text with a meaning that the theme gives a look to. */
@@ -67,27 +67,7 @@ export function selectedLine(line: Line, width: number): Line {
   })
 }
 
-/** The line as the terminal gets it: escaped, cut to `width`, with the theme's sequences. */
-export function drawLine(line: Line, width: number, theme: Theme): string {
-  const parts = joined(spansOf(cutLine(line, width, theme.ellipsis)))
-  const drawn = parts.map((part) => theme.style(tokenOf(part), terminalText(textOf(part)))).join('')
-  const [first] = parts
-  return typeof first === 'object' && first.isSelected === true ? theme.style('selected', drawn) : drawn
-}
-
-/** Neighbours of one meaning as one piece: each piece costs its sequences. */
-function joined(parts: readonly Span[]): readonly Span[] {
-  const pieces: Span[] = []
-  for (const part of parts) {
-    const last = pieces.at(-1)
-    if (last !== undefined && tokenOf(last) === tokenOf(part))
-      pieces[pieces.length - 1] = withText(last, textOf(last) + textOf(part))
-    else pieces.push(part)
-  }
-  return pieces
-}
-
-function tokenOf(part: Span): Token {
+export function tokenOf(part: Span): Token {
   return typeof part === 'string' ? 'plain' : part.token
 }
 
@@ -97,14 +77,37 @@ function headMarked(text: string, ellipsis: string): string {
 }
 
 /** The pieces of a line. */
-export function spansOf(line: Line): readonly Span[] {
-  return typeof line === 'string' ? [line] : line
+export function spansOf(line: Line | Span): readonly Span[] {
+  return typeof line === 'string' || 'text' in line ? [line] : line
 }
 
-function textOf(part: Span): string {
+export function textOf(part: Span): string {
   return typeof part === 'string' ? part : part.text
 }
 
-function withText(part: Span, text: string): Span {
+export function withText(part: Span, text: string): Span {
   return typeof part === 'string' ? text : { ...part, text }
 }
+
+/** What a text means. How that looks is decided here alone; a word or a glyph must carry the meaning as well. */
+export type Token =
+  | 'plain'
+  | 'title'
+  | 'muted'
+  | 'selected'
+  | 'active'
+  | 'marked'
+  | 'offline'
+  | 'danger'
+  | 'alarm'
+  | 'warning'
+  | 'ok'
+  | 'unknown'
+  | 'key'
+  | 'input'
+  | 'caret'
+  | 'simulated'
+  | LabelToken
+
+/** The name of a saved cluster in the colour that its owner gave it: a help to the eye, the name itself says which it is. */
+export type LabelToken = `label.${ProfileColour}`

@@ -1,5 +1,3 @@
-import type { TerminalProfile } from './profile.js'
-
 /** Signs that stand beside or instead of words. Each has an ASCII form that means the same; none is an emoji or wider than one column. */
 export interface Glyphs {
   /** Before the row that keys act on. */
@@ -67,6 +65,6 @@ const ASCII: Glyphs = {
   unknown: '?',
 }
 
-export function glyphsFor(profile: TerminalProfile): Glyphs {
-  return profile.unicode ? UNICODE : ASCII
+export function glyphsFor({ unicode }: { readonly unicode: boolean }): Glyphs {
+  return unicode ? UNICODE : ASCII
 }

@@ -1,0 +1,63 @@
+import type { Column } from './layout/columns.js'
+import type { Line, Token } from './layout/line.js'
+import type { Sentence } from './layout/sentence.js'
+
+/**
+ * What is said about one thing, once, for a terminal, a pipe, Markdown and the console. It holds no widths and nothing
+ * is escaped: the renderers wrap, escape and shorten.
+ */
+export type Document = readonly Block[]
+
+export type Block =
+  | Sentence
+  /** Begins a section. */
+  | { readonly heading: string }
+  | { readonly facts: readonly Fact[] }
+  /** A program and its arguments, to be quoted for a shell. */
+  | { readonly command: readonly string[] }
+  | { readonly table: Table }
+  /** Drawn as it is, such as a bar. */
+  | { readonly line: Line }
+
+/** A label and its value. Neighbouring values are aligned. */
+export type Fact = readonly [label: string, text: string, token?: Token]
+
+/** Cells are made by the row's index when they are shown, so a screen formats only the visible rows. */
+export interface Table {
+  readonly length: number
+  readonly columns: readonly Column<number>[]
+  /** Stands for a long table where not all rows are wanted. Absent: its first rows do. */
+  readonly summary?: () => Document
+}
+
+/** No rows, no table. */
+export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], summary?: () => Document): Document {
+  if (rows.length === 0) return []
+  const byIndex = columns.map(
+    (column): Column<number> => ({
+      ...column,
+      cell: (index, room) => {
+        const row = rows[index]
+        return row === undefined ? '' : column.cell(row, room)
+      },
+    }),
+  )
+  return [{ table: { length: rows.length, columns: byIndex, ...(summary && { summary }) } }]
+}
+
+/** One sentence for each text that is there. */
+export function sentences(texts: readonly (string | null)[], token: Token = 'plain'): Document {
+  return texts.flatMap((sentence) => (sentence === null || sentence === '' ? [] : [{ sentence, token }]))
+}
+
+/** The facts that have a value. */
+export function facts(...given: readonly (Fact | null)[]): Document {
+  const known = given.filter((fact) => fact !== null)
+  return known.length === 0 ? [] : [{ facts: known }]
+}
+
+/** No contents, no heading. */
+export function section(heading: string, ...contents: readonly Document[]): Document {
+  const blocks = contents.flat()
+  return blocks.length === 0 ? [] : [{ heading }, ...blocks]
+}
