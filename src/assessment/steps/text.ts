@@ -3,7 +3,7 @@ import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
 import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
-import type { Action, ChangedDisk, Draft, StateQuestion, Step, StepCode } from './step.js'
+import type { Action, ChangedDisk, Draft, StateQuestion, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
@@ -357,28 +357,6 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
         reason: 'Writes with acks=all fail until min ISR holds.',
       }
   }
-}
-
-/** What the operator accepts with each code. */
-export const CODE_MEANINGS: Readonly<Record<StepCode, string>> = {
-  committedLoss: 'Committed records leave the log. Those that are saved come back at new offsets.',
-  empty: 'An empty log becomes leader, and the partition starts without its records.',
-  unread: 'A running replica could not be read, and loses what only it holds.',
-  unknownEpoch: 'A longer log has no leader epochs, so its loss cannot be worked out.',
-  contested: 'A replica loses most of its log. Those records are saved.',
-  betterMissing: 'A replica that cannot lead now holds more, or probably does.',
-  internalTopic: 'Consumer offsets or transactions can go back to an earlier state.',
-  salvageIncomplete: 'The last attempt failed. What still cannot be read is given up.',
-  readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
-  unsavedDisk: 'Records that only this disk holds are lost for good.',
-  repairDisk: 'You do the work on the disk yourself, after the stop and before the start.',
-  recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
-  fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
-  stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
-  endQuorum:
-    'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
-  supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
-  wiped: 'The wiped records are reported no more.',
 }
 
 /** The answers to each question, and what they mean there. */

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { alternativeText, CODE_MEANINGS } from '../../assessment/steps/text.js'
+import { alternativeText } from '../../assessment/steps/text.js'
 import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
 import { disksIn } from '../../incident/disks.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
@@ -11,6 +11,7 @@ import { brokerList, count, lossText } from '../../lib/text/wording.js'
 import type { Preview } from '../../recovery/drive/operator.js'
 import { skipCost } from '../../recovery/drive/perform.js'
 import { planOfStep } from '../../recovery/drive/perform-elect.js'
+import { riskText } from '../risks.js'
 import { columns } from './columns.js'
 import { listsEach, namesText } from './grouping.js'
 import { plannedText } from './produce-text.js'
@@ -34,7 +35,7 @@ export function previewLines({ step, assessment, replay, copying }: Preview, opt
     ...detailLines(step, assessment, options),
     ...laterLines(step, assessment),
     ...indented(keepingText(step, assessment)).filter((line) => line.trim() !== ''),
-    ...step.accept.flatMap((code) => labelled(`  ${code}`, CODE_MEANINGS[code], indent, options.width)),
+    ...step.accept.flatMap((code) => labelled(`  ${code}`, riskText(code), indent, options.width)),
     ...(step.kind === 'save' && step.isOptional ? indented(skipCost(step) ?? '') : []),
     ...copying.flatMap(indented),
   ]

@@ -1,0 +1,36 @@
+import type { StepCode } from '../assessment/steps/step.js'
+import { counted } from '../lib/text/wording.js'
+import type { Document } from './document.js'
+
+/** What the operator accepts with each code. */
+const RISKS: Readonly<Record<StepCode, string>> = {
+  committedLoss: 'Committed records are truncated. Saved ones return at new offsets.',
+  empty: 'An empty log becomes leader, and the partition starts without its records.',
+  unread: 'A running replica could not be read, and loses what only it holds.',
+  unknownEpoch: 'A longer log has no leader epochs, so its loss is unknown.',
+  contested: 'One replica loses most of its log.',
+  betterMissing: 'A replica that cannot lead now holds more, or probably does.',
+  internalTopic:
+    'Consumer groups may lose committed offsets, and then repeat or skip messages; transactions may reopen.',
+  salvageIncomplete: 'The last save failed. What still cannot be read is given up.',
+  readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
+  unsavedDisk: 'Records that only an unread disk holds are lost for good.',
+  repairDisk: 'You repair the disk yourself, after the stop and before the start.',
+  recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
+  fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
+  stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
+  endQuorum:
+    'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
+  supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
+  wiped: 'The wiped records are reported no more.',
+}
+
+/** `partitions`: how many it concerns. Null: that is not counted. */
+export function riskText(code: StepCode, partitions: number | null = null): string {
+  return partitions === null ? RISKS[code] : `${RISKS[code].replace(/\.$/, '')} (${counted(partitions, 'partition')}).`
+}
+
+/** One marked sentence for each risk. */
+export function riskSentences(risks: readonly string[]): Document {
+  return risks.map((risk) => ({ sentence: `! ${risk}`, token: 'warning', hanging: '  ' }))
+}
