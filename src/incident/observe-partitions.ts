@@ -94,11 +94,13 @@ export function* observingPartitions(incident: Incident, view: Reading): Generat
       unknown.length + kept.unknownOn.length === 0
         ? kept
         : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
-    const { lost: _, isUnwritten: __, ...read } = withLogs(noted, state, evidence, knowledge)
+    const { lost: _, isUnwritten: __, lostOn: ___, ...read } = withLogs(noted, state, evidence, knowledge)
+    const lostOn = read.unknownOn.filter((broker) => hasLostDisk(broker, kept, state, knowledge))
     const lost = totalLossOf(kept, state, evidence, knowledge, view.snapshot.readAt)
     const after: WatchedPartition = {
       ...read,
       ...(lost && { lost }),
+      ...(lostOn.length > 0 && { lostOn }),
       ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
     }
     const wipe = unseenWipe(kept, after, knowledge)
@@ -127,6 +129,19 @@ export function* observingPartitions(incident: Incident, view: Reading): Generat
   }
 }
 
+/** Whether the broker's log went with its disk. That stays known until the operator declares something else. */
+function hasLostDisk(
+  broker: number,
+  { logs, lostOn = NONE }: WatchedPartition,
+  state: PartitionState,
+  { disks, seenEmptyIn }: Knowledge,
+): boolean {
+  const { fateOf, pending } = disks(broker)
+  const seen = logs.find(({ log }) => log.broker === broker)
+  if (fateOf(state, seen) === 'lost' || seenEmptyIn(broker, state) !== undefined) return true
+  return lostOn.includes(broker) && pending.every(({ by }) => by === 'stop')
+}
+
 /** Whether `withLogs` has changed nothing. The object of before then stays, and the record is seen to be the same at once. */
 function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean {
   return (
@@ -138,6 +153,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.cut, after.cut, isSameRange) &&
     sameLists(before.produced, after.produced, isSameRange) &&
     sameLists(before.unknownOn, after.unknownOn, Object.is) &&
+    sameLists(before.lostOn ?? NONE, after.lostOn ?? NONE, Object.is) &&
     before.isUnwritten === after.isUnwritten &&
     isDeepStrictEqual(before.lost, after.lost)
   )

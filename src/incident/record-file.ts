@@ -91,6 +91,7 @@ const watched = z.object({
   produced: ranges,
   producedRecords: z.int().min(0),
   unknownOn: ids,
+  lostOn: ids.exactOptional(),
   lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
   isUnwritten: flag,
 } satisfies Fields<WatchedPartition>)

@@ -182,6 +182,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly producedRecords: number
   /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
   readonly unknownOn: readonly number[]
+  /** Of those, the brokers whose disk was lost with this log. Declarations end with the incident. Absent: none. */
+  readonly lostOn?: readonly number[]
   /**
    * No replica has a record from before `leaderEpoch`, or will bring one back. `at`: when that was first seen.
    * `brokers`: those that had lost their data. Absent: some replica has one, or may.

@@ -13,9 +13,11 @@ interface Totals {
   readonly produced: number
 }
 
-interface PartitionTotals extends TopicPartition, Totals {
+export interface PartitionTotals extends TopicPartition, Totals {
   /** Brokers that may have held more, and whose logs were not read. */
   readonly unknownOn: readonly number[]
+  /** Of those, the brokers that lost their disk. Absent: none. */
+  readonly lostOn?: readonly number[]
   /** The salvages that hold what was cut. */
   readonly folders: readonly string[]
 }
@@ -62,7 +64,8 @@ function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
 export function totalsOf({ partitions: watched, unreadBrokers }: Progress): IncidentTotals {
   const partitions = watched
     .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
-    .map(({ topic, partition, cut, saved, producedRecords, unknownOn }): PartitionTotals => {
+    .map(({ topic, partition, cut, saved, producedRecords, unknownOn, lostOn = [] }): PartitionTotals => {
+      const lost = lostOn.filter((broker) => unknownOn.includes(broker))
       const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
       const savedRanges = holding.flatMap(({ ranges }) => ranges)
       return {
@@ -72,6 +75,7 @@ export function totalsOf({ partitions: watched, unreadBrokers }: Progress): Inci
         saved: offsetsIn(commonRanges(cut, savedRanges)),
         produced: producedRecords,
         unknownOn,
+        ...(lost.length > 0 && { lostOn: lost }),
         folders: holding.map(({ folder }) => folder),
       }
     })

@@ -1,12 +1,14 @@
 import { partitionsText } from '../assessment/steps/text.js'
 import type { Reading } from '../incident/reading.js'
 import type { Incident, StepResult } from '../incident/record.js'
-import { type IncidentTotals, recentTotalLosses, type TotalLoss } from '../incident/totals.js'
+import { type IncidentTotals, type PartitionTotals, recentTotalLosses, type TotalLoss } from '../incident/totals.js'
 import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, durationText, offsetsText, utcText } from '../lib/text/wording.js'
 import type { Account, AccountEntry } from './account.js'
-import type { RunPart } from './run-parts.js'
+import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import type { Cell } from './layout/columns.js'
+import { span } from './layout/line.js'
 
 const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   begun: ' (begun; no result was recorded)',
@@ -44,104 +46,129 @@ export function recentLossLine({
   return totalLossLine(recentTotalLosses(incident.progress, view.snapshot.readAt))
 }
 
-/** The rest of an incident's cost, in at most four lines. */
-export function accountSummary({ totals, folders }: Account): string[] {
-  const unknown = unknownText(totals)
-  const left = unproducedText(totals)
-  const [folder] = folders
-
-  const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
-  const sums = `Cut: ${cutText(totals)}${totals.cut === 0 ? '' : `, ${count(totals.saved)} of them saved`}.`
-  return [
-    `${sums} Produced again: ${counted(totals.produced, 'record')}.`,
-    ...(left === null ? [] : [`Not produced again: ${left}.`]),
-    ...(unknown === null ? [] : [`Unknown: ${unknown}.`]),
-
-    ...(folder === undefined ? [] : [`Saved in ${where}`]),
-  ]
-}
-
-/** The account as tables, for text and Markdown. Parts without rows are left out. */
-export function accountParts(clusterId: string, account: Account): RunPart[] {
-  const { timeline, totals, folders } = account
-  const lost = new Set(totals.lostEntirely.map(partitionName))
-  const isLost = (entry: TopicPartition): boolean => lost.has(partitionName(entry))
-  return [
-    { title: `Incident of cluster ${clusterId}`, heads: ['', ''], rows: factRows(account) },
-    { title: 'Timeline (UTC)', isTimeline: true, heads: ['time', 'event'], rows: timeline.map(timelineRow) },
-    {
-      title: 'Partitions',
-      heads: ['partition', 'offsets cut', 'saved', 'produced again', 'unknown on'],
-      rows: totals.partitions
-        .toSorted((a, b) => Number(isLost(b)) - Number(isLost(a)))
-        .map((entry) => [
-          partitionName(entry),
-          isLost(entry)
-            ? `ALL${entry.cut === 0 ? '' : ` (${count(entry.cut)} seen)`}`
-            : `${count(entry.cut)}${entry.unknownOn.length === 0 ? '' : ' + ?'}`,
-          count(entry.saved),
-          count(entry.produced),
-          entry.unknownOn.length === 0 ? '-' : brokerList(entry.unknownOn),
-        ]),
-    },
-    { title: 'Salvages', heads: ['folder'], rows: folders.map((folder) => [folder]) },
-  ].filter(({ rows }) => rows.length > 0)
-}
-
-function factRows({ startedAt, finishedAt, totals }: Account): string[][] {
-  if (startedAt === null) return [['Began', 'no incident is recorded']]
-  const finished = (at: Date): string => `${utcText(at)}, after ${durationText(at.getTime() - startedAt.getTime())}`
+/** What the incident has cost, total losses first. */
+export function lossSummary({ totals }: Account): Document {
   const lost = totalLossText(totals.lostEntirely)
+  return facts(lost === null ? null : [LOST_ENTIRELY, lost, 'danger'], ...costFacts(totals))
+}
+
+/** The same as sentences, without the total losses and with the place of the saved records. */
+export function accountSummary({ totals, folders }: Account): string[] {
+  const [folder] = folders
+  const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
+  const [truncated, replayed, ...others] = costFacts(totals).map(([label, text]) => `${label}: ${text}.`)
+  return [`${truncated} ${replayed}`, ...others, ...(folder === undefined ? [] : [`Saved in ${where}`])]
+}
+
+/** The incident summary: what was lost, in which partitions, where records are saved, and what happened when. */
+export function incidentSummary(clusterId: string, account: Account): Document {
+  const { startedAt, finishedAt, timeline, totals, folders } = account
+  const heading = { heading: `Incident of cluster ${clusterId}` }
+  if (startedAt === null) return [heading, { sentence: 'No incident is recorded.' }]
+  const finished = (at: Date): string => `${utcText(at)}, after ${durationText(at.getTime() - startedAt.getTime())}`
   return [
-    ...(lost === null ? [] : [[LOST_ENTIRELY, lost]]),
-    ['Began', utcText(startedAt)],
-    ['Finished', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
-    ['Cut', cutText(totals)],
-    ['Saved', `${count(totals.saved)} of them`],
-    ['Produced again', counted(totals.produced, 'record')],
-    ['Unknown', unknownText(totals) ?? 'nothing'],
+    heading,
+    ...lossSummary(account),
+    ...section('Partitions', partitionTable(totals)),
+    ...section('Saved records', sentences(folders)),
+    ...section(
+      'Timeline (UTC)',
+      facts(
+        ['Began', utcText(startedAt)],
+        ['Finished', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
+      ),
+      timeline.length === 0 ? [] : [{ facts: timeline.map(timelineFact) }],
+    ),
   ]
 }
 
-function timelineRow({ at, text, result }: AccountEntry): string[] {
-  return [at.toISOString().slice(0, 19).replace('T', ' '), `${text}${result === null ? '' : RESULT_REMARKS[result]}`]
+function timelineFact({ at, text, result }: AccountEntry): Fact {
+  const time = at.toISOString().slice(0, 19).replace('T', ' ')
+  return [time, `${text}${result === null ? '' : RESULT_REMARKS[result]}`, result === 'failed' ? 'warning' : 'plain']
 }
 
-function cutText(totals: IncidentTotals): string {
-  if (totals.unknown + totals.lostEntirely.length === 0) return offsetsText(totals.cut)
-  return totals.cut === 0 ? 'unknown' : `at least ${offsetsText(totals.cut)}`
+function partitionTable({ partitions, lostEntirely }: IncidentTotals): Document {
+  const lost = new Set(lostEntirely.map(partitionName))
+  const isLost = (entry: TopicPartition): boolean => lost.has(partitionName(entry))
+  const truncated = (entry: PartitionTotals): Cell => {
+    const { cut, unknownOn } = entry
+    if (isLost(entry)) return span('danger', `ALL${cut === 0 ? '' : ` (${count(cut)} seen)`}`)
+    return unknownOn.length === 0 ? count(cut) : span('unknown', cut === 0 ? 'unknown' : `at least ${count(cut)}`)
+  }
+  const cause = (entry: PartitionTotals): string =>
+    [
+      ...(entry.lostOn === undefined ? [] : [`${brokerList(entry.lostOn)}: disk lost`]),
+      ...(unreadOn(entry).length === 0 ? [] : [`${brokerList(unreadOn(entry))}: not read`]),
+    ].join('; ') || '-'
+  return table(
+    [
+      { title: 'PARTITION', cut: 'middle', cell: partitionName },
+      { title: 'TRUNCATED', align: 'right', cell: truncated },
+      { title: 'SAVED', align: 'right', cell: ({ saved }) => count(saved) },
+      { title: 'REPLAYED', align: 'right', drop: 1, cell: ({ produced }) => count(produced) },
+      { title: 'WHY UNKNOWN', cut: 'end', drop: 2, cell: cause },
+    ],
+    partitions.toSorted((a, b) => Number(isLost(b)) - Number(isLost(a))),
+  )
 }
 
-/** The saved offsets of partitions to which nothing was produced. Null: there are none. */
-function unproducedText({ partitions }: IncidentTotals): string | null {
+function unreadOn({ unknownOn, lostOn = [] }: PartitionTotals): number[] {
+  return unknownOn.filter((broker) => !lostOn.includes(broker))
+}
+
+function costFacts(totals: IncidentTotals): Fact[] {
+  const left = unreplayedText(totals)
+  return [
+    ['Truncated', truncatedText(totals)],
+    ['Replayed', counted(totals.produced, 'record')],
+    ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
+    ...unknownTexts(totals).map((text): Fact => ['Unknown', text, 'unknown']),
+  ]
+}
+
+function truncatedText({ cut, saved, unknown, lostEntirely, partitions }: IncidentTotals): string {
+  const isExact = unknown + lostEntirely.length === 0
+  if (cut === 0) return isExact ? 'nothing' : 'unknown'
+  const where = counted(partitions.filter((entry) => entry.cut > 0).length, 'partition')
+  const kept = saved === cut ? 'all' : saved === 0 ? 'none' : count(saved)
+  return `${isExact ? '' : 'at least '}${offsetsText(cut)} in ${where}, ${kept} of them saved`
+}
+
+/** The saved offsets of partitions to which nothing was replayed. Null: there are none. */
+function unreplayedText({ partitions }: IncidentTotals): string | null {
   const left = partitions.filter(({ produced }) => produced === 0)
   const savedOf = (isInternal: boolean): number =>
     left.reduce((sum, { topic, saved }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? saved : 0), 0)
   const [ordinary, internal] = [savedOf(false), savedOf(true)]
   const parts = [
-    ...(ordinary === 0 ? [] : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" produces them)`]),
+    ...(ordinary === 0 ? [] : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" replays them)`]),
     ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }
 
 /** The partitions that may have lost records with an unread replica, without those that are known to have lost all. */
-export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): TopicPartition[] {
+export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
   const lost = new Set(lostEntirely.map(partitionName))
   return partitions.filter((entry) => entry.unknownOn.length > 0 && !lost.has(partitionName(entry)))
 }
 
-function unknownText(totals: IncidentTotals): string | null {
+/** Each unknown loss with its cause. */
+function unknownTexts(totals: IncidentTotals): string[] {
   const { lostEntirely, unreadBrokers } = totals
-  const unknown = uncertainOf(totals).length
-  const parts = [
-    ...(lostEntirely.length === 0 ? [] : [`how many records ${partitionsText(lostEntirely)} held`]),
-    ...(unknown === 0 ? [] : [`what ${counted(unknown, 'partition')} lost with replicas that were not read`]),
-    ...(unreadBrokers.length === 0
-      ? []
-      : [
-          `whether ${brokerList(unreadBrokers)}, never read, held records that the leaders lack, even acknowledged ones`,
-        ]),
+  const uncertain = uncertainOf(totals)
+  const mayHaveLost = (brokersOf: (entry: PartitionTotals) => readonly number[], one: string, many: string) => {
+    const some = uncertain.filter((entry) => brokersOf(entry).length > 0)
+    const brokers = [...new Set(some.flatMap(brokersOf))].sort((a, b) => a - b)
+    const cause = (brokers.length === 1 ? one : many).replace('%', brokerList(brokers))
+    const whose = some.length === 1 ? 'its' : 'their'
+    return some.length === 0 ? [] : [`${someNames(some)} may have lost ${whose} newest records${cause}`]
+  }
+  const unread = `${brokerList(unreadBrokers)}, never read, may have held records that the leaders lack`
+  return [
+    ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
+    ...mayHaveLost(unreadOn, ': the log on % was not read', ': the logs on % were not read'),
+    ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
+    ...(unreadBrokers.length === 0 ? [] : [`${unread}, even acknowledged ones`]),
   ]
-  return parts.length === 0 ? null : parts.join('; ')
 }

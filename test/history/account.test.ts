@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/record.js'
 import type { KeptReport } from '../../src/recovery/history/list-runs.js'
 import { accountOf } from '../../src/views/account.js'
-import { accountParts, accountSummary } from '../../src/views/account-parts.js'
-import { runMarkdown } from '../../src/views/run-parts.js'
+import { accountSummary, incidentSummary } from '../../src/views/account-parts.js'
+import { documentMarkdown, documentText } from '../../src/views/render.js'
 import { BEGAN, minutesIn, SAMPLE_PROGRESS, START_STEP, watchedPartition } from '../incident/record/sample-progress.js'
 import { elected } from './elected.js'
 
@@ -20,20 +20,30 @@ async function reportAt(minutes: number): Promise<KeptReport> {
   return { path: `/reports/${minutes}.json`, run: { ...run, plan, by: null, endedAt: minutesIn(minutes) } }
 }
 
-test('the summary gives the totals, what is unknown and the salvage in three lines', () => {
+test('the summary gives the totals, what is unknown and where records are saved', () => {
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
-    'Cut: at least 20 offsets, 12 of them saved. Produced again: 8 records.',
-    'Unknown: what 1 partition lost with replicas that were not read; whether broker 3, never read, held records that the leaders lack, even acknowledged ones.',
+    'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
+    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read.',
+    'Unknown: broker 3, never read, may have held records that the leaders lack, even acknowledged ones.',
     'Saved in /salvages/first',
   ])
-  expect(accountSummary(accountOf(OPEN))).toEqual(['Cut: 0 offsets. Produced again: 0 records.'])
+  expect(accountSummary(accountOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
 })
 
-test('saved offsets that were not produced again are named, with the command where there is one', () => {
+test('an unknown loss names the lost disk, and is not shown as a number', () => {
+  const partitions = [watchedPartition('ledger', { cut: [], unknownOn: [6], lostOn: [6] })]
+  const text = documentText(incidentSummary('c', accountOf({ ...OPEN, partitions })), { width: null, all: true })
+  expect(text).toContainEqual(
+    expect.stringMatching(/ledger-0 may have lost its newest records when broker 6 lost its disk$/),
+  )
+  expect(text).toContainEqual(expect.stringMatching(/^ledger-0 +unknown .* broker 6: disk lost$/))
+})
+
+test('saved offsets that were not replayed are named, with the command where there is one', () => {
   const partitions = ['orders', '__consumer_offsets'].map((topic) => watchedPartition(topic, { producedRecords: 0 }))
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
-    'Not produced again: 6 saved offsets ("salvage produce FOLDER" produces them); 6 offsets of internal topics.',
+    'Not replayed: 6 saved offsets ("salvage produce FOLDER" replays them); 6 offsets of internal topics.',
   )
 })
 
@@ -80,9 +90,9 @@ test('names and messages stay text in Markdown', () => {
     partitions: [watchedPartition('__a__', { saved })],
     timeline: [{ at: BEGAN, text, step: null }],
   }
-  const html = marked.parse(runMarkdown(accountParts(text, accountOf(progress))).join('\n'), { async: false })
+  const html = marked.parse(documentMarkdown(incidentSummary(text, accountOf(progress))).join('\n'), { async: false })
   expect(new Set(html.match(/<\w+/g))).toEqual(
-    new Set(['<h1', '<h2', '<table', '<thead', '<tbody', '<tr', '<th', '<td']),
+    new Set(['<h1', '<h2', '<p', '<table', '<thead', '<tbody', '<tr', '<th', '<td']),
   )
   expect(html.match(/\*\*b\*\* \| c/g)).toHaveLength(3)
 })

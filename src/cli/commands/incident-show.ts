@@ -1,7 +1,6 @@
 import type { Account } from '../../views/account.js'
-import { accountParts } from '../../views/account-parts.js'
-import { runMarkdown } from '../../views/run-parts.js'
-import { runText } from '../../views/text/run-text.js'
+import { incidentSummary } from '../../views/account-parts.js'
+import { documentMarkdown, documentText } from '../../views/render.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
@@ -26,8 +25,9 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
   if (output.json) {
     output.document(accountToJson(clusterId, account))
   } else {
-    const parts = accountParts(clusterId, account)
-    output.text(options.markdown === true ? runMarkdown(parts) : runText(parts, output.columns))
+    const summary = incidentSummary(clusterId, account)
+    const page = { width: output.columns, all: true }
+    output.text(options.markdown === true ? documentMarkdown(summary) : documentText(summary, page))
   }
   return EXIT.done
 }

@@ -1,8 +1,7 @@
 import { useEffect } from 'react'
 import type { Progress } from '../../../incident/record.js'
-import { someNames } from '../../../kafka/cluster/snapshot.js'
 import { type Account, accountOf } from '../../../views/account.js'
-import { accountSummary, uncertainOf } from '../../../views/account-parts.js'
+import { accountSummary } from '../../../views/account-parts.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -48,11 +47,7 @@ export function shownAccount({ steps: { assessment }, saved }: ConsoleData): Acc
 
 /** What the incident has cost in records, and where that is unknown. */
 export function verdictTexts(account: Account): string[] {
-  const unknown = uncertainOf(account.totals)
-  return [
-    ...accountSummary({ ...account, folders: [] }),
-    ...(unknown.length === 0 ? [] : [`Check ${someNames(unknown)} for lost records.`]),
-  ]
+  return accountSummary({ ...account, folders: [] })
 }
 
 /** Every frame asks, and the record can name 10,000 partitions. */
