@@ -1,17 +1,17 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import { viewIsOld } from '../kafka/replication/reachability.js'
-import { counted } from '../lib/text/wording.js'
-import { clockText, durationText, wholeNumber } from '../views/layout/amounts.js'
-import type { Line } from '../views/layout/line.js'
+import { count, counted } from '../lib/text/wording.js'
+import { clockText, durationText } from '../views/layout/amounts.js'
+import { type Line, type Span, span } from '../views/layout/line.js'
 import type { AppView } from './app/screen.js'
-import { headerLines } from './components/header.js'
+import { type HeaderFacts, headerLines } from './components/header.js'
 import { colourToken } from './engine/terminal/theme.js'
 import { alarmTexts } from './model/alarm-texts.js'
 import type { ConsoleData } from './model/console-data.js'
-import { attempted, isSaving, phaseText } from './model/run-progress.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
+import { dirRows, failedDirRows } from './screens/cluster/log-dirs-screen.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
-import { missingBrokers } from './screens/partitions/counts.js'
+import { countsOf, missingBrokers } from './screens/partitions/counts.js'
 import { waitingText } from './screens/plan/draft/waiting.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
 import { TABS, tabOf } from './screens/tabs.js'
@@ -19,51 +19,62 @@ import { TABS, tabOf } from './screens/tabs.js'
 /** Data older than this many refreshes is called stale. */
 const STALE_AFTER = 3
 
-/** What stands above every view: where we are, how old what is shown is, alarms, and the views. */
+/** The lines above every view: the cluster, its counts, the tabs, alarms, and work in progress. */
 export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: number): readonly Line[] {
   const { watched, outage, place, now } = data
-  const { snapshot } = watched
-  // The Recovery screen has panels for the brokers, the alarms and the running step.
+  const { snapshot, failure } = watched
+  // The Recovery screen has panels for the alarms and the running step.
   const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help'
-  const waiting = waitingText(data, look.profile.screenReader)
   const ageMs = snapshot === null ? 0 : now.getTime() - snapshot.readAt.getTime()
-  return headerLines(
-    {
-      cluster: place.name,
-      ...(place.colour === null ? {} : { clusterToken: colourToken(place.colour) }),
-      clusterId: snapshot?.clusterId ?? null,
-      simulated: snapshot?.simulated ?? false,
-      readOnly: place.readOnly,
-      about: isRecoveryShown ? '' : (view.params.partition ?? brokersText(data, width)),
-      read:
-        snapshot === null
-          ? null
-          : {
-              ageMs,
-              stale: watched.failure !== null || ageMs > STALE_AFTER * watched.refreshMs + 1000,
-              complete: outage !== null && outage.notRead === 0,
-            },
-      silent: [
-        ...cameTrueLines(data),
-        ...unsure(data),
-        ...(tabOf(view.screen) === 'log-dirs' ? [] : dirNotices(data)),
-        ...offers(data),
-        ...(waiting === null ? [] : [waiting]),
-      ],
-
-      alarms: isRecoveryShown ? [] : alarmLines(outage?.alarms ?? []),
-      running: runningText(data) ?? (isRecoveryShown ? null : stepText(data)),
-      tabs: TABS.map(({ screen, digit, short, label }) => ({
-        digit,
-        short,
-        label: label(data),
-        active: tabOf(view.screen) === screen,
-      })),
+  const current = failure === null ? snapshot : null
+  const facts: HeaderFacts = {
+    cluster: place.name,
+    ...(place.colour === null ? {} : { clusterToken: colourToken(place.colour) }),
+    clusterId: snapshot?.clusterId ?? null,
+    simulated: snapshot?.simulated ?? false,
+    readOnly: place.readOnly,
+    counts: headerCounts(data),
+    missing: missingBrokers(current?.brokers ?? [])
+      .map(({ state, ids }) => `${state} ${ids.join(' ')}`)
+      .join(', '),
+    online: current && { led: countsOf(current).led, total: countsOf(current).partitions },
+    read: snapshot && {
+      ageMs,
+      stale: failure !== null || ageMs > STALE_AFTER * watched.refreshMs + 1000,
+      complete: outage !== null && outage.notRead === 0,
     },
-    width,
-    look.glyphs,
-    look.profile.screenReader,
-  )
+    tabs: TABS.map((tab) => ({ ...tab, active: tabOf(ui) === tab.screen })),
+    alarms: isRecoveryShown ? [] : alarmLines(outage?.alarms ?? []),
+    warnings: [
+      ...cameTrueLines(data),
+      ...unsure(data),
+      ...(tabOf(ui) === 'log-dirs' || view.screen.startsWith('repair') ? [] : dirNotices(data)),
+      ...offers(data),
+      waitingText(data, look.profile.screenReader),
+      runningText(data) ?? (isRecoveryShown ? null : stepText(data)),
+    ].filter((text) => text !== null),
+  }
+  return headerLines(facts, width, look)
+}
+
+/** Brokers up, failed disks and offline partitions. */
+export function headerCounts(data: Pick<ConsoleData, 'watched' | 'noted' | 'outage'>): Span[] {
+  const { snapshot, failure } = data.watched
+  if (snapshot === null) return []
+  const { brokers } = snapshot
+  const up = brokers.filter(({ state }) => state === 'up').length
+  const failed = failedDirRows(data).length
+  const isPartial = snapshot.logDirs !== null && dirRows(data).some(({ standing }) => standing === 'untold')
+  const offline = data.outage?.partitions.length ?? 0
+  return [
+    // Without a connection, the last known number would be taken for the current one.
+    failure === null
+      ? span(up < brokers.length ? 'warning' : 'plain', `${up}/${brokers.length} brokers up`)
+      : span('warning', 'brokers unknown'),
+    ...(failed > 0 ? [span('offline', `${counted(failed, 'disk')} FAILED${isPartial ? ' + ?' : ''}`)] : []),
+    ...(failed === 0 && isPartial ? [span('unknown', 'disks unknown')] : []),
+    ...(offline > 0 ? [span('danger', `${count(offline)} OFFLINE`)] : []),
+  ]
 }
 
 /**
@@ -102,38 +113,13 @@ function stepText({ stepRun }: ConsoleData): string | null {
   return stepRun?.state === 'running' ? `RUNNING: ${stepRun.title}` : null
 }
 
-function runningText({ run, restore, command, now }: ConsoleData): string | null {
+function runningText({ restore, command, now }: ConsoleData): string | null {
   if (command !== null && command.result === null) {
     const time = durationText(now.getTime() - command.startedAt.getTime())
     return `RUNNING: ${command.name} of broker ${command.broker}, ${time}${command.stopping === null ? '' : '; ending it'}`
   }
-  if (restore?.kind === 'running') return 'RESTORING: assignments are being restored'
-  if (run === null) return null
-  if (isSaving(run))
-    return `SAVING the records that will be cut; nothing is elected yet${run.stopping === null ? '' : '; stopping'}`
-  const { done, total } = attempted(run)
-  return `ELECTING: ${phaseText(run)}, ${wholeNumber(done)} of ${wholeNumber(total)}, ${durationText(now.getTime() - run.startedAt.getTime())}${run.stopping === null ? '' : '; stopping'}`
+  return restore?.kind === 'running' ? 'RESTORING: assignments are being restored' : null
 }
-
-/** "9 brokers: 6 up, 3 DOWN (7 8 9)"; "6 of 9 up, DOWN 7 8 9" where there is little room: who is missing is never cut off for it. */
-function brokersText({ watched, place }: ConsoleData, width: number): string {
-  if (watched.snapshot === null) return ''
-  const { brokers, clusterId, simulated } = watched.snapshot
-  const up = brokers.filter(({ state }) => state === 'up')
-  const all = brokers.length
-  const missing = missingBrokers(brokers)
-  // Nothing is known of now: a number of brokers that are up would be taken for one.
-  if (watched.failure !== null) return `${counted(all, 'broker')}: CONNECTION LOST, last known ${up.length} up`
-  const parts = [`${up.length} up`, ...missing.map(({ state, ids }) => `${ids.length} ${state} (${ids.join(' ')})`)]
-  const long = `${counted(all, 'broker')}: ${parts.join(', ')}`
-  const marks = (simulated ? 10 : 0) + (place.readOnly ? 10 : 0)
-  const taken = marks + place.name.length + clusterId.length + READ_WIDTH
-  if (taken + long.length <= width) return long
-  return [`${up.length} of ${all} up`, ...missing.map(({ state, ids }) => `${state} ${ids.join(' ')}`)].join(', ')
-}
-
-/** Blanks, and "partly read 12 s ago" at the right end. */
-const READ_WIDTH = 28
 
 /** The alarms, the first with the key that opens the steps. */
 export function alarmLines(alarms: readonly Alarm[]): string[] {

@@ -68,6 +68,7 @@ function overlayLines<Data>(
       ]
     }
     case 'question':
+    case 'form':
       return []
   }
 }

@@ -5,14 +5,14 @@ import { pad } from '../../views/layout/cut.js'
 import type { Line } from '../../views/layout/line.js'
 import { span } from '../../views/layout/line.js'
 import { wrapSentence } from '../../views/layout/wrap.js'
-import { type DialogContent, dialogContent } from '../components/dialog.js'
+import { dialogFor } from '../components/dialog.js'
 import type { Look } from '../components/look.js'
-import { PANEL_EDGES, panelColumns } from '../components/panel.js'
+import { type PanelProps, panelColumns } from '../components/panel.js'
 import type { Registry } from '../engine/keys/registry.js'
 import { keyLabel } from '../engine/keys/registry.js'
 import type { Size } from '../engine/terminal/terminal.js'
 import { cursorOf } from '../state/list-state.js'
-import { listOf, topView, type UiState } from '../state/ui-state.js'
+import { askingIn, listOf, topView, type UiState } from '../state/ui-state.js'
 import { bottomLines } from './bottom.js'
 import type { ActionContext, AppView, ConsoleControl, Screen } from './screen.js'
 import { actionScopes } from './screen.js'
@@ -32,7 +32,7 @@ export interface Layout {
   readonly bodySize: Size
   readonly bottom: readonly Line[]
   /** The open question, below `bottom`. */
-  readonly dialog: DialogContent | null
+  readonly dialog: (PanelProps & { readonly lines: readonly Line[] }) | null
   readonly help: { readonly lines: readonly Line[]; readonly top: number } | null
   /** The question that `dialog` shows. */
   readonly questionId: number | null
@@ -46,40 +46,38 @@ export interface LayoutParts<Data> {
   header(view: AppView<Data>, width: number): readonly Line[]
 }
 
-/** Rows that a body keeps, whatever the header and a question want. */
-const LEAST_BODY = 3
-
-/** So many lines of what a question says are in sight before it is scrolled, on the smallest screen and whatever the header says. */
-export const QUESTION_SHOWS = 7
-/** Beside them: two borders, how many lines follow, the text to type in two lines, and the line that is typed. */
-const QUESTION_FRAME = 6
-/** What other things keep at the bottom. */
+/** Rows that a body keeps, whatever the header wants. A dialog that leaves it fewer covers it. */
+const LEAST_BODY = 6
+/** Rows that the hints, the filter or the palette keep. */
 const LEAST_BOTTOM = 2
 
 export function layoutOf<Data>(shown: Shown<Data>, parts: LayoutParts<Data>): Layout {
   const { size, ui } = shown
   const context = contextOf(shown, size, parts)
   const wanted = parts.header(context, size.columns)
-  const room = size.rows - LEAST_BODY
-  const question = ui.overlay?.kind === 'question' ? ui.overlay : null
-  const most = Math.max(question === null ? LEAST_BOTTOM : QUESTION_SHOWS + QUESTION_FRAME, room - wanted.length)
+  const asking = askingIn(ui)
+  const most = Math.max(LEAST_BOTTOM, size.rows - LEAST_BODY - wanted.length)
   const bottom = bottomLines(context, parts.registry, size.columns, most)
-  const dialog = question === null ? null : dialogContent(question, size.columns, most - bottom.length, parts.look)
-  const below = bottom.length + (dialog === null ? 0 : dialog.lines.length + PANEL_EDGES)
-  const header = wanted.slice(0, Math.max(1, room - below))
-  const bodySize = { columns: size.columns, rows: Math.max(0, size.rows - header.length - below) }
+  const room = size.rows - bottom.length
+  const fitted = asking === null ? null : dialogFor(asking, size.columns, parts.look)
+  // Long alarms give way to what is being confirmed.
+  const header = wanted.slice(0, Math.max(1, room - (fitted?.least ?? LEAST_BODY)))
+  const free = room - header.length
+  const dialog = fitted?.within(fitted.wanted + LEAST_BODY > free ? free : fitted.wanted) ?? null
+  const bodySize = { columns: size.columns, rows: Math.max(0, free - (dialog?.height ?? 0)) }
   return {
     size,
     header,
     bottom,
     dialog,
     bodySize,
-    body: context.screen.render({ ...context, body: bodySize }),
+    // A covered screen is still rendered, since it may be reading something.
+    body: context.screen.render({ ...context, body: { ...bodySize, rows: bodySize.rows || LEAST_BODY } }),
     help:
       ui.overlay?.kind === 'help'
         ? { lines: helpLines(context.screen, parts.registry, panelColumns(size.columns)), top: ui.overlay.top }
         : null,
-    questionId: question?.id ?? null,
+    questionId: asking?.id ?? null,
   }
 }
 
@@ -147,3 +145,5 @@ function signLines(width: number): Line[] {
     ] satisfies Line[]
   })
 }
+
+export { QUESTION_SHOWS } from '../components/dialog.js'

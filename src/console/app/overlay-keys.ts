@@ -1,17 +1,18 @@
 import { isTyped } from '../../lib/text/wording.js'
 import type { InputEvent, KeyEvent } from '../engine/keys/key-event.js'
 import { defaultMatch, type Registry } from '../engine/keys/registry.js'
+import { answersOf, formAfter, nextUnanswered } from '../state/form.js'
 import { editKey, insertPaste, type LineEdit, textOf } from '../state/line-edit.js'
 import { filterList } from '../state/list-state.js'
-import { type Overlay, type UiState, withList } from '../state/ui-state.js'
+import { type OpenForm, type OpenQuestion, type Overlay, type UiState, withList } from '../state/ui-state.js'
 import { noMatchText } from './no-match.js'
 import { type ActionContext, actionScopes } from './screen.js'
 
 /** What an overlay does with an event. */
 export type OverlayStep<Data> =
   | { readonly kind: 'ui'; readonly ui: UiState }
-  /** A question is answered (null: cancelled). */
-  | { readonly kind: 'answer'; readonly text: string | null; readonly why: string | null }
+  /** A question or a form is answered. Null: cancelled. A question's answer is under `text`. */
+  | { readonly kind: 'answer'; readonly answers: Record<string, string> | null; readonly why?: string }
   /** A command was chosen. */
   | {
       readonly kind: 'run'
@@ -87,6 +88,8 @@ export function overlayStep<Data>(
     }
     case 'question':
       return questionStep(overlay, event, show)
+    case 'form':
+      return formStep(overlay, event, show)
   }
 }
 
@@ -110,29 +113,52 @@ const HELP_MOVES: Readonly<Record<string, number>> = {
 /** Lines by which what stands above a question moves: keys that type nothing. */
 const QUESTION_MOVES: Readonly<Record<string, number>> = { down: 1, up: -1, pagedown: 5, pageup: -5 }
 
-function questionStep<Data>(
-  overlay: Extract<Overlay, { kind: 'question' }>,
-  event: InputEvent,
-  show: (next: Overlay) => OverlayStep<Data>,
-): OverlayStep<Data> {
-  const { question, edit, armed } = overlay
-  const { expected } = question
+type Show<Data> = (next: Overlay) => OverlayStep<Data>
+
+const CANCELLED = { kind: 'answer', answers: null } as const
+
+function scrolled<Open extends OpenQuestion | OpenForm>(open: Open, by: number): Open {
+  return { ...open, window: { top: Math.max(0, open.window.top + by) } }
+}
+
+function questionStep<Data>(open: OpenQuestion, event: InputEvent, show: Show<Data>): OverlayStep<Data> {
+  const { edit, armed } = open
+  const { expected } = open.question
   // To cancel is safe at any time.
-  if (event.type === 'key' && CANCEL.has(event.key)) return { kind: 'answer', text: null, why: null }
+  if (event.type === 'key' && CANCEL.has(event.key)) return CANCELLED
   const by = event.type === 'key' ? QUESTION_MOVES[event.key] : undefined
-  if (by !== undefined) return show({ ...overlay, window: { top: Math.max(0, overlay.window.top + by) } })
-  if (expected !== null && !armed) return show(overlay)
+  if (by !== undefined) return show(scrolled(open, by))
+  if (expected !== null && !armed) return show(open)
   if (event.type === 'paste') {
-    if (expected !== null) return show({ ...overlay, note: 'Pasted text does not count: type it.' })
-    return show({ ...overlay, edit: insertPaste(edit, event.text), note: null })
+    if (expected !== null) return show({ ...open, note: 'Pasted text does not count: type it.' })
+    return show({ ...open, edit: insertPaste(edit, event.text), note: null })
+  }
+  if (expected === 'y') {
+    if (event.text === 'y') return { kind: 'answer', answers: { text: 'y' } }
+    return event.key === 'enter' || event.text === ''
+      ? show({ ...open, note: 'Press y to confirm, or esc.' })
+      : CANCELLED
   }
   if (event.key === 'enter') {
     const text = textOf(edit)
-    if (expected === null || isTyped(text, expected)) return { kind: 'answer', text, why: null }
-    return { kind: 'answer', text: null, why: `Cancelled: "${text}" was typed, and "${expected}" was asked for.` }
+    if (expected === null || isTyped(text, expected)) return { kind: 'answer', answers: { text } }
+    return { ...CANCELLED, why: `Cancelled: "${text}" was typed, and "${expected}" was asked for.` }
   }
   const next = editKey(edit, event)
-  return next === null ? show(overlay) : show({ ...overlay, edit: next, note: null })
+  return next === null ? show(open) : show({ ...open, edit: next, note: null })
+}
+
+function formStep<Data>(open: OpenForm, event: InputEvent, show: Show<Data>): OverlayStep<Data> {
+  const key = event.type === 'key' ? event.key : null
+  if (key !== null && CANCEL.has(key)) return CANCELLED
+  // A letter that was typed before the form showed must not answer a choice.
+  if (!open.armed) return show(open)
+  if (key === 'pagedown' || key === 'pageup') return show(scrolled(open, QUESTION_MOVES[key] ?? 0))
+  const at = key === 'enter' ? nextUnanswered(open) : open.at
+  if (at === null) return { kind: 'answer', answers: answersOf(open) }
+  const next = key === 'enter' ? { ...open, at } : { ...open, ...formAfter(open, event) }
+  const note = key === 'enter' && at === open.at ? 'This needs an answer.' : null
+  return show({ ...next, note, window: next.at === open.at ? open.window : { top: 0 } })
 }
 
 function edited(edit: LineEdit, event: InputEvent): LineEdit | null {

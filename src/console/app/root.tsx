@@ -1,9 +1,8 @@
 import { Box } from 'ink'
 import { type ReactElement, useInsertionEffect, useSyncExternalStore } from 'react'
-import { Dialog } from '../components/dialog.js'
 import { Lines } from '../components/lines.js'
 import { type Look, LookProvider } from '../components/look.js'
-import { ScrollingPanel } from '../components/panel.js'
+import { Panel, ScrollingPanel } from '../components/panel.js'
 import type { Size } from '../engine/terminal/terminal.js'
 import type { Store } from '../state/store.js'
 import type { Layout } from './layout.js'
@@ -39,7 +38,14 @@ export function Root<State extends { readonly size: Size }>(props: {
     <LookProvider value={look}>
       <Box flexDirection="column" width={columns} height={rows} overflowY="hidden">
         <Lines lines={header} width={columns} />
-        <Box flexDirection="column" width={columns} height={bodySize.rows} overflowY="hidden" flexShrink={0}>
+        <Box
+          display={bodySize.rows === 0 ? 'none' : 'flex'}
+          flexDirection="column"
+          width={columns}
+          height={bodySize.rows}
+          overflowY="hidden"
+          flexShrink={0}
+        >
           {help === null ? (
             body
           ) : (
@@ -47,7 +53,7 @@ export function Root<State extends { readonly size: Size }>(props: {
           )}
         </Box>
         <Lines lines={bottom} width={columns} />
-        {dialog !== null && <Dialog {...dialog} width={columns} />}
+        {dialog !== null && <Panel {...dialog} />}
       </Box>
     </LookProvider>
   )

@@ -16,10 +16,13 @@ import { SPOKEN_INTERVAL, spokenLines } from '../engine/painter/spoken.js'
 import { updateBytes } from '../engine/painter/update.js'
 import { type EndSignal, SIGNAL_EXIT } from '../engine/terminal/process-events.js'
 import type { Terminal } from '../engine/terminal/terminal.js'
+import { newForm } from '../state/form.js'
 import { lineOf } from '../state/line-edit.js'
 import { settle } from '../state/list-state.js'
 import { createStore } from '../state/store.js'
 import {
+  type Asking,
+  askingIn,
   back,
   listOf,
   newUi,
@@ -75,6 +78,8 @@ export interface RunningConsole<Data> {
   readonly stats: () => PaintStats & { readonly bytes: number }
 }
 
+type Answers = Record<string, string> | null
+
 const PASS = { kind: 'pass' } as const
 
 /** Opens the console on the terminal. Everything after this happens through its `control` and by the operator's keys. */
@@ -85,7 +90,7 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
   const painter = painterFor(terminal)
   const marks = createLineMarks()
   const stdout = inkStdout(terminal.size, onFrame)
-  let question: { readonly id: number; readonly answer: (text: string | null) => void } | null = null
+  let question: { readonly id: number; readonly answer: (answers: Answers) => void } | null = null
   let questions = 0
   let renderedQuestion: number | null = null
   let gated: number | null = null
@@ -130,7 +135,12 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     back: () => setUi(back),
     changeList: (change, view) => setUi((ui) => withList(ui, change(listOf(ui, view)), view)),
     notice: (text, token = 'plain') => setUi((ui) => ({ ...ui, notice: { text: asSentence(text), token } })),
-    ask,
+    async ask(asked) {
+      const question: Question = { body: [], expected: null, initial: '', ...asked }
+      const answers = await ask((open) => ({ ...open, kind: 'question', question, edit: lineOf(question.initial) }))
+      return answers?.text ?? null
+    },
+    form: (form) => ask((open) => ({ ...open, kind: 'form', ...newForm(form) })),
     quit: (exit) => end({ kind: 'quit', exit }),
     suspend: () => terminal.suspend('group'),
     outside(work) {
@@ -150,37 +160,28 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
 
   // ---- questions
 
-  function ask(asked: Partial<Question> & { readonly label: string }): Promise<string | null> {
+  function ask(opened: (asking: Asking) => Overlay): Promise<Answers> {
     settleQuestion(null)
     questions += 1
     const id = questions
-    const full: Question = { body: [], expected: null, initial: '', ...asked }
     return new Promise((answer) => {
       question = { id, answer }
-      overlay({
-        kind: 'question',
-        id,
-        question: full,
-        edit: lineOf(full.initial),
-        armed: false,
-        note: null,
-        window: { top: 0 },
-      })
+      overlay(opened({ id, armed: false, note: null, window: { top: 0 } }))
     })
   }
 
-  function settleQuestion(text: string | null): void {
+  function settleQuestion(answers: Answers): void {
     const open = question
     question = null
-    open?.answer(text)
+    open?.answer(answers)
   }
 
   // ---- drawing
 
   function onFrame(frame: string): void {
     if (ended) return
-    const { overlay: over } = store.get().ui
-    if (over?.kind === 'question' && !over.armed && renderedQuestion === over.id && gated !== over.id) gate(over.id)
+    const over = askingIn(store.get().ui)
+    if (over !== null && !over.armed && renderedQuestion === over.id && gated !== over.id) gate(over.id)
     painter.frame(marks.expand(frame))
   }
 
@@ -195,9 +196,9 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
       setImmediate(() =>
         painter.release(() => {
           gated = null
-          const { overlay: over } = store.get().ui
+          const over = askingIn(store.get().ui)
           // Not on the screen after all (it got too small): the next frame that carries the question comes here again.
-          if (over?.kind !== 'question' || over.id !== id || renderedQuestion !== id) return
+          if (over?.id !== id || renderedQuestion !== id) return
           overlay({ ...over, armed: true })
         }),
       ),
@@ -210,11 +211,11 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     for (const event of events) {
       if (ended) return
       painter.urgent()
-      const { overlay: over } = store.get().ui
+      const over = askingIn(store.get().ui)
       onEvent(event)
       // What was typed in one go after such an answer was meant for what comes next, and that is not on the screen yet: it means nothing.
-      const answered = over?.kind === 'question' && over.question.expected !== null && question?.id !== over.id
-      if (answered) return
+      const isGuarded = over !== null && (over.kind === 'form' || over.question.expected !== null)
+      if (isGuarded && question?.id !== over.id) return
     }
   }
 
@@ -231,8 +232,8 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
       run(step.action, step.argument)
     } else {
       overlay(null)
-      if (step.why !== null) control.notice(step.why, 'warning')
-      settleQuestion(step.text)
+      if (step.why !== undefined) control.notice(step.why, 'warning')
+      settleQuestion(step.answers)
     }
   }
 
@@ -348,8 +349,8 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
 
 /** A question that is open counts no keys until it is drawn again. */
 function unarmed(ui: UiState): UiState {
-  const { overlay } = ui
-  return overlay?.kind === 'question' && overlay.armed ? { ...ui, overlay: { ...overlay, armed: false } } : ui
+  const open = askingIn(ui)
+  return open?.armed === true ? { ...ui, overlay: { ...open, armed: false } } : ui
 }
 
 function painterFor({ output, size, profile }: Terminal): Painter {

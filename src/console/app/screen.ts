@@ -3,6 +3,7 @@ import type { Token } from '../../views/layout/line.js'
 import type { Look } from '../components/look.js'
 import type { Action } from '../engine/keys/registry.js'
 import type { Size } from '../engine/terminal/terminal.js'
+import type { Form } from '../state/form.js'
 import type { ListState } from '../state/list-state.js'
 import type { ListRows } from '../state/rows.js'
 import type { Question, UiState, ViewEntry } from '../state/ui-state.js'
@@ -29,8 +30,8 @@ export interface Screen<Data> {
   readonly id: string
   /** How help names it: "Partitions". */
   readonly title: string
-  /** Top-level views have a digit; the label may carry a count. */
-  readonly tab?: { readonly digit: number; label(data: Data): string }
+  /** Top-level views have a digit. */
+  readonly tab?: { readonly digit: number; readonly label?: unknown }
   /** What the list keys move on; none: the screen has no list. Called often: answer from `createRows`, which remembers. */
   rows?(view: AppView<Data>): ListRows
   /** What the filter leaves and what there is, where the rows themselves do not say: a filter on groups counts their partitions. */
@@ -73,6 +74,8 @@ export interface ConsoleControl<Data> {
    * question). Pasted text, and keys from before the question was on the screen, do not count where a text is expected.
    */
   ask(question: Partial<Question> & { readonly label: string }): Promise<string | null>
+  /** Asks several questions on one screen. Resolves with the answers by field id, '' where there is none. Null: cancelled. */
+  form(form: Form): Promise<Record<string, string> | null>
   /** Leaves the console; `finished` resolves with this exit code. */
   quit(exit: number): void
   suspend(): void

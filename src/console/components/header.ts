@@ -1,102 +1,114 @@
-import { cutMiddle } from '../../lib/text/cut-middle.js'
-import { displayWidth } from '../../lib/text/display-width.js'
+import { count } from '../../lib/text/wording.js'
 import { ageText } from '../../views/layout/amounts.js'
-import type { Glyphs } from '../../views/layout/glyphs.js'
-import type { Token } from '../../views/layout/line.js'
-import { type Line, lineWidth, type Span, span, withRight } from '../../views/layout/line.js'
-import { sentenceLines } from '../../views/layout/sentence.js'
+import { type Line, lineWidth, type Span, span, type Token, withRight } from '../../views/layout/line.js'
+import { factLines, sentenceLines } from '../../views/layout/sentence.js'
 import { wrapSentence } from '../../views/layout/wrap.js'
+import type { Look } from './look.js'
+import { barSpans } from './progress-bar.js'
+
+export interface Tab {
+  readonly digit: number
+  readonly label: string
+  /** Replaces the label on a terminal too narrow for all labels. */
+  readonly short?: string
+}
 
 /** What is always in sight. */
 export interface HeaderFacts {
-  /** The profile's name, or where it was reached. */
+  /** The profile's name, or the bootstrap address. */
   readonly cluster: string
-  /** How the name looks; its own colour if the profile has one. */
+  /** The profile's colour. */
   readonly clusterToken?: Token
   readonly clusterId: string | null
   readonly simulated: boolean
   readonly readOnly: boolean
-  /** "9 brokers: 6 up, 3 DOWN (7 8 9)" on a view of its own, the view's title on others. */
-  readonly about: string
+  /** "4/6 brokers up", "1 disk FAILED". Never left out. */
+  readonly counts: readonly Span[]
+  /** "DOWN 1 2". Follows the first count, where there is room. */
+  readonly missing: string
+  /** Partitions with a leader. Null: unknown. */
+  readonly online: { readonly led: number; readonly total: number } | null
   /** Null: nothing was read yet. */
   readonly read: { readonly ageMs: number; readonly stale: boolean; readonly complete: boolean } | null
-  /** "broker 9 did not answer"; one each. */
-  readonly silent: readonly string[]
-  /** Sentences; each is shown whole, however many lines it takes. */
+  readonly tabs: readonly (Tab & { readonly active: boolean })[]
+  /** Alarms and warnings are shown whole, however many lines they take. */
   readonly alarms: readonly string[]
-  /** What is in progress: "electing, batch 2 of 3". */
-  readonly running: string | null
-  readonly tabs: readonly {
-    readonly digit: number
-    readonly label: string
-    /** The label for a narrow line. */
-    readonly short?: string | undefined
-    readonly active: boolean
-  }[]
+  readonly warnings: readonly string[]
 }
 
-/** Room for "partly read 12 s ago" and a blank: what stands beside it must not jump with the age, nor as the last log comes in. */
-const READ_ROOM = 21
-
-/** The header's lines. Ages are left out for screen readers: they would be spoken again and again. */
-export function headerLines(facts: HeaderFacts, width: number, glyphs: Glyphs, screenReader: boolean): Line[] {
-  const name: Span[] = [' ']
-  if (facts.simulated) name.push(span('simulated', 'SIMULATED'), ' ')
-  if (facts.readOnly) name.push(span('warning', 'READ-ONLY'), ' ')
-  name.push(span(facts.clusterToken ?? 'title', facts.cluster))
-  if (facts.clusterId !== null) name.push(`  ${facts.clusterId}`)
-  // On a line of its own where there is no room: who is missing, and which partition it is, must not be cut off.
-  const read = readText(facts.read, screenReader)
-  const room = Math.max(READ_ROOM, lineWidth(read) + 1)
-  const beside = facts.about === '' || lineWidth(name) + 2 + displayWidth(facts.about) + room <= width
-  if (beside && facts.about !== '') name.push(`  ${facts.about}`)
+/** The state of the cluster, the tab bar, then whatever comes and goes: the tab bar never moves. */
+export function headerLines(facts: HeaderFacts, width: number, look: Look): Line[] {
+  const [first = '', ...overflow] = stateLines(facts, width, look)
   return [
+    first,
+    tabsLine(facts.tabs, width),
     ...facts.alarms.flatMap((alarm) =>
-      wrapSentence(`${glyphs.warning} ${alarm}`, width, '  ').map((text): Line => [span('danger', text)]),
+      wrapSentence(`${look.glyphs.warning} ${alarm}`, width, '  ').map((text): Line => [span('danger', text)]),
     ),
-    withRight(name, read, width, glyphs.ellipsis),
-    ...(beside ? [] : [` ${cutMiddle(facts.about, width - 1, glyphs.ellipsis)}`]),
-    ...(facts.tabs.length === 0 ? [] : [tabsLine(facts.tabs, width)]),
-    ...[...facts.silent, ...(facts.running === null ? [] : [facts.running])].flatMap((text) =>
-      sentenceLines(text, width, 'warning'),
-    ),
+    ...overflow,
+    ...facts.warnings.flatMap((text) => sentenceLines(text, width, 'warning')),
   ]
 }
 
-function readText(read: HeaderFacts['read'], screenReader: boolean): Line {
-  if (read === null) return [span('muted', 'reading')]
-  const age = screenReader ? '' : ` ${ageText(read.ageMs)}`
-  const text = `${read.complete ? 'updated' : 'partly read'}${age}`
-  return [read.stale ? span('warning', `STALE: ${text}`) : span('muted', text)]
+/** Cells of the Online bar. */
+const [SHORTEST_BAR, LONGEST_BAR] = [8, 14]
+/** Columns kept for the age, so that its neighbours do not move as it grows. */
+const AGE_ROOM = 'updated 59 min ago  '.length
+
+function stateLines(facts: HeaderFacts, width: number, look: Look): Line[] {
+  const { read, online, missing, clusterId } = facts
+  const { screenReader } = look.profile
+  const name = [
+    ...(facts.simulated ? [' ', span('simulated', 'SIMULATED')] : []),
+    ...(facts.readOnly ? [' ', span('warning', 'READ-ONLY')] : []),
+    ' ',
+    span(facts.clusterToken ?? 'title', facts.cluster),
+  ]
+  // A screen reader would speak the age again every second.
+  const age = read === null || screenReader ? '' : ` ${ageText(read.ageMs)}`
+  const updated = read === null ? 'reading' : `${read.complete ? 'updated' : 'partly read'}${age}`
+  const isCurrent = read?.complete === true && !read.stale
+  const doubt = isCurrent ? [] : [read?.stale ? span('warning', `STALE: ${updated}`) : span('muted', updated)]
+  const spaced = (parts: readonly Span[]): Span[] => parts.flatMap((part) => ['  ', part])
+
+  let spare = width - 1 - lineWidth([...name, ...spaced([...facts.counts, ...doubt])])
+  if (spare < 0) {
+    return [withRight(name, doubt, width - 1, look.glyphs.ellipsis), ...factLines(facts.counts, width, '  ')]
+  }
+  const take = (columns: number): boolean => {
+    const fits = columns <= spare
+    if (fits) spare -= columns
+    return fits
+  }
+  const numbers = online === null ? '' : ` ${count(online.led)}/${count(online.total)}`
+  const hasBar = online !== null && online.total > 0 && take('  Online '.length + SHORTEST_BAR)
+  const hasNumbers = hasBar && take(numbers.length)
+  const hasMissing = missing !== '' && take(missing.length + 2)
+  const hasAge = isCurrent && take(AGE_ROOM)
+  const hasId = clusterId !== null && clusterId !== facts.cluster && take(lineWidth(clusterId) + 2)
+  const cells = Math.min(LONGEST_BAR, SHORTEST_BAR + spare)
+  const left = [
+    ...name,
+    ...spaced(hasId ? [span('muted', clusterId)] : []),
+    ...spaced(facts.counts.slice(0, 1)),
+    ...(hasMissing ? [', ', span('offline', missing)] : []),
+    ...spaced(facts.counts.slice(1)),
+  ]
+  const right = [
+    ...spaced(hasAge ? [span('muted', updated)] : doubt),
+    ...(hasBar && (hasNumbers || !screenReader)
+      ? ['  Online ', ...barSpans(online.led / online.total, cells, look)]
+      : []),
+    hasNumbers ? numbers : '',
+  ]
+  return [[...left, ' '.repeat(Math.max(0, width - 1 - lineWidth(left) - lineWidth(right))), ...right]]
 }
 
-/** Tabs that keep their numbers longest: they count what is offline and what has failed. */
-const LEADING_TABS = 3
-const SECOND_NUMBER = /, .*$/
-const NUMBER = / [\d?].*$/
-const NAME = /.*/
-
-/** Where the line is too narrow, labels lose their second number, then their first, then length, then their name: the last tabs first. */
+/** The place of a label depends on the width alone. */
 function tabsLine(tabs: HeaderFacts['tabs'], width: number): Line {
-  const labels = tabs.map(({ label }) => label)
-  const fits = (gap: number): boolean => labels.reduce((sum, label) => sum + label.length + 4 + gap, 0) <= width
-  const shorten = (from: number, pattern: RegExp, gap: number): void => {
-    for (let index = tabs.length - 1; index >= from && !fits(gap); index -= 1) {
-      if (pattern !== NAME || tabs[index]?.active !== true) labels[index] = labels[index]?.replace(pattern, '') ?? ''
-    }
-  }
-  shorten(0, SECOND_NUMBER, 1)
-  shorten(LEADING_TABS, NUMBER, 1)
-  for (const [index, { short }] of [...tabs.entries()].reverse()) {
-    if (short !== undefined && !fits(0)) labels[index] = short
-  }
-  shorten(LEADING_TABS + 1, NAME, 0)
-  shorten(0, NUMBER, 0)
-  shorten(0, NAME, 0)
-  const gap = fits(1) ? ' ' : ''
-  return tabs.flatMap(({ digit, active }, index): Span[] =>
-    active
-      ? ['>', span('active', `[${digit}]${labels[index]}`), gap]
-      : [' ', span('key', `[${digit}]`), `${labels[index]}${gap}`],
-  )
+  const isRoomy = tabs.reduce((sum, { label }) => sum + label.length + 4, 0) <= width
+  return tabs.flatMap(({ digit, label, short = label, active }): Span[] => {
+    const [name, gap] = isRoomy ? [label, ' '] : [short, '']
+    return active ? ['>', span('active', `${digit} ${name}`), gap] : [' ', span('key', `${digit}`), ` ${name}${gap}`]
+  })
 }

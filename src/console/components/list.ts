@@ -4,6 +4,9 @@ import { type Line, type Span, selectedLine, span, spansOf } from '../../views/l
 import { type Cursor, cursorOf, type ListState, type ListWindow } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
 
+/** Columns before each row, for the cursor and the mark. */
+export const CURSOR_COLUMNS = 3
+
 export interface ListWindowSpec<Row> {
   readonly rows: Rows<Row>
   readonly list: ListState

@@ -1,5 +1,5 @@
 import { Box, type BoxProps, useIsScreenReaderEnabled } from 'ink'
-import { type ReactElement, type ReactNode, useMemo } from 'react'
+import { createElement, type ReactElement, type ReactNode, useMemo } from 'react'
 import type { Token } from '../../views/layout/line.js'
 import { cutLine, type Line, lineWidth, span, spansOf } from '../../views/layout/line.js'
 import { Lines } from './lines.js'
@@ -89,13 +89,20 @@ export function Panel({
 }
 
 /** Panels side by side. They follow each other where the screen is spoken or only scrolls. */
-export function PanelRow({ children }: { readonly children: ReactNode }): ReactElement {
+export function PanelRow({ children }: { readonly children?: ReactNode }): ReactElement {
   const { profile } = useLook()
   return (
     <Box flexDirection={profile.addressable ? 'row' : 'column'} flexShrink={0}>
       {children}
     </Box>
   )
+}
+
+/** A screen's body: rows of panels, from top to bottom. */
+export function Panels({ rows }: { readonly rows: readonly (readonly PanelProps[])[] }): ReactElement {
+  // Panels hold no state, so their places are keys enough.
+  const drawn = rows.map((row) => createElement(PanelRow, null, ...row.map((panel) => createElement(Panel, panel))))
+  return createElement(Box, { flexDirection: 'column' }, ...drawn)
 }
 
 /** A panel on more lines than fit, from `top` on. Its title counts those that are hidden. */

@@ -1,12 +1,11 @@
-import type { Glyphs } from '../../views/layout/glyphs.js'
+import { barParts } from '../../views/layout/bar.js'
+import { type Span, span, type Token } from '../../views/layout/line.js'
+import type { Look } from './look.js'
 
-/** The cells of a bar: full only when all is done. `share`: 0 to 1; `least`: so many cells are done in any case. */
-export function barParts(
-  share: number,
-  width: number,
-  glyphs: Glyphs,
-  least = 0,
-): { readonly done: string; readonly left: string } {
-  const full = share >= 1 ? width : Math.min(width - 1, Math.max(least, Math.floor(share * width)))
-  return { done: glyphs.barDone.repeat(full), left: glyphs.barLeft.repeat(width - full) }
+export { barParts }
+
+/** A progress bar of `width` cells. A screen reader gets none, so put the numbers beside it. */
+export function barSpans(share: number, width: number, { glyphs, profile }: Look, token: Token = 'ok'): Span[] {
+  const { done, left } = barParts(share, width, glyphs, share > 0 ? 1 : 0)
+  return profile.screenReader ? [] : [span(token, done), span('muted', left)]
 }

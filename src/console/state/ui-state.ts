@@ -1,5 +1,7 @@
-import type { Line, Token } from '../../views/layout/line.js'
-import { asSentence, type Sentence } from '../../views/layout/sentence.js'
+import type { Contents } from '../../views/document.js'
+import type { Token } from '../../views/layout/line.js'
+import { asSentence } from '../../views/layout/sentence.js'
+import type { FormState } from './form.js'
 import type { LineEdit } from './line-edit.js'
 import { type ListState, newList } from './list-state.js'
 
@@ -16,11 +18,16 @@ export interface ViewEntry {
 
 /** A question to the operator, asked by `ask`. */
 export interface Question {
+  /** Absent: "Confirm" or "Question". */
+  readonly title?: string
   /** One line: what is to be typed, and what for. */
   readonly label: string
-  /** What the operator must know before answering; stands above the label. */
-  readonly body: readonly (Line | Sentence)[]
-  /** Only this text, typed, is a yes: pasted text and keys from before the question showed do not count. Null: any text, pasting allowed. */
+  /** What the operator must know first. All before its first table or heading stays on screen, and the rest scrolls. */
+  readonly body: Contents
+  /**
+   * Only this text, typed, is a yes: pasted text and keys from before the question showed do not count. 'y': that key alone
+   * confirms, without Enter. Null: any text, pasting allowed.
+   */
   readonly expected: string | null
   /** What esc and any other text do, where that is not to cancel; for `expected`. */
   readonly otherwise?: string
@@ -35,17 +42,34 @@ export type Overlay =
   | { readonly kind: 'palette'; readonly edit: LineEdit; readonly index: number | null }
   /** `before`: the list to come back to when the filter is given up. */
   | { readonly kind: 'filter'; readonly edit: LineEdit; readonly before: ListState }
-  | {
-      readonly kind: 'question'
-      readonly id: number
-      readonly question: Question
-      readonly edit: LineEdit
-      /** The question is on the terminal, and what was typed before it was read: keys count. */
-      readonly armed: boolean
-      readonly note: string | null
-      /** The first line of what stands above the label that shows. Drawing it keeps this within the text, whatever the room. */
-      readonly window: { top: number }
-    }
+  | OpenQuestion
+  | OpenForm
+
+/** What a question and a form have in common. */
+export interface Asking {
+  readonly id: number
+  /** It is on the terminal, and what was typed before it was read: keys count. */
+  readonly armed: boolean
+  /** Why the last input did not count. Null: it did. */
+  readonly note: string | null
+  /** The first visible line of the part that scrolls. Drawing keeps it within the text, whatever the room. */
+  readonly window: { top: number }
+}
+
+export interface OpenQuestion extends Asking {
+  readonly kind: 'question'
+  readonly question: Question
+  readonly edit: LineEdit
+}
+
+export interface OpenForm extends Asking, FormState {
+  readonly kind: 'form'
+}
+
+/** The question or form that is open. */
+export function askingIn({ overlay }: UiState): OpenQuestion | OpenForm | null {
+  return overlay?.kind === 'question' || overlay?.kind === 'form' ? overlay : null
+}
 
 /** One line to the operator, until the next key. */
 interface Notice {

@@ -1,8 +1,9 @@
 import fc from 'fast-check'
 import { createElement } from 'react'
 import { expect, it } from 'vitest'
-import { layoutOf, QUESTION_SHOWS } from '../../../src/console/app/layout.js'
+import { layoutOf } from '../../../src/console/app/layout.js'
 import type { ActionContext } from '../../../src/console/app/screen.js'
+import { QUESTION_SHOWS } from '../../../src/console/components/dialog.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { PANEL_EDGES } from '../../../src/console/components/panel.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
@@ -51,7 +52,7 @@ it('a question shows its first lines and what is to be typed, whatever the heade
         expect(lines).toContain('> sto_')
         expect(layout.header.length + layout.bodySize.rows + lines.length + PANEL_EDGES).toBe(rows)
         // The header gives way no further than it has to.
-        if (layout.header.length < headerLines) expect(layout.bodySize.rows).toBe(3)
+        if (layout.header.length < headerLines) expect(layout.bodySize.rows).toBe(0)
       },
     ),
   )

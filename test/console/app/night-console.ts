@@ -19,7 +19,7 @@ import type { ConsoleServices, Runs } from '../../../src/console/model/services.
 import { createScreens } from '../../../src/console/screens/all.js'
 import { everywhereActions } from '../../../src/console/screens/everywhere.js'
 import type { ListRows } from '../../../src/console/state/rows.js'
-import { listOf, topView } from '../../../src/console/state/ui-state.js'
+import { askingIn, listOf, topView } from '../../../src/console/state/ui-state.js'
 import type { Broker } from '../../../src/kafka/cluster/snapshot.js'
 import { settled, type WatchedNight } from '../../recovery/watch/watched-night.js'
 import { memoryPorts } from '../steps-on.js'
@@ -127,6 +127,10 @@ export class NightConsole {
     return this.#console.control.data
   }
 
+  get control() {
+    return this.#console.control
+  }
+
   get ui() {
     return this.#console.control.ui
   }
@@ -178,7 +182,7 @@ export class NightConsole {
     // A lone escape character is one key here.
     this.#handlers?.onInput([...this.#decoder.push(Buffer.from(keys)), ...this.#decoder.flush()])
     await settled(() => false)
-    const armed = () => this.ui.overlay?.kind !== 'question' || this.ui.overlay.armed
+    const armed = () => askingIn(this.ui)?.armed ?? true
     // The gate waits for frames, and these for turns of the event loop.
     for (let turn = 0; turn < 500 && !armed(); turn += 1) await new Promise((resolve) => setTimeout(resolve, 1))
     if (!armed()) throw new Error('the question was never armed')

@@ -1,11 +1,16 @@
 import { describe, expect, it } from 'vitest'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
+import { type Contents, documentOf } from '../../../src/views/document.js'
+import { glyphsFor } from '../../../src/views/layout/glyphs.js'
 import { plainText } from '../../../src/views/layout/line.js'
-import { blockLines } from '../../../src/views/layout/sentence.js'
+import { documentLines } from '../../../src/views/render.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
 // The last words before the text is typed: what cannot be undone stands there, however long the plan above is.
+
+const blockLines = (body: Contents, width: number) =>
+  documentLines(documentOf(body), { width, all: true, glyphs: glyphsFor({ unicode: true }) }).map((make) => make())
 
 async function confirmation(console: NightConsole): Promise<string> {
   await console.press('a')

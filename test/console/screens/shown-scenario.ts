@@ -1,10 +1,13 @@
 import { Box, renderToString } from 'ink'
 import { Children, createElement, Fragment, isValidElement, type ReactElement, type ReactNode } from 'react'
 import { layoutOf } from '../../../src/console/app/layout.js'
-import { ListScreen, type ListScreenProps, listScreenLines } from '../../../src/console/app/list-screen.js'
+import { type ListScreenProps, listPanels } from '../../../src/console/app/list-panels.js'
+import { ListScreen } from '../../../src/console/app/list-screen.js'
+import { Root } from '../../../src/console/app/root.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import { Lines } from '../../../src/console/components/lines.js'
 import { type Look, LookProvider, lookFor } from '../../../src/console/components/look.js'
+import { type PanelProps, Panels, panelRows } from '../../../src/console/components/panel.js'
 import { headerOf } from '../../../src/console/console-header.js'
 import { asRead, firstData } from '../../../src/console/data-as-read.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
@@ -13,6 +16,7 @@ import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
 import { createScreens } from '../../../src/console/screens/all.js'
 import { type ListState, settle } from '../../../src/console/state/list-state.js'
+import { createStore } from '../../../src/console/state/store.js'
 import { listOf, newUi, openView, type UiState, type ViewEntry, withList } from '../../../src/console/state/ui-state.js'
 import type { SeenEmptyStorage } from '../../../src/incident/detectors/remembered.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
@@ -85,10 +89,18 @@ export interface Frame {
   readonly text: string
 }
 
+/** Panels without their borders, one after the other: the title, the lines that fit, and the footer. */
+function panelLines(rows: readonly (readonly PanelProps[])[]): Line[] {
+  return rows.flatMap((row) =>
+    row.flatMap(({ title, lines = [], footer = '', height }) => [title, ...lines.slice(0, panelRows(height)), footer]),
+  )
+}
+
 /** The lines of a list before they are cut, or what Ink makes of any other component. */
 function linesIn(element: ReactElement, look: Look, columns: number): readonly Line[] {
   if (element.type === Lines) return (element.props as { readonly lines: readonly Line[] }).lines
-  if (element.type === ListScreen) return listScreenLines(element.props as ListScreenProps<unknown, unknown>)
+  if (element.type === ListScreen) return panelLines(listPanels(element.props as ListScreenProps<unknown, unknown>))
+  if (element.type === Panels) return panelLines((element.props as Parameters<typeof Panels>[0]).rows)
   const { children } = element.props as { readonly children?: ReactNode }
   if (element.type === Box || element.type === Fragment) {
     return Children.toArray(children).flatMap((child) => (isValidElement(child) ? linesIn(child, look, columns) : []))
@@ -137,9 +149,21 @@ export class DrawnConsole {
     return this.frame()
   }
 
+  /** The screen as a terminal shows it, with its borders. */
+  drawn(): string {
+    const state = { ui: this.ui, data: this.data, size: this.size }
+    const root = createElement(Root<typeof state>, {
+      store: createStore(state),
+      look: this.#parts.look,
+      layout: () => layoutOf(state, this.#parts),
+      onRendered: () => {},
+    })
+    return renderToString(root, { columns: this.size.columns })
+  }
+
   frame(): Frame {
     const layout = layoutOf({ ui: this.ui, data: this.data, size: this.size }, this.#parts)
-    const body = linesIn(layout.body, this.#parts.look, this.size.columns)
+    const body = layout.bodySize.rows === 0 ? [] : linesIn(layout.body, this.#parts.look, this.size.columns)
     const plain = (lines: readonly Line[]) => lines.map((line) => plainText(line).trimEnd())
     const bottom = [...layout.bottom, ...(layout.dialog?.lines ?? [])]
     const lines = [...layout.header, ...body, ...bottom]

@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { headerLines } from '../../../src/console/components/header.js'
 import { lookFor } from '../../../src/console/components/look.js'
+import { headerCounts } from '../../../src/console/console-header.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
-import { afterEvent, newRun } from '../../../src/console/model/run-progress.js'
 import { TABS } from '../../../src/console/screens/tabs.js'
 import type { SeenCluster } from '../../../src/incident/seen-placements.js'
 import type { Broker, ClusterSnapshot, LogDir } from '../../../src/kafka/cluster/snapshot.js'
-import { plainText } from '../../../src/views/layout/line.js'
-
-// The numbers behind the views' names say the same as the views themselves.
+import { plainText, textOf } from '../../../src/views/layout/line.js'
 
 const broker = (id: number, state: Broker['state']): Broker => ({
   id,
@@ -42,92 +40,61 @@ const failedBefore = (id: number): SeenCluster => ({
   ],
 })
 
-const elected = { type: 'outcome', outcome: { topic: 'orders', partition: 0, result: 'elected', leader: 2 } } as never
-
-function label(
-  screen: string,
-  snapshot: Partial<ClusterSnapshot>,
-  noted: unknown = null,
-  failure: string | null = null,
-): string {
-  const watched = { failure, snapshot: { brokers: [], logDirs: [], partitions: [], ...snapshot } }
-  return TABS.find((tab) => tab.screen === screen)!.label({ watched, noted } as unknown as ConsoleData)
+function counts(snapshot: Partial<ClusterSnapshot>, noted: unknown = null, failure: string | null = null): string {
+  const watched = { failure, snapshot: { brokers: [], logDirs: [], partitions: [], problems: [], ...snapshot } }
+  return headerCounts({ watched, noted, outage: null } as unknown as ConsoleData)
+    .map(textOf)
+    .join(', ')
 }
 
-describe('the tabs', () => {
-  it('counts brokers that are down and those that are fenced apart', () => {
-    const brokers = (...states: Broker['state'][]) =>
-      label('brokers', { brokers: states.map((state, index) => broker(index + 1, state)) })
-    expect(brokers('up', 'up')).toBe('Brokers 0 down')
-    expect(brokers('up', 'down', 'down', 'fenced')).toBe('Brokers 2 down, 1 fenced')
-    expect(brokers('up', 'fenced')).toBe('Brokers 1 fenced')
-    expect(brokers('up', 'unreachable')).toBe('Brokers 1 unreachable')
-    expect(brokers('unreachable', 'down')).toBe('Brokers 1 unreachable, 1 down')
+describe('the counts of the header', () => {
+  it('count only brokers that are up, and none while the connection is lost', () => {
+    const brokers = (['up', 'down', 'fenced', 'unreachable'] as const).map((state, index) => broker(index + 1, state))
+    expect(counts({ brokers })).toContain('1/4 brokers up')
+    expect(counts({ brokers }, null, 'no broker could be reached')).toContain('brokers unknown')
   })
 
-  it('gives no number of brokers while the connection is lost', () => {
-    expect(label('brokers', { brokers: [broker(1, 'up')] }, null, 'no broker could be reached')).toBe('Brokers ?')
-  })
-
-  it('a directory that had failed before its broker was stopped still counts', () => {
+  it('include a directory that had failed before its broker was stopped', () => {
     const brokers = [broker(1, 'up'), broker(2, 'down')]
     const logDirs = [dir(1, '/data/a', 'online')]
-    expect(label('log-dirs', { brokers, logDirs })).toBe('Log dirs 0')
-    expect(label('log-dirs', { brokers, logDirs }, failedBefore(2))).toBe('Log dirs 1')
-    expect(label('log-dirs', { brokers, logDirs: [dir(1, '/data/a', 'offline')] }, failedBefore(2))).toBe('Log dirs 2')
+    expect(counts({ brokers, logDirs })).toBe('1/2 brokers up')
+    expect(counts({ brokers, logDirs }, failedBefore(2))).toBe('1/2 brokers up, 1 disk FAILED')
+    expect(counts({ brokers, logDirs: [dir(1, '/data/a', 'offline')] }, failedBefore(2))).toContain('2 disks FAILED')
   })
 
-  it('counts what is still to be elected: less while a run goes on, and not what it has just elected', () => {
-    const partitions = [0, 1, 2].map((partition) => ({ topic: 'orders', partition }))
-    const now = { selection: { plan: { partitions } }, changed: new Map() }
-    const plan = { planId: 'p', now }
-    const outcome = partitions.map((one) => ({ ...one, result: one.partition < 2 ? 'elected' : 'failed' }))
-    const finished = { plan: { planId: 'p' }, report: { outcome }, endedAt: new Date(2000) }
-    const of = (data: object, readAt: number) => {
-      const watched = { snapshot: { readAt: new Date(readAt) } }
-      const whole = { plan, run: null, finished: null, watched, ...data }
-      return TABS.find((tab) => tab.screen === 'plan')!.label(whole as unknown as ConsoleData)
-    }
-    expect(of({}, 1000)).toBe('Plan 3')
-    expect(of({ finished }, 1000)).toBe('Plan 1')
-    // Read again since: what is offline in it is so again.
-    expect(of({ finished }, 3000)).toBe('Plan 3')
-    const run = afterEvent(newRun({ partitions, skipped: [] } as never, 'all', new Date(0)), elected, new Date(0))
-    expect(of({ run }, 1000)).toBe('Plan 2')
-  })
-
-  it('says that not all told theirs', () => {
+  it('say that a broker did not report its directories', () => {
     const brokers = [broker(1, 'up')]
-    expect(label('log-dirs', { brokers, logDirs: [dir(1, '/data/a', 'unknown')] })).toBe('Log dirs 0 + ?')
-    expect(label('log-dirs', { brokers, logDirs: null })).toBe('Log dirs')
+    expect(counts({ brokers, logDirs: [dir(1, '/data/a', 'unknown')] })).toBe('1/1 brokers up, disks unknown')
+    expect(counts({ brokers, logDirs: null })).toBe('1/1 brokers up')
   })
+})
 
-  it('where there is little room what stands behind a comma goes before all numbers', () => {
-    const look = lookFor({ colours: false, attributes: false, unicode: true, addressable: true, screenReader: false })
-    const labels = ['Partitions 1,200', 'Log dirs 1', 'Brokers 2 down, 1 fenced', 'Plan 0', 'Activity']
-    const line = (width: number) =>
-      headerLines(
-        {
-          cluster: 'c',
-          clusterId: null,
-          simulated: false,
-          readOnly: false,
-          about: '',
-          read: null,
-          silent: [],
-          alarms: [],
-          running: null,
-          tabs: labels.map((text, index) => ({ digit: index + 1, label: text, active: index === 0 })),
-        },
-        width,
-        look.glyphs,
-        false,
-      )
-        .map(plainText)
-        .at(1)
-    expect(line(100)).toContain('[3]Brokers 2 down, 1 fenced ')
-    expect(line(80)).toContain('[1]Partitions 1,200 ')
-    expect(line(80)).toContain('[3]Brokers 2 down ')
-    expect(line(60)).toContain('[3]Brokers ')
-  })
+it.each([
+  [80, ' 0 Recovery  1 Partitions  2 Log dirs  3 Brokers  4 Plan  5 Activity  6 Saved'],
+  [60, ' 0 Recovery 1 Parts 2 Dirs 3 Brokers 4 Plan 5 Act. 6 Saved'],
+])('the tab bar is the second line of every tab at %i columns, whatever the alarms and counts', (width, bar) => {
+  const look = lookFor({ colours: false, attributes: false, unicode: true, addressable: true, screenReader: false })
+  for (const { digit } of TABS) {
+    const shown = Array.from({ length: digit }, (_, index) => `${index * 1000} OFFLINE`)
+    const lines = headerLines(
+      {
+        cluster: 'prod',
+        clusterId: null,
+        simulated: true,
+        readOnly: false,
+        counts: shown,
+        missing: 'DOWN 1 2',
+        online: { led: 58, total: 74 },
+        read: { ageMs: 0, stale: digit === 3, complete: true },
+        alarms: shown.map(() => 'An alarm.'),
+        warnings: [],
+        tabs: TABS.map((tab) => ({ ...tab, active: tab.digit === digit })),
+      },
+      width,
+      look,
+    ).map((line) => plainText(line).trimEnd())
+    expect(lines[1]).toBe(bar.replace(` ${digit}`, `>${digit}`))
+    expect(lines.filter((line) => line.length > width)).toEqual([])
+    for (const text of shown) expect(lines.join('\n')).toContain(text)
+  }
 })

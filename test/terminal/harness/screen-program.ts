@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
 import * as pty from '@lydell/node-pty'
 import { type ScreenCell, screenCells } from './screen-cells.js'
+import { unboxed } from './unboxed.js'
 
 // The package is CommonJS without a default that both Node and bundlers agree on.
 const { Terminal } = createRequire(import.meta.url)('@xterm/headless') as typeof import('@xterm/headless')
@@ -14,8 +15,10 @@ export interface ScreenProgram {
   readonly bytes: number
   /** Everything that it wrote, as text. */
   readonly raw: string
-  /** The rows of the screen as they stand, without blanks at their ends. */
+  /** The rows of the screen as they stand, without the side borders of panels and blanks at their ends. */
   lines(): string[]
+  /** The same with the borders. */
+  drawn(): string[]
   text(): string
   /** The same with colours and attributes: what a picture is made from. */
   cells(): ScreenCell[][]
@@ -135,7 +138,8 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     })
   })
 
-  const lines = () => shownFrame ?? linesNow()
+  const drawn = () => shownFrame ?? linesNow()
+  const lines = () => unboxed(drawn())
   function linesNow(): string[] {
     const buffer = screen.buffer.active
     return Array.from({ length: screen.rows }, (_, row) =>
@@ -169,6 +173,7 @@ export function startProgram(file: string, args: readonly string[], options: Pro
       return Buffer.concat(chunks).toString()
     },
     lines,
+    drawn,
     text: () => lines().join('\n'),
     cells: () => screenCells(screen),
     send,

@@ -8,6 +8,7 @@ import type { LoggedRequest } from '../../../src/simulator/server/request-log.js
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
 import { type ProgramOptions, type ScreenProgram, startProgram } from './screen-program.js'
 import { type ShellJob, startJob } from './shell-job.js'
+import { unboxed } from './unboxed.js'
 
 /** On every first screen on which something is offline. */
 const FIRST_SCREEN = 'OFFLINE of'
@@ -102,18 +103,15 @@ export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedCo
 /** Goes to the Partitions screen, and waits until it is drawn. */
 async function showPartitions(screen: ScreenProgram): Promise<void> {
   screen.send('1')
-  await screen.waitFor('>[1]Partitions')
+  await screen.waitFor('>1 Part')
 }
 
-/** The lines of a screen without the borders of its panels and dialogs. */
-export function unboxed(lines: readonly string[]): string[] {
-  return lines.map((line) => line.replace(/^[│|] ?| *[│|]$/g, '').replace(/ ?[│|]{2} ?/, '  '))
-}
+export { unboxed }
 
 /** Moves the cursor down to the row that matches, as an operator does; fails where the list ends before. */
 export async function moveTo(screen: ScreenProgram, row: RegExp, limit = 40): Promise<void> {
   const cursorLine = (lines: readonly string[]) =>
-    lines.find((line) => line.startsWith('>') && !line.startsWith('>[') && line !== '>')
+    lines.find((line) => line.startsWith('>') && !line.startsWith('>0 Recovery') && line !== '>')
   for (let step = 0; step < limit; step += 1) {
     const here = cursorLine(screen.lines())
     if (here !== undefined && row.test(here)) return
@@ -136,7 +134,7 @@ export async function acknowledge(screen: ScreenProgram, last: string): Promise<
   const typed = new Set<string>()
   for (;;) {
     const asked = (lines: string[]) => {
-      const text = unboxed(lines).join(' ').replace(/\s+/g, ' ')
+      const text = lines.join(' ').replace(/\s+/g, ' ')
       if (text.includes(`Type: ${last}`)) return last
       const [, code] = /Type: (accept \w+ [\d,]+)/.exec(text) ?? []
       return code === undefined || typed.has(code) ? null : code
