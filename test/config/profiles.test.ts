@@ -107,8 +107,9 @@ describe('profiles', () => {
   })
 
   test.each([
-    ['no JSON', '{"profiles":', /profiles\.json: damaged \(not JSON\)/],
-    ['empty', '', /profiles\.json: damaged \(not JSON\)/],
+    ['no JSON', '{"profiles":', /profiles\.json: line 1, column 13: not JSON.*fix the file/],
+    ['empty', '', /profiles\.json: the file is empty/],
+    ['with one name twice', '{"profiles":{"a":{},"a":{}}}', /the key "a" was already given/],
     [
       'of another shape',
       '{"profiles":[]}',

@@ -7,9 +7,12 @@ import { maskedProfile, type Profile, Profiles } from '../../kafka/config/profil
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { isOneTimeFile } from '../../lib/standard-input.js'
-import { columns } from '../../views/text/columns.js'
+import { table } from '../../views/document.js'
+import type { Column } from '../../views/layout/columns.js'
+import { documentText } from '../../views/render.js'
 import type { JsonOption } from '../options/connection.js'
-import type { CommandHandler } from '../process/context.js'
+import { PROFILE_SETTINGS, type ProfileSetting } from '../options/profile.js'
+import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 
 export interface AddProfileOptions extends JsonOption {
@@ -28,37 +31,33 @@ export interface AddProfileOptions extends JsonOption {
   readonly repairRestart?: string
 }
 
+export interface SetProfileOptions extends AddProfileOptions {
+  readonly unset?: readonly ProfileSetting[]
+}
+
 function saved(): Profiles {
   return new Profiles(stateFolders().profiles)
 }
+
+const PROFILE_COLUMNS: readonly Column<Profile>[] = [
+  { title: 'PROFILE', cell: ({ name }) => name },
+  { title: 'LABEL', cut: 'end', cell: ({ label }) => label ?? '-' },
+  {
+    title: 'BOOTSTRAP SERVERS',
+    cut: 'end',
+    cell: ({ bootstrapServers, bootstrapControllers }) =>
+      bootstrapServers ?? (bootstrapControllers === undefined ? '-' : `controllers ${bootstrapControllers}`),
+  },
+  { title: 'COMMAND CONFIG', cut: 'middle', cell: ({ commandConfig }) => commandConfig ?? '-' },
+  { title: 'READ-ONLY', cell: ({ readOnly }) => (readOnly === true ? 'yes' : 'no') },
+]
 
 export const listProfiles: CommandHandler<JsonOption> = async ({ output }) => {
   const profiles = saved()
   const all = (await profiles.list()).map(maskedProfile)
   if (output.json) output.document({ profiles: all })
   else if (all.length === 0) output.note(`no profile is saved (${profiles.file})`)
-  else {
-    output.text(
-      columns(
-        [
-          { title: 'PROFILE' },
-          { title: 'LABEL', mayCut: true },
-          { title: 'BOOTSTRAP SERVERS', mayCut: true },
-          { title: 'COMMAND CONFIG', mayCut: true },
-          { title: 'READ-ONLY' },
-        ],
-        all.map((profile) => [
-          profile.name,
-          profile.label ?? '-',
-          profile.bootstrapServers ??
-            (profile.bootstrapControllers === undefined ? '-' : `controllers ${profile.bootstrapControllers}`),
-          profile.commandConfig ?? '-',
-          profile.readOnly === true ? 'yes' : 'no',
-        ]),
-        output.columns,
-      ),
-    )
-  }
+  else output.text(documentText(table(PROFILE_COLUMNS, all), { width: output.columns, all: true }))
   return EXIT.done
 }
 
@@ -81,25 +80,79 @@ function profileLines({ repair, ...profile }: Profile): string[] {
 
 export const addProfile: CommandHandler<AddProfileOptions> = async ({ output }, options, [name = '']) => {
   const profile = profileOf(name, options)
-  const { bootstrapServers, bootstrapControllers, commandConfig, controllerConfig } = profile
-  if ((bootstrapServers ?? commandConfig ?? bootstrapControllers) === undefined) {
+  if (!namesServers(profile)) {
     throw new CliError(EXIT.usage, 'give --bootstrap-server, or --command-config of a file with bootstrap.servers')
   }
   const profiles = saved()
   await profiles.add(profile)
+  warnOfPaths(output, profile)
+  if (output.json) output.document({ profile: maskedProfile(profile) })
+  else output.note(`saved: ${name} in ${profiles.file}`)
+  return EXIT.done
+}
+
+export const setProfile: CommandHandler<SetProfileOptions> = async ({ output }, options, [name = '']) => {
+  const given = profileOf(name, options)
+  const { unset = [] } = options
+  if (unset.length === 0 && Object.keys(given).length === 1) {
+    throw new CliError(EXIT.usage, 'nothing to change: give an option of profiles add, or --unset OPTION')
+  }
+  // Endpoints are merged by broker, so unsetting them and giving others replaces the list.
+  const both = unset.find((setting) => setting !== 'broker-endpoint' && hasSetting(given, setting))
+  if (both !== undefined) throw new CliError(EXIT.usage, `--${both} is both given and unset: leave one out`)
+  const profiles = saved()
+  const profile = await profiles.update(name, (stored) => {
+    const changed = merged(unset.reduce(withoutSetting, stored), given)
+    if (namesServers(changed) || !namesServers(stored)) return changed
+    throw new CliError(EXIT.usage, `profile ${name} would name no servers: give --bootstrap-server, or remove it`)
+  })
+  warnOfPaths(output, given)
+  if (output.json) output.document({ profile: maskedProfile(profile) })
+  else {
+    output.text(profileLines(maskedProfile(profile)))
+    output.note(`saved: ${name} in ${profiles.file}`)
+  }
+  return EXIT.done
+}
+
+function namesServers({ bootstrapServers, commandConfig, bootstrapControllers }: Profile): boolean {
+  return (bootstrapServers ?? commandConfig ?? bootstrapControllers) !== undefined
+}
+
+function warnOfPaths(output: CommandContext['output'], { commandConfig, controllerConfig }: Profile): void {
   for (const [option, file] of Object.entries({
     '--command-config': commandConfig,
     '--controller-config': controllerConfig,
   })) {
     if (file !== undefined && isOneTimeFile(file)) {
       output.note(
-        `warning: ${file} exists only while this command runs, and a profile keeps only the path. Save the properties to a file, then remove this profile and add it again`,
+        `warning: ${file} exists only while this command runs, and a profile keeps only the path. Save the properties to a file, and name it with profiles set ${option}`,
       )
     } else if (file !== undefined && !existsSync(file)) output.note(`warning: ${file} does not exist yet (${option})`)
   }
-  if (output.json) output.document({ profile: maskedProfile(profile) })
-  else output.note(`saved: ${name} in ${profiles.file}`)
-  return EXIT.done
+}
+
+function hasSetting(profile: Profile, setting: ProfileSetting): boolean {
+  const key = PROFILE_SETTINGS[setting]
+  return key in profile || key in (profile.repair?.commands ?? {})
+}
+
+/** No repair command has the name of a field, so one key is removed from both. */
+function withoutSetting({ name, repair, ...fields }: Profile, setting: ProfileSetting): Profile {
+  const without = (values: object) =>
+    Object.fromEntries(Object.entries(values).filter(([key]) => key !== PROFILE_SETTINGS[setting]))
+  const commands = without(repair?.commands ?? {})
+  return { name, ...without(fields), ...(Object.keys(commands).length === 0 ? {} : { repair: { commands } }) }
+}
+
+function merged(stored: Profile, given: Profile): Profile {
+  const { brokerEndpoints, repair } = given
+  return {
+    ...stored,
+    ...given,
+    ...(brokerEndpoints && { brokerEndpoints: { ...stored.brokerEndpoints, ...brokerEndpoints } }),
+    ...(repair && { repair: { commands: { ...stored.repair?.commands, ...repair.commands } } }),
+  }
 }
 
 export const removeProfile: CommandHandler<JsonOption> = async ({ output }, _options, [name = '']) => {

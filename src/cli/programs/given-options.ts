@@ -190,7 +190,7 @@ const READING_COMMANDS: readonly string[] = ['replicas', 'plan', 'incident impor
 export async function takeStandardInput({ output, interruption }: CommandContext, command: Command): Promise<void> {
   const name = fullName(command)
   // The console needs stdin for keys, and a profile for later commands cannot keep it.
-  const canRead = name !== 'kafka-recovery' && name !== 'kafka-recovery profiles add'
+  const canRead = name !== 'kafka-recovery' && !name.startsWith('kafka-recovery profiles ')
   const limits: number[] = []
   for (const option of command.options.filter(({ hidden }) => !hidden)) {
     const { long = '', flags } = option

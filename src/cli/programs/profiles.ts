@@ -1,9 +1,13 @@
 import { Argument, type Command } from 'commander'
-import { adminConfigOption, bootstrapControllerOption, withJson } from '../options/connection.js'
-import { option, repeatable } from '../options/values.js'
+import { withJson } from '../options/connection.js'
+import { unsetOption, withProfileSettings } from '../options/profile.js'
 import type { Run } from '../process/context.js'
 
-/** Of `profiles add`. */
+const SET_HELP = `
+Everything that you do not name stays as it is. --broker-endpoint changes that
+broker only; with --unset broker-endpoint it replaces the whole list.
+  kafka-recovery profiles set prod --label 'prod EU' --unset read-only`
+
 const REPAIR_COMMANDS_HELP = `
 The console, recover and repair run these commands on this machine, without a
 shell, after you confirm them. {host}, {broker} and {logDir} are filled in.
@@ -18,7 +22,6 @@ The command of --repair-inspect prints an inspection of all the broker's disks:
 /** `profiles`: the saved clusters. */
 export function profileCommands(group: Command, run: Run): void {
   const profile = () => new Argument('<profile>', 'the name of the profile')
-  const commandConfig = option('--command-config <file>', 'use these Java client properties; only the path is saved')
   run(
     withJson(group.command('list')).description('list the saved clusters'),
     async () => (await import('../commands/profiles.js')).listProfiles,
@@ -28,31 +31,19 @@ export function profileCommands(group: Command, run: Run): void {
     async () => (await import('../commands/profiles.js')).showProfile,
   )
   run(
-    withJson(group.command('add'))
+    withProfileSettings(withJson(group.command('add')))
       .description('save a cluster')
       .addArgument(new Argument('<name>', 'a name for the new profile'))
-      .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers'))
-      .addOption(commandConfig)
-      .addOption(adminConfigOption(commandConfig))
-      .addOption(bootstrapControllerOption())
-      .addOption(
-        option('--controller-config <file>', 'use these properties for the controllers; only the path is saved'),
-      )
-      .addOption(option('--label <text>', 'show this text instead of the name'))
-      .addOption(option('--color <color>', 'show the name in this color'))
-      .addOption(option('--read-only', 'refuse every write to this cluster'))
-      .addOption(
-        option('--broker-endpoint <id=host:port>', 'reach this broker at another address; repeatable').argParser(
-          repeatable,
-        ),
-      )
-      .addOption(option('--repair-check-disk <command>', "check a broker's disk with this command"))
-      .addOption(option('--repair-inspect <command>', "read a stopped broker's disks with this command"))
-      .addOption(option('--repair-stop <command>', 'stop a broker with this command'))
-      .addOption(option('--repair-start <command>', 'start a broker with this command'))
-      .addOption(option('--repair-restart <command>', 'restart a broker with this command'))
       .addHelpText('after', REPAIR_COMMANDS_HELP),
     async () => (await import('../commands/profiles.js')).addProfile,
+  )
+  run(
+    withProfileSettings(withJson(group.command('set')))
+      .description('change a saved cluster')
+      .addArgument(profile())
+      .addOption(unsetOption())
+      .addHelpText('after', `${SET_HELP}\n${REPAIR_COMMANDS_HELP}`),
+    async () => (await import('../commands/profiles.js')).setProfile,
   )
   run(
     withJson(group.command('remove')).description('remove a saved cluster').addArgument(profile()),

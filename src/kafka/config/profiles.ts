@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type Conf from 'conf'
 import { homeFolder } from '../../lib/files/home-folder.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { readStrictJson } from '../../lib/strict-json.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { printable } from './printable.js'
 import { problemsOfProfile, readStoredProfiles, type StoredProfile } from './profile-schema.js'
@@ -68,10 +70,22 @@ export class Profiles {
     }
     const all = this.#all()
     if (Object.hasOwn(all, name)) {
-      problems.push(`profile ${printable(name)}: the name is taken; remove that profile first`)
+      problems.push(`profile ${printable(name)}: the name is taken; change that profile with: profiles set`)
     }
     if (problems.length > 0) throw new ConfigError(problems)
     await this.#write({ ...all, [name]: stored })
+  }
+
+  /**
+   * Replaces a saved profile with what `change` makes of it, and returns the result.
+   * @throws ConfigError if there is none of this name, or something in the result cannot be used: one line each
+   */
+  async update(name: string, change: (profile: Profile) => Profile): Promise<Profile> {
+    const { name: _name, ...stored } = change(await this.get(name, 'profiles set'))
+    const problems = problemsOfProfile(stored).map((problem) => `profile ${printable(name)}: ${problem}`)
+    if (problems.length > 0) throw new ConfigError(problems)
+    await this.#write({ ...this.#all(), [name]: stored })
+    return { name, ...stored }
   }
 
   /** @throws ConfigError if there is none of this name, or the file is damaged */
@@ -84,18 +98,20 @@ export class Profiles {
   /** None where there is no file. @throws ConfigError if it is damaged */
   #all(): Readonly<Record<string, StoredProfile>> {
     const file = printable(this.file)
-    let raw: string
+    let raw: Uint8Array
     try {
-      raw = readFileSync(this.file, 'utf8')
+      raw = readFileSync(this.file)
     } catch (error) {
       if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {}
       throw new ConfigError(`${file} ${fileFailure(error)}`)
     }
     let parsed: unknown
     try {
-      parsed = JSON.parse(raw)
-    } catch {
-      throw new ConfigError(`${file}: damaged (not JSON): fix it, or move it to start with no profiles`)
+      // Strict, because the next write would drop one of two profiles with the same name.
+      parsed = readStrictJson(raw, file).value
+    } catch (error) {
+      if (!(error instanceof InputFileError)) throw error
+      throw new ConfigError(`${error.message}; fix the file, or move it to start with no profiles`)
     }
     const read = readStoredProfiles(parsed)
     if ('problems' in read) throw new ConfigError(read.problems.map((problem) => `${file}: ${problem}`))
@@ -112,6 +128,8 @@ export class Profiles {
         configFileMode: FILE_MODE,
         accessPropertiesByDotNotation: false,
         clearInvalidConfig: false,
+        // An editor may have added a byte order mark.
+        deserialize: (text) => JSON.parse(text.replace(/^\uFEFF/, '')),
       })
       conf.set('profiles', profiles)
     } catch (error) {

@@ -38,6 +38,8 @@ describe('where a word is being typed', () => {
     ['kafka-recovery declare --broker ', 'broker'],
     ['kafka-recovery recover --step ', 'any'],
     ['kafka-recovery profiles remove ', 'profile'],
+    ['kafka-recovery profiles set ', 'profile'],
+    ['kafka-recovery profiles set prod --unset ', 'words'],
     ['kafka-recovery elect --plan ', 'file'],
     ['kafka-recovery elect --salvage ', 'dir'],
     ['kafka-recovery salvage show ', 'dir'],
