@@ -35,8 +35,8 @@ export const RETIRED_IN_COMMENTS: readonly Retired[] = [
 export const RETIRED_IN_PRINT: readonly Retired[] = [
   { not: /\b(tell|tells|telling|told)\b/i, use: 'report, reported; unknown' },
   {
-    not: /\b(broker|brokers|it|they|disk|directory|\}) (is|are|was|were) (away|gone)\b/i,
-    use: 'down, unavailable, removed',
+    not: /\b(broker|brokers|it|they|disk|directory|\}) (is|are|was|were) away\b/i,
+    use: 'down, unavailable; gone, if it will not return',
   },
   { not: /\bis not there\b|\bare not there\b/i, use: 'down, unavailable, missing' },
   { not: /\bwho leads\b/i, use: 'the elected leader, the current leader' },
