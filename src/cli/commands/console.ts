@@ -140,7 +140,7 @@ async function pick(context: CommandContext, options: ConsoleOptions): Promise<n
   if (profiles.length === 0) {
     throw new CliError(
       EXIT.usage,
-      'no servers to connect to: give --bootstrap-server, or save a cluster with: kafka-recovery profiles add NAME --bootstrap-server HOST:PORT',
+      'no servers to connect to: give --bootstrap-server HOST:PORT, or save a cluster with "kafka-recovery profiles add". To practise on a simulated cluster, run "kafka-recovery demo"',
     )
   }
   const [terminal, { pickCluster }] = await Promise.all([

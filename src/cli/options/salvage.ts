@@ -41,7 +41,7 @@ export function withSalvageBefore(command: Command): Command {
   return withSalvageLimits(
     command.addOption(
       // Absolute, since the report names it, and is read from other folders.
-      option('--salvage <dir>', 'before electing, save the records that will be cut to this new folder', (dir) =>
+      option('--salvage <dir>', 'before electing, save the records that will be truncated in this new folder', (dir) =>
         resolve(dir),
       ),
     ),

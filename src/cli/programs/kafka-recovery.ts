@@ -30,6 +30,10 @@ import { profileCommands } from './profiles.js'
 import { diskCommands, guideCommands, incidentCommands } from './recovery.js'
 import { salvageCommands } from './salvage.js'
 
+const FIRST_STEPS_HELP = `
+To practise:     kafka-recovery demo
+In an incident:  kafka-recovery status --bootstrap-server HOST:PORT`
+
 /**
  * kafka-recovery's commands: the one place that names them and their options. What a command does is loaded when it runs;
  * shell completions, man pages and the help are made from this.
@@ -44,6 +48,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     .configureHelp({ subcommandTerm: (command) => command.name() })
     // The console's options are the program's own. Before a command they count for that command.
     .enablePositionalOptions()
+    .addHelpText('after', FIRST_STEPS_HELP)
   const run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) =>
     command.action(handledBy(context, load, finish))
 
@@ -115,7 +120,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
         ).argParser(duration),
       )
       .addOption(consumersOption())
-      .addOption(option('--rehearse', 'elect on a simulated copy of the cluster; the real one is only read'))
+      .addOption(option('--rehearse', 'dry run on a simulated copy of the cluster; the real one is only read'))
       .addOption(
         option(
           '--then <change>',
@@ -126,7 +131,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     async () => (await import('../commands/elect.js')).elect,
   )
   salvageCommands(
-    program.command('salvage').description('save, show and produce again the records that an election cuts'),
+    program.command('salvage').description('save, show and replay the records that an election truncates'),
     run,
   )
   diskCommands(program, run)
@@ -228,7 +233,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(option('--list', 'list the built-in scenarios')),
     async () => (await import('../commands/demo.js')).demo,
   )
-  program.commandsGroup('Records and setup:')
+  program.commandsGroup('History and setup:')
   incidentCommands(program.command('incident'), run)
   const history = program.command('history')
   run(
@@ -280,7 +285,9 @@ function visibleCommands(program: Command): readonly Command[] {
 
 function noCommand(word: string | undefined, names: readonly string[]): string {
   const commands = names.join(', ')
-  if (word === undefined) return `the console needs a terminal; commands: ${commands} (see --help)`
+  if (word === undefined) {
+    return 'the console needs a terminal. Run "kafka-recovery status --bootstrap-server HOST:PORT", or practise with "kafka-recovery demo"; --help lists all commands'
+  }
   if (word.startsWith('-')) return `unknown option '${word}' before a command; commands: ${commands}`
   const near = names.find((name) => name.startsWith(word.slice(0, 3)))
   return `unknown command '${word}'${near === undefined ? '' : ` (Did you mean ${near}?)`}; commands: ${commands}`

@@ -8,6 +8,15 @@ import { maxBytesOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable } from '../options/values.js'
 import type { Run } from '../process/context.js'
 
+const RECOVER_HELP = `
+On a terminal, recover asks the open questions in one form, shows the dry run,
+takes one confirmation and runs the steps (Auto). It stops and asks again if a
+step exceeds what you approved, or needs work by hand.
+
+Each write is checked against a fresh reading and journalled. After Ctrl-C or a
+lost connection, run the same command again. For single steps, use --step with
+the ids that status prints.`
+
 const DECLARE_HELP = `
 States:
   intact    the broker can start with its original data
@@ -32,8 +41,8 @@ function stepCodes(text: string, before: readonly StepCode[] | undefined): reado
 export function guideCommands(program: Command, run: Run): void {
   run(
     withAll(withJson(withConnection(program.command('recover'))))
-      .description('do the steps that status lists, one at a time')
-      .addOption(option('--dry-run', 'print all steps; write nothing to the cluster'))
+      .description('recover the cluster: questions, a dry run, one confirmation, then every step')
+      .addOption(option('--dry-run', 'print the whole path with leaders and totals; write nothing to the cluster'))
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
       .addOption(option('--accept <code,...>', `accept these risks: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
       .addOption(option('--step <step-id>', 'do only this step, if it is the next one'))
@@ -49,7 +58,8 @@ export function guideCommands(program: Command, run: Run): void {
         )
           .argParser(milliseconds)
           .default(COMMAND_TIME_LIMIT_MS),
-      ),
+      )
+      .addHelpText('after', RECOVER_HELP),
     async () => (await import('../commands/recover.js')).recover,
   )
   run(
@@ -102,12 +112,12 @@ export function diskCommands(program: Command, run: Run): void {
   )
 }
 
-/** `kafka-recovery incident ...`: the account of an incident, and its handover to a colleague. */
+/** `kafka-recovery incident ...`: the incident summary, and the handover to a colleague. */
 export function incidentCommands(group: Command, run: Run): void {
-  group.description('show the account of an incident, or hand it to a colleague')
+  group.description('show the incident summary, or hand the incident to a colleague')
   const show = group
     .command('show')
-    .description('print the timeline and the totals: cut, saved, produced again, unknown')
+    .description('print the incident summary: the timeline, and what was truncated, saved, replayed or lost')
   for (const command of [group, show]) {
     run(
       withCluster(command).addOption(option('--markdown', 'print Markdown, for a post-mortem')),
@@ -116,14 +126,14 @@ export function incidentCommands(group: Command, run: Run): void {
   }
   run(
     withCluster(group.command('export'))
-      .description('write the incident record to one file, for a colleague')
+      .description('write the incident state to one file, for a colleague')
       .argument('<file>', 'the file to create'),
     async () => (await import('../commands/incident-export.js')).incidentExport,
   )
   run(
     withCluster(group.command('import'))
       .description(
-        "add a colleague's export, or a broker's inspection, to this machine's record; writes nothing to the cluster",
+        "add a colleague's export, or a broker's inspection, to the incident state; writes nothing to the cluster",
       )
       .argument('<file>', 'a file from incident export or inspect'),
     async () => (await import('../commands/incident-import.js')).incidentImport,
@@ -134,7 +144,7 @@ function withCluster(command: Command): Command {
   return withJson(withConnection(command)).addOption(
     option(
       '--cluster <id>',
-      'use the record of this cluster (default: the cluster that answers, or the only one recorded)',
+      'use the incident state of this cluster (default: the cluster that answers, or the only known one)',
     ),
   )
 }

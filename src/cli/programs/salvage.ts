@@ -7,16 +7,16 @@ import type { Run } from '../process/context.js'
 const OFFSET = integer(0, 999_999_999_999_999)
 const ID = integer(0, 2_147_483_647)
 
-/** `kafka-recovery salvage ...`: records that an election cuts. */
+/** `kafka-recovery salvage ...`: records that an election truncates. */
 export function salvageCommands(group: Command, run: Run): void {
   run(
     withSalvageLimits(withAll(withJson(withConnection(group.command('take')))))
-      .description('save the records that an election cuts; writes nothing to the cluster')
-      .addOption(option('--plan <file>', 'read the records that this plan cuts from the brokers'))
+      .description('save the records that an election truncates; writes nothing to the cluster')
+      .addOption(option('--plan <file>', 'read the records that this plan would truncate, from the brokers'))
       .addOption(
         option(
           '--log-dir <dir>',
-          "read the records that an election has cut from a dead broker's mounted log directory; repeatable, or a comma list",
+          "read the records that the elected leaders lack from a dead broker's mounted log directory; repeatable, or a comma list",
         ).argParser(repeatable),
       )
       .addOption(
@@ -41,11 +41,11 @@ export function salvageCommands(group: Command, run: Run): void {
     withAll(
       withJson(withConnection(withSaved(group.command('produce')))).argument(
         '<dir...>',
-        'salvage folders; each record is produced once, in the order of writing',
+        'salvage folders; each record is replayed once, in the order of writing',
       ),
     )
-      .description('produce saved records again, at the end of their partitions')
-      .addOption(option('--to <topic>', 'produce to the same partitions of this topic instead').argParser(topicName))
+      .description('replay saved records: produce them at the end of their partitions')
+      .addOption(option('--to <topic>', 'replay to the same partitions of this topic instead').argParser(topicName))
       .addOption(option('--include-uncommitted', 'include transactions that were aborted, or whose outcome is unknown'))
       .addOption(
         option('--include-deleted', 'include records that retention, DeleteRecords or a tombstone may have deleted'),
