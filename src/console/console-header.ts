@@ -1,7 +1,7 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import { viewIsOld } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
-import { clockText, durationText } from '../views/layout/amounts.js'
+import { clockText } from '../views/layout/amounts.js'
 import { type Line, type Span, span } from '../views/layout/line.js'
 import type { AppView } from './app/screen.js'
 import { type HeaderFacts, headerLines } from './components/header.js'
@@ -51,7 +51,7 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
       ...(tabOf(ui) === 'log-dirs' || view.screen.startsWith('repair') ? [] : dirNotices(data)),
       ...offers(data),
       waitingText(data, look.profile.screenReader),
-      runningText(data) ?? (isRecoveryShown ? null : stepText(data)),
+      runningText(data, isRecoveryShown),
     ].filter((text) => text !== null),
   }
   return headerLines(facts, width, look)
@@ -109,16 +109,9 @@ function offers({ unfinished }: ConsoleData): string[] {
   return [`An earlier run may have left ${counted(orders, 'assignment')} re-ordered. Press R to restore.`]
 }
 
-function stepText({ stepRun }: ConsoleData): string | null {
-  return stepRun?.state === 'running' ? `RUNNING: ${stepRun.title}` : null
-}
-
-function runningText({ restore, command, now }: ConsoleData): string | null {
-  if (command !== null && command.result === null) {
-    const time = durationText(now.getTime() - command.startedAt.getTime())
-    return `RUNNING: ${command.name} of broker ${command.broker}, ${time}${command.stopping === null ? '' : '; ending it'}`
-  }
-  return restore?.kind === 'running' ? 'RESTORING: assignments are being restored' : null
+function runningText({ stepRun, restore }: ConsoleData, isRecoveryShown: boolean): string | null {
+  if (restore?.kind === 'running') return 'RESTORING: assignments are being restored'
+  return stepRun?.state === 'running' && !isRecoveryShown ? `RUNNING: ${stepRun.title}` : null
 }
 
 /** The alarms, the first with the key that opens the steps. */

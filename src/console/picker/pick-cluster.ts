@@ -1,8 +1,8 @@
 import '../app/react-mode.js'
 import type { Profile } from '../../kafka/config/profiles.js'
+import { type Document, sentences } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
-import { type Line, span } from '../../views/layout/line.js'
-import { wrapSentence } from '../../views/layout/wrap.js'
+import { span } from '../../views/layout/line.js'
 import { listScreen } from '../app/list-screen.js'
 import { type ConsoleEnd, runConsole } from '../app/run-console.js'
 import type { Screen } from '../app/screen.js'
@@ -69,7 +69,7 @@ function clustersScreen(
     all: ({ data }) => data.profiles,
     columns: () => COLUMNS,
     empty: () => 'no saved cluster passes the filter',
-    notes: ({ data, body }) => saidLines(data, body.columns),
+    notes: ({ data }) => stateOf(data),
     actions: () => [
       {
         id: 'clusters.connect',
@@ -99,9 +99,10 @@ function clustersScreen(
   })
 }
 
-function saidLines({ connecting, problem }: PickerData, columns: number): Line[] {
-  if (connecting !== null) return [[span('muted', `connecting to ${connecting}`)]]
-  return problem === null ? [] : wrapSentence(problem, columns).map((text): Line => [span('danger', text)])
+function stateOf({ connecting, problem }: PickerData): Document {
+  if (connecting !== null) return sentences([`connecting to ${connecting}`], 'muted')
+  if (problem !== null) return sentences([problem], 'danger')
+  return sentences(['To practise on a simulated cluster: kafka-recovery demo'], 'muted')
 }
 
 function labelOf({ label, name }: Profile): string {

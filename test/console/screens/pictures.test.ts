@@ -27,9 +27,9 @@ it('the number of offline partitions is kept where it changed, and drawn with th
   expect(offlineOver(seen, at(10), 10)).toEqual([0, 0, 8, 8, 4, 0, 0, 0, 0, 0])
   const data = { offlineHistory: seen, now: at(10) }
   const [line = ''] = offlineLines(data, 80, look()).map(plainText)
-  expect(line).toMatch(/^ Offline partitions: 0 now, 8 at most \(03:00\) {2}03:00 \[ +#+\++ +\] now$/)
+  expect(line).toMatch(/^Offline partitions: 0 now, 8 at most \(03:00\) {2}03:00 \[ +#+\++ +\] now$/)
   expect(line).toHaveLength(80)
-  expect(offlineLines(data, 80, look(true)).map(plainText)).toEqual([' Offline partitions: 0 now, 8 at most (03:00)'])
+  expect(offlineLines(data, 80, look(true)).map(plainText)).toEqual(['Offline partitions: 0 now, 8 at most (03:00)'])
   expect(offlineLines({ offlineHistory: seen.slice(0, 1), now: at(1) }, 80, look())).toEqual([])
 })
 

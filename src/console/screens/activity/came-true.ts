@@ -2,9 +2,9 @@ import { CUT_SEGMENTS_SHORT } from '../../../incident/detectors/alarm-lines.js'
 import { unavailable } from '../../../incident/detectors/led-to-read.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { counted } from '../../../lib/text/wording.js'
 import { clockText } from '../../../views/layout/amounts.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { partitionsText } from '../plan/draft/plan-words.js'
 
 /**
  * What alarms warned of and has happened while this console is open, the newest first, one line for each broker: for as long as that broker
@@ -32,9 +32,9 @@ export function cameTrueLines({
     })
     const [only] = led
     if (only === undefined) continue
-    const what = led.length === 1 ? partitionName(only) : partitionsText(led.length)
+    const what = led.length === 1 ? partitionName(only) : counted(led.length, 'partition')
     lines.push(
-      `${clockText(at, true)} TOO LATE: broker ${broker} leads ${what} with its empty log, and the others cut theirs to match. ${CUT_SEGMENTS_SHORT}`,
+      `${clockText(at, true)} TOO LATE: broker ${broker} leads ${what} with its empty log, and the others truncate theirs to match. ${CUT_SEGMENTS_SHORT}`,
     )
   }
   return lines
