@@ -5,22 +5,27 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
-import { commandsOf, documents, root } from './documents.js'
+import { bin } from '../cli/run-main.js'
+import { commandsOf, documents, installIn, isOurs } from './documents.js'
 
 // The commands of each document work as they stand, in their order, on a fresh cluster with offline partitions.
 
 /** Every other command exits with 0. With --yes, this one stops at the question about the broker that is down. */
-const NEEDS_AN_ANSWER = 'node bin/kafka-recovery.js recover --bootstrap-server $SERVERS'
+const NEEDS_AN_ANSWER = 'kafka-recovery recover --bootstrap-server $SERVERS'
 
+// worked-incident.test.ts runs that page's commands, on the cluster that the page starts.
 const pages = documents
-  .map((document) => ({ document, commands: commandsOf(document).filter((line) => line.startsWith('node bin/')) }))
+  .filter((document) => document !== 'docs/worked-incident.md')
+  .map((document) => ({ document, commands: commandsOf(document).filter(isOurs) }))
   .filter(({ commands }) => commands.length > 0)
 
 describe.each(pages)('$document', ({ commands }) => {
   let folder: string
+  let path: string
   let simulator: RunningSimulator
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'documents-test-'))
+    path = `${installIn(folder, bin)}:${process.env.PATH}`
     simulator = await startSimulator(await loadNamedScenario('longest-is-not-best'), {})
   })
   afterAll(async () => {
@@ -31,10 +36,10 @@ describe.each(pages)('$document', ({ commands }) => {
   it.each(commands)('%s', async (command) => {
     // Some commands want a person: a confirmation is given as scripts give it.
     const asks = / (elect|recover|restore|salvage produce) /.test(command) && !/--dry-run|--rehearse/.test(command)
-    const line = `${command.replace('node bin/', `node ${root}bin/`)}${asks ? ' --yes' : ''}`
+    const line = `${command}${asks ? ' --yes' : ''}`
     const { exitCode, stderr } = await execa('bash', ['-c', line], {
       cwd: folder,
-      env: { SERVERS: simulator.bootstrapServers, KAFKA_RECOVERY_HOME: join(folder, 'home') },
+      env: { PATH: path, SERVERS: simulator.bootstrapServers, KAFKA_RECOVERY_HOME: join(folder, 'home') },
       reject: false,
       stdin: 'ignore',
     })

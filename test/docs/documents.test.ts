@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
-import { commandsOf, documents, root } from './documents.js'
+import { commandsOf, documents, isOurs, operatorDocuments, root } from './documents.js'
 
 // What the documents name is there. Their commands are run by commands.long.test.ts.
 
@@ -20,9 +20,7 @@ const RUN_BY_CI = [
 it('every command that is no program of ours is run by the check itself', () => {
   const others = documents
     .flatMap(commandsOf)
-    .filter(
-      (line) => line !== '' && !line.startsWith('#') && !line.startsWith('node bin/') && !line.startsWith('export '),
-    )
+    .filter((line) => line !== '' && !line.startsWith('#') && !isOurs(line) && !line.startsWith('export '))
   for (const command of others) expect(RUN_BY_CI).toContain(command)
 })
 
@@ -75,9 +73,16 @@ it('every link to a heading has its heading', () => {
   expect(links.filter(({ target, anchor }) => !anchorsOf(target).includes(anchor))).toEqual([])
 })
 
-it('the README links to every page', () => {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8')
-  expect(documents.filter((document) => document !== 'README.md' && !readme.includes(`](${document}`))).toEqual([])
+it("the README links to every operator's page, and CONTRIBUTING.md to every contributor's", () => {
+  const unlinked = documents.filter((document) => {
+    const index = document.startsWith('docs/contributing/') ? 'CONTRIBUTING.md' : 'README.md'
+    return document !== index && !readFileSync(join(root, index), 'utf8').includes(`](${document}`)
+  })
+  expect(unlinked).toEqual([])
+})
+
+it("the operator's pages call the program by its name", () => {
+  expect(operatorDocuments.filter((path) => readFileSync(join(root, path), 'utf8').includes('node bin/'))).toEqual([])
 })
 
 it('every script that the documents name is in package.json', () => {

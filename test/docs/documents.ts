@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -9,6 +9,25 @@ export const documents = [
     .map((name) => `docs/${name}`)
     .filter((path) => path.endsWith('.md')),
 ]
+
+/** What an operator reads: no contributor's page, and no history. */
+export const operatorDocuments = documents.filter(
+  (path) => path === 'README.md' || (path.startsWith('docs/') && !/^docs\/(contributing\/|architecture)/.test(path)),
+)
+
+/** Whether a line of a document starts one of the two programs. */
+export function isOurs(command: string): boolean {
+  return /^kafka-(unclean-)?recovery /.test(command)
+}
+
+/** A folder for the PATH, with both programs under the names that an installation gives them. */
+export function installIn(folder: string, bin: (program: string) => string): string {
+  const installed = join(folder, 'bin')
+  mkdirSync(installed)
+  for (const program of ['kafka-recovery', 'kafka-unclean-recovery'])
+    symlinkSync(bin(program), join(installed, program))
+  return installed
+}
 
 /** The commands that documents show, in their order: lines of ```sh blocks. */
 export function commandsOf(document: string): string[] {

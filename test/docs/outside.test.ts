@@ -24,7 +24,7 @@ describe('documents that are named', () => {
   const documents = new Set(files.filter((path) => path.endsWith('.md')).map((path) => basename(path)))
 
   it('are found missing when the repository does not have them', () => {
-    expect(missingIn('see design.md, docs/kafka.md, kafka-facts', documents)).toEqual(['design.md', 'kafka-facts'])
+    expect(missingIn('see design.md, docs/safety.md, kafka-facts', documents)).toEqual(['design.md', 'kafka-facts'])
   })
 
   it('are all in the repository', () => {

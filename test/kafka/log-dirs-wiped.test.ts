@@ -64,7 +64,7 @@ async function trim(topic: string, offset: bigint, firstSegment = Number(offset)
 
 /** Runs the documented command in a partition folder; returns the files that it linked. */
 async function linkCutSegments(broker: number, topic: string): Promise<string[]> {
-  const assessment = readFileSync(new URL('../../docs/operations.md', import.meta.url), 'utf8')
+  const assessment = readFileSync(new URL('../../docs/emptied-leader.md', import.meta.url), 'utf8')
   const command = /^find .*$/m.exec(assessment)![0]
   return (await execa('sh', ['-c', command], { cwd: folderOf(broker, topic), lines: true })).stdout
 }

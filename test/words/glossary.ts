@@ -1,4 +1,4 @@
-/** A word that the project does not use, and the one that it uses for it (docs/words.md). */
+/** A word that the project does not use, and the one that it uses for it (docs/contributing/words.md). */
 export interface Retired {
   readonly not: RegExp
   readonly use: string

@@ -31,9 +31,9 @@ describe('the words of this project', () => {
   })
 
   it('are used in the documents', () => {
-    // docs/words.md lists the retired words themselves.
+    // docs/contributing/words.md lists the retired words themselves.
     const lines = documents
-      .filter((path) => path !== 'docs/words.md')
+      .filter((path) => path !== 'docs/contributing/words.md')
       .flatMap((path) =>
         readFileSync(path, 'utf8')
           // The values of JSON formats stay as they are.

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 
 /** The rows of every table: the promise, and the names of tests in its second column. */
 function promises(): { promise: string; tests: string[] }[] {
-  const rows = readFileSync('docs/safety.md', 'utf8')
+  const rows = readFileSync('docs/contributing/promises.md', 'utf8')
     .split('\n')
     .filter((line) => line.startsWith('| ') && line.includes('`'))
   return rows.map((row) => {
@@ -23,7 +23,7 @@ function expected(name: string): RegExp[] {
   return endings.map((ending) => new RegExp(`^${path}${ending}\\.test\\.tsx?$`))
 }
 
-describe('docs/safety.md', () => {
+describe('docs/contributing/promises.md', () => {
   it('names a test for each promise, and each is there', () => {
     const rows = promises()
     expect(rows.length).toBeGreaterThan(20)
