@@ -68,7 +68,7 @@ describe('salvage produce', () => {
     expect(unconfirmed.stderr).toMatch(/come after all that is there now/)
     expect(unconfirmed.stderr).toMatch(/not confirmed: .* nothing was sent; give --yes$/)
     const readOnly = await recovery('salvage', 'produce', folder, '--yes', '--read-only', ...server)
-    expect(readOnly).toMatchObject({ exit: 4, stderr: expect.stringMatching(/read-only: nothing is produced/) })
+    expect(readOnly).toMatchObject({ exit: 4, stderr: expect.stringMatching(/read-only: nothing is replayed/) })
     const missing = await recovery('salvage', 'produce', folder, '--to', 'missing', '--yes', ...server)
     expect(missing).toMatchObject({
       exit: 4,

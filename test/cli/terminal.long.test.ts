@@ -262,6 +262,6 @@ describe('salvage produce on a terminal', () => {
     expect([refused.exit, refused.lines.join('\n')]).toEqual([4, expect.stringContaining('nothing was sent')])
     expect(requests).not.toContain('Produce')
     const produced = await onTerminal(produce, answering({ 'to go on': `${text}\r` }))
-    expect([produced.exit, produced.lines.join('\n')]).toEqual([0, expect.stringContaining('80 records produced')])
+    expect([produced.exit, produced.lines.join('\n')]).toEqual([0, expect.stringContaining('80 records replayed')])
   })
 })

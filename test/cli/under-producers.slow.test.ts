@@ -57,7 +57,7 @@ test('salvage produce sends what its dry run has counted', async () => {
   startProducers(night)
   expect((await night.run('salvage', 'produce', folder, '--dry-run')).stdout).toContain(': 500 records of 1 partition')
   const { exit, stdout } = await night.run('salvage', 'produce', folder, '--yes')
-  expect([exit, stdout]).toEqual([0, '500 records produced; 1 of 1 partition complete'])
+  expect([exit, stdout]).toEqual([0, '500 records replayed; 1 of 1 partition complete'])
 })
 
 test('a replay whose preview could not read the leader sends nothing until another one is confirmed', async () => {

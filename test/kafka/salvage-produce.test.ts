@@ -157,7 +157,7 @@ test('the saved records are produced again, each as it was; a compacted topic ke
   )
   expect(await recordsIn('keyed')).toEqual(expected('keyed', numbers(0, BEFORE + LOST)))
   const again = await recovery('salvage', 'produce', folder, '--topic', 'plain', '--yes', ...server())
-  expect(again).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^nothing to produce/) })
+  expect(again).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^nothing to replay/) })
 })
 
 test('a producer that is killed again and again produces each record once', async () => {

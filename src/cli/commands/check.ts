@@ -1,7 +1,8 @@
 import { checkCluster } from '../../recovery/read/check-cluster.js'
 import { readAssessment } from '../../recovery/read/read-assessment.js'
+import { checkReport } from '../../views/check.js'
+import { documentText } from '../../views/render.js'
 import { closingLines } from '../../views/text/advice-text.js'
-import { checkText } from '../../views/text/check-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { checkToJson } from '../json/check-json.js'
@@ -24,7 +25,7 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     else {
       output.text([
         clusterHeading(checked.snapshot, name, readOnly),
-        ...checkText(checked, output.columns),
+        ...documentText(checkReport(checked), { width: output.columns, all: true }),
         ...closingLines(assessment, connected.connection, output.columns),
       ])
     }

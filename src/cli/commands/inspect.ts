@@ -3,7 +3,8 @@ import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { inspectionDocument } from '../../salvage/inspection/inspection.js'
 import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
-import { inspectionHeadline, inspectionText } from '../../views/text/inspection-text.js'
+import { inspectionHeadline, inspectionReport } from '../../views/inspection.js'
+import { documentText } from '../../views/render.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
@@ -22,8 +23,9 @@ export const inspect: CommandHandler<InspectOptions> = async ({ output, interrup
   if (file !== null) await checkNewFile(file)
   const inspection = await interruption.whileReading(inspectDirs(dirs, { now: new Date(), stop: interruption.signal }))
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)
+  const all = options.all === true
   if (isPiped) output.note(inspectionHeadline(inspection))
   if (isPiped || output.json) output.document(inspectionDocument(inspection))
-  else output.text(inspectionText(inspection, { file, all: options.all === true, width: output.columns }))
+  else output.text(documentText(inspectionReport(inspection, file, all), { width: output.columns, all }))
   return EXIT.done
 }

@@ -3,13 +3,13 @@ import { openTransactionLines } from '../../assessment/consumers/impact-lines.js
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
-import { readOnlyText } from '../../lib/text/wording.js'
+import { count, counted, readOnlyText } from '../../lib/text/wording.js'
 import { findingsIn, type ProduceReport, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
+import { documentText } from '../../views/render.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
-import { failuresIn, findingsText, pendingText, plannedText, producedText } from '../../views/text/produce-text.js'
-import { counted, numberText } from '../../views/text/words.js'
+import { failuresIn, findingsText, pendingReplay, plannedText, producedText } from '../../views/text/produce-text.js'
 import { producePlanToJson, produceReportToJson } from '../json/produce-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
@@ -31,7 +31,7 @@ export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, Al
   readonly yes?: boolean
 }
 
-/** Produces the saved records again, after a confirmation. */
+/** Replays the saved records, after a confirmation. */
 export const salvageProduce: CommandHandler<SalvageProduceOptions> = (context, given, folders) =>
   produce(context, { ...given, ...savedSelectionOf(given) }, folders)
 
@@ -41,7 +41,7 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
     const { cluster, name, readOnly } = connected
     const isDryRun = options.dryRun === true
     if (readOnly && !isDryRun) {
-      throw new CliError(EXIT.refused, readOnlyText('nothing is produced'))
+      throw new CliError(EXIT.refused, readOnlyText('nothing is replayed'))
     }
     const snapshot = await interruption.whileReading(
       cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false }),
@@ -109,7 +109,7 @@ async function unreadableText(
   ).catch(() => [])
   if (hanging.length === 0) return []
   return [
-    'warning: read_committed consumers do not get what comes after an open transaction, the produced records included:',
+    'warning: read_committed consumers do not get what comes after an open transaction, the replayed records included:',
     ...openTransactionLines(hanging, all, tools),
   ]
 }
@@ -137,7 +137,7 @@ function produceWithProgress(
       stored += records
     },
   })
-  return saying(output, () => `Produced ${numberText(stored)} of ${counted(plan.records, 'record')}.`, producing)
+  return saying(output, () => `Replayed ${count(stored)} of ${counted(plan.records, 'record')}.`, producing)
 }
 
 function showProduced(
@@ -148,7 +148,8 @@ function showProduced(
 ): number {
   const failures = failuresIn(report)
   noteReported(output, failures, options.all === true)
+  const pending = documentText(pendingReplay(plan, options), { width: output.columns, all: true })
   if (output.json) output.document(produceReportToJson(plan, report))
-  else output.text([...producedText(plan, report), ...pendingText(plan, options, output.columns)])
+  else output.text([...producedText(plan, report), ...pending])
   return failures.length === 0 ? EXIT.done : EXIT.failed
 }

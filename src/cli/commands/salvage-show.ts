@@ -10,9 +10,11 @@ import {
 import type { Transactions } from '../../salvage/reading/transactions.js'
 import { filesOf, savedEntries } from '../../salvage/show/read-saved.js'
 import type { ShownEntry } from '../../salvage/show/shown-record.js'
+import type { Document } from '../../views/document.js'
+import { documentText } from '../../views/render.js'
+import { fileSummary, folderSummary, notShown } from '../../views/salvage.js'
 import { namesText } from '../../views/text/grouping.js'
 import { recordsText } from '../../views/text/records-text.js'
-import { restText, salvageHeading, savedLogText } from '../../views/text/salvage-text.js'
 import { recordToJson } from '../json/record-json.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -101,13 +103,14 @@ async function writeText(
   options: SalvageShowOptions,
 ): Promise<void> {
   const { output } = context
-  output.text(salvageHeading(salvage))
+  const show = (document: Document): void => output.text(documentText(document, { width: output.columns, all: true }))
+  show(folderSummary(salvage.manifest))
   let left = options.limit ?? LIMIT
   const begun = new Set<SalvagedFile>()
   for await (const { file, transactions } of shownFiles(context, salvage, partitions, options)) {
     if (left === 0 || output.closed) break
     begun.add(file)
-    output.text(['', ...savedLogText(file)])
+    show([{ line: '' }, ...fileSummary(file)])
     let table: ShownEntry[] = []
     const flush = async () => {
       if (table.length > 0) output.text(recordsText(table, output.columns))
@@ -125,5 +128,5 @@ async function writeText(
     }
     await flush()
   }
-  if (left === 0) output.text(restText(partitions, begun, options.limit ?? LIMIT))
+  if (left === 0) show([{ line: '' }, ...notShown(partitions, begun, options.limit ?? LIMIT)])
 }

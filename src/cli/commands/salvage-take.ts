@@ -2,8 +2,9 @@ import { parseElectFile } from '../../election/files/elect-file.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
 import { salvageToJson } from '../../salvage/report.js'
+import { documentText } from '../../views/render.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
-import { incompleteIn, takenText } from '../../views/text/taken-text.js'
+import { incompleteIn, takenReport } from '../../views/text/taken-text.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -49,7 +50,7 @@ async function fromBrokers(context: CommandContext, path: string, options: Salva
     const incomplete = incompleteIn(taken)
     noteReported(output, incomplete, options.all === true)
     if (output.json) output.document(salvageToJson(taken))
-    else output.text(takenText(taken, connected.connection, output.columns))
+    else output.text(documentText(takenReport(taken, connected.connection), { width: output.columns, all: true }))
     return incomplete.length === 0 ? EXIT.done : EXIT.failed
   })
 }

@@ -16,9 +16,10 @@ import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report.js'
+import { documentText } from '../../views/render.js'
 import { type ConnectionOptions, connectionWords, startedAs } from '../../views/text/command-line.js'
 import { EXAMPLES, listsEach, namesText, type Remark } from '../../views/text/grouping.js'
-import { incompleteIn, takenText } from '../../views/text/taken-text.js'
+import { incompleteIn, takenReport } from '../../views/text/taken-text.js'
 import { counted } from '../../views/text/words.js'
 import { type AllOption, namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
@@ -75,10 +76,8 @@ export async function takeFromDisks(
   if (output.json) output.document({ ...salvageToJson(taken), notFound, missing, problems })
   else {
     const isLowerBound = lost.plan.partitions.some(({ unknownEnds = [] }) => unknownEnds.length > 0)
-    output.text([
-      ...notFoundLines(notFound, report, all),
-      ...takenText(taken, withServers(options), output.columns, toProduce, isLowerBound),
-    ])
+    const saved = takenReport(taken, withServers(options), toProduce, isLowerBound)
+    output.text([...notFoundLines(notFound, report, all), ...documentText(saved, { width: output.columns, all })])
   }
   return problems.length === 0 ? EXIT.done : EXIT.failed
 }

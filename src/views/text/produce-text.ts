@@ -1,15 +1,17 @@
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
-import { count } from '../../lib/text/wording.js'
+import { count, counted } from '../../lib/text/wording.js'
 import type { LeftOut } from '../../salvage/produce/findings.js'
 import { isUnresolved } from '../../salvage/produce/findings.js'
 import type { PlannedRoute } from '../../salvage/produce/plan-route.js'
 import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import { type Document, sentences } from '../document.js'
+import { nextCommand, programOn } from '../program.js'
+import { documentText } from '../render.js'
 import type { ConnectionOptions } from './command-line.js'
-import { nextLines } from './command-line.js'
 import { namesText, type Remark } from './grouping.js'
-import { counted } from './words.js'
+import { plainText } from './lines.js'
 
 /** What follows "3 records". */
 const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
@@ -29,69 +31,66 @@ const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
 /** Partitions that are listed for each kind of finding, unless --all is given. */
 const LISTED = 3
 
-/** What would be produced, and what the operator should know before. */
-export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
-  const { routes, finished, internal, records, folders, choice } = plan
-  const incomplete = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
-  const blocked = routes.filter(({ history }) => history === null).map(({ saved }) => saved)
+/** What would be replayed, and what the operator should know before. */
+export function replayPreview(plan: ProducePlan, all: boolean): Document {
+  const { routes, finished, internal, records, folders, choice, cut } = plan
+  const named = (label: string, partitions: readonly TopicPartition[]): string | null =>
+    partitions.length === 0 ? null : `${label}: ${namesText(partitions, all)}`
+  const missing = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
+  const blocked = routes.filter(({ history }) => history === null)
+  const amount = `${counted(records, 'record')} of ${counted(routes.length, 'partition')}`
+  const order = 'holds more records of these partitions. Name that folder too, to replay all in their original order.'
   return [
-    `To produce to ${choice.to ?? 'their own topics'}: ${counted(records, 'record')} of ${counted(routes.length, 'partition')}: ${namesText(
-      routes.map(({ saved }) => saved),
-      all,
-    )}`,
-    ...(blocked.length === 0 ? [] : [`Not counted, because nothing can be sent now: ${namesText(blocked, all)}`]),
-    ...(records === 0
-      ? []
-      : ['They keep their keys, values, headers and order, and come after all that is there now.']),
-    ...plan.pendingFolders.map(
-      (folder) =>
-        `${folder} holds more records of these partitions. Name that folder too, to produce all in their original order.`,
+    ...sentences([
+      `To replay to ${choice.to ?? 'their own topics'}: ${amount}: ${namesText(routes.map(savedOf), all)}`,
+      named('Not counted, because nothing can be sent now', blocked.map(savedOf)),
+      records === 0 ? null : 'They keep their keys, values, headers and order, and come after all that is there now.',
+      resumedText(routes.filter(({ saved }) => !cut.includes(saved))),
+      named('Replayed before, and truncated by an election since', cut),
+      ...leftOutText(plan.leftOut),
+    ]),
+    ...sentences(
+      [
+        ...plan.pendingFolders.map((folder) => `${folder} ${order}`),
+        missing === 0 ? null : `The saved records are not complete. Missing: ${counted(missing, 'range')} of offsets.`,
+        ...findingsText(findingsIn(plan), all),
+        ...plan.warnings.map((warning) => `warning: ${warning}`),
+        ...topicNotes(routes),
+      ],
+      'warning',
     ),
-    ...resumedText(routes.filter(({ saved }) => !plan.cut.includes(saved))),
-    ...(plan.cut.length === 0 ? [] : [`Produced before, and cut by an election since: ${namesText(plan.cut, all)}`]),
-    ...(incomplete === 0
-      ? []
-      : [
-          `The salvage is not complete: ${counted(incomplete, 'range')} of offsets ${incomplete === 1 ? 'is' : 'are'} missing.`,
-        ]),
-    ...leftOutText(plan.leftOut),
-    ...findingsText(findingsIn(plan), all),
-    ...plan.warnings.map((warning) => `warning: ${warning}`),
-    ...topicNotes(routes),
-    ...(finished.length === 0
-      ? []
-      : [
-          `Produced before, and not again: ${namesText(
-            finished.map(({ saved }) => saved),
-            all,
-          )}`,
-        ]),
-    ...(internal.length === 0 ? [] : [`Internal topics, never produced: ${namesText(internal, all)}`]),
+    ...sentences([
+      named('Replayed before, and not again', finished.map(savedOf)),
+      named('Internal topics, never replayed', internal),
+    ]),
   ]
+}
+
+export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
+  return documentText(replayPreview(plan, all), { width: null, all }).map(plainText)
+}
+
+function savedOf({ saved }: { readonly saved: TopicPartition }): TopicPartition {
+  return saved
 }
 
 export function producedText(plan: ProducePlan, report: ProduceReport): string[] {
   const { routes, finished } = plan
-  const unresolved = new Map(
-    findingsIn(plan, report)
-      .filter(isUnresolved)
-      .map((found) => [partitionName(found), found]),
-  )
+  const found = findingsIn(plan, report).filter(isUnresolved)
+  const unresolved = new Map(found.map((one) => [partitionName(one), one]))
   const lacking =
     unresolved.size === 0
       ? []
       : [`Records may still be missing, as named above: ${namesText([...unresolved.values()])}`]
   if (routes.length === 0) {
     const were = finished.length === 1 ? 'was' : 'were'
-    return [`nothing to produce: ${counted(finished.length, 'partition')} ${were} produced before`, ...lacking]
+    return [`nothing to replay: ${counted(finished.length, 'partition')} ${were} replayed before`, ...lacking]
   }
-  const done = report.partitions.filter(
-    ({ from, failure }) => failure === null && !unresolved.has(partitionName(from)),
-  ).length
-  const { records, byEarlierRuns } = report
+  const { records, byEarlierRuns, partitions } = report
+  const done = partitions.filter(({ from, failure }) => failure === null && !unresolved.has(partitionName(from))).length
   const now = byEarlierRuns === 0 ? '' : `, ${count(records - byEarlierRuns)} of them by this run`
   return [
-    `${counted(records, 'record')} produced${now}; ${count(done)} of ${counted(routes.length, 'partition')} complete`,
+    `${counted(records, 'record')} replayed${now}; ${count(done)} of ${counted(routes.length, 'partition')} complete`,
     ...leftOutText(report.leftOut),
     ...lacking,
   ]
@@ -109,11 +108,7 @@ export function findingsText(findings: readonly Remark[], all: boolean): string[
 }
 
 /** The command for the records that only other folders hold. */
-export function pendingText(
-  { pendingFolders, choice }: ProducePlan,
-  connection: ConnectionOptions,
-  width: number | null,
-): string[] {
+export function pendingReplay({ pendingFolders, choice }: ProducePlan, connection: ConnectionOptions): Document {
   if (pendingFolders.length === 0) return []
   const words = [
     ...['salvage', 'produce', ...pendingFolders],
@@ -121,7 +116,7 @@ export function pendingText(
     ...(choice.partition ?? []).flatMap((partition) => ['--partition', String(partition)]),
     ...(choice.to === null ? [] : ['--to', choice.to]),
   ]
-  return nextLines(connection, { why: 'produce the other saved records of these partitions', words }, width)
+  return nextCommand('replay the other saved records of these partitions', programOn(connection)(words))
 }
 
 export function failuresIn({ partitions }: ProduceReport): Remark[] {
@@ -132,13 +127,11 @@ export function failuresIn({ partitions }: ProduceReport): Remark[] {
   )
 }
 
-function resumedText(routes: readonly PlannedRoute[]): string[] {
+function resumedText(routes: readonly PlannedRoute[]): string | null {
   const begun = routes.filter(({ stored }) => stored > 0)
-  if (begun.length === 0) return []
+  if (begun.length === 0) return null
   const records = begun.reduce((sum, { stored }) => sum + stored, 0)
-  return [
-    `Produced by earlier runs, and not again: ${counted(records, 'record')} of ${counted(begun.length, 'partition')}.`,
-  ]
+  return `Replayed by earlier runs, and not again: ${counted(records, 'record')} of ${counted(begun.length, 'partition')}.`
 }
 
 function leftOutText(leftOut: Readonly<LeftOut>): string[] {
@@ -155,7 +148,7 @@ function topicNotes(routes: readonly PlannedRoute[]): string[] {
   for (const [topic, { limits, isOwnTopic }] of topics) {
     if (limits === null) {
       notes.push(
-        `${topic}: this user may not read its configuration (DescribeConfigs): Kafka's defaults are assumed${isOwnTopic ? ', and nothing is produced where a saved key has a newer value' : ''}`,
+        `${topic}: this user may not read its configuration (DescribeConfigs): Kafka's defaults are assumed${isOwnTopic ? ', and nothing is replayed where a saved key has a newer value' : ''}`,
       )
       continue
     }

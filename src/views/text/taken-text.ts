@@ -2,63 +2,63 @@ import { brokerList, offsetsText, unreadText } from '../../lib/text/wording.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import { salvageTotals, savedText } from '../../salvage/report.js'
 import { onlyOnDisksText } from '../../salvage/take/saving-words.js'
+import { type Document, sentences } from '../document.js'
+import { nextCommand, programOn } from '../program.js'
+import { documentText } from '../render.js'
 import type { ConnectionOptions } from './command-line.js'
-import { nextLines } from './command-line.js'
 import type { Remark } from './grouping.js'
+import { plainText } from './lines.js'
 
 /**
  * What a take has saved, where, and how to look at it.
- * @param toProduce the folders to produce together; none: more has to be saved first
+ * @param toReplay the folders to replay together; none: more has to be saved first
  */
-export function takenText(
-  { folder, failingBrokers, partitions }: SalvageReport,
+export function takenReport(
+  report: SalvageReport,
   connection: ConnectionOptions,
-  width: number | null,
-  toProduce: readonly string[] = [folder],
+  toReplay: readonly string[] = [report.folder],
   hasUnknownEnd = false,
-): string[] {
-  const totals = salvageTotals({ partitions })
-  const notRead = partitions.flatMap((one) => one.notRead)
+): Document {
+  const totals = salvageTotals(report)
+  const notRead = report.partitions.flatMap((one) => one.notRead)
+  const empty = totals.saved - totals.records
   return [
-    `${savedText(hasUnknownEnd ? { ...totals, someNotRead: true } : totals)} in ${folder}`,
-    ...(hasUnknownEnd ? ['? is what a log may have held beyond its damaged end'] : []),
-    ...(totals.saved <= totals.records
-      ? []
-      : [`${offsetsText(totals.saved - totals.records)} without a record: markers of transactions, or compacted`]),
-    ...(notRead.length === 0 ? [] : [unreadText(notRead)]),
-    ...onDisksLines(partitions),
-    ...readAnywayLines({ failingBrokers }),
-    ...usingLines({ folder, partitions }, connection, width, toProduce),
+    ...sentences([
+      `${savedText(hasUnknownEnd ? { ...totals, someNotRead: true } : totals)} in ${report.folder}`,
+      hasUnknownEnd ? '? is what a log may have held beyond its damaged end' : null,
+      empty > 0 ? `${offsetsText(empty)} without a record: markers of transactions, or compacted` : null,
+      notRead.length === 0 ? null : unreadText(notRead),
+      onDisksText(report),
+      ...readAnywayLines(report),
+    ]),
+    ...nextCommands(report, connection, toReplay),
   ]
 }
 
-/** takenText below an election's report. The preview and the report have named what was not read. */
+/** The same below an election's report. The preview and the report have named what was not read. */
+export function savedBefore(report: SalvageReport, connection: ConnectionOptions): Document {
+  return [
+    ...sentences([`${savedText(salvageTotals(report))} in ${report.folder}`, onDisksText(report)]),
+    ...nextCommands(report, connection, [report.folder]),
+  ]
+}
+
 export function savedBeforeText(report: SalvageReport, connection: ConnectionOptions, width: number | null): string[] {
-  const { folder } = report
-  return [
-    `${savedText(salvageTotals(report))} in ${folder}`,
-    ...onDisksLines(report.partitions),
-    ...usingLines(report, connection, width, [folder]),
-  ]
+  return documentText(savedBefore(report, connection), { width, all: true }).map(plainText)
 }
 
-function onDisksLines(partitions: SalvageReport['partitions']): string[] {
+function onDisksText({ partitions }: SalvageReport): string | null {
   const brokers = partitions.flatMap(({ onDisks = [] }) => onDisks)
-  return brokers.length === 0 ? [] : [`Some of what is cut is ${onlyOnDisksText(brokers)}`]
+  return brokers.length === 0 ? null : `Some of what is truncated is ${onlyOnDisksText(brokers)}`
 }
 
-function usingLines(
-  { folder, partitions }: Pick<SalvageReport, 'folder' | 'partitions'>,
-  connection: ConnectionOptions,
-  width: number | null,
-  toProduce: readonly string[],
-): string[] {
+function nextCommands(report: SalvageReport, connection: ConnectionOptions, toReplay: readonly string[]): Document {
   // A salvage of nothing but a COMMIT marker still brings its transaction back.
-  if (salvageTotals({ partitions }).bytes === 0 || toProduce.length === 0) return []
-  const why = 'once its partitions have leaders, produce it again (it asks first)'
+  if (salvageTotals(report).bytes === 0 || toReplay.length === 0) return []
+  const replay = programOn(connection)(['salvage', 'produce', ...toReplay])
   return [
-    ...nextLines({}, { why: 'look at what was saved', words: ['salvage', 'show', folder] }, width),
-    ...nextLines(connection, { why, words: ['salvage', 'produce', ...toProduce] }, width),
+    ...nextCommand('look at what was saved', programOn({})(['salvage', 'show', report.folder])),
+    ...nextCommand('once its partitions have leaders, replay it (it asks first)', replay),
   ]
 }
 

@@ -285,7 +285,7 @@ describe('a producer that was interrupted', () => {
     const plan = await planProduce(topics, 'made-cluster', [folder], CHOICE)
     const report = await produce(topics, folder)
     expect(producedText(plan, report)).toEqual([
-      '16 records produced, 6 of them by this run; 2 of 2 partitions complete',
+      '16 records replayed, 6 of them by this run; 2 of 2 partitions complete',
     ])
   })
 

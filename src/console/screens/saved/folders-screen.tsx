@@ -2,125 +2,104 @@ import { basename } from 'node:path'
 import { type ReactElement, useEffect } from 'react'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
-import { count, counted, utcText } from '../../../lib/text/wording.js'
-import { totalLossLine } from '../../../views/account-parts.js'
+import { count, utcText } from '../../../lib/text/wording.js'
+import { withProduceOffered } from '../../../recovery/drive/perform-produce.js'
+import { lossSummary } from '../../../views/account-parts.js'
+import { type Document, sentences } from '../../../views/document.js'
 import type { Column } from '../../../views/layout/columns.js'
-import { type Line, span } from '../../../views/layout/line.js'
-import { sentenceLines } from '../../../views/layout/sentence.js'
-import { SummaryAndList } from '../../app/list-panel.js'
-import { type ListLook, lastOf } from '../../app/list-screen.js'
-import type { AppView, Screen } from '../../app/screen.js'
+import { span } from '../../../views/layout/line.js'
+import { missingRecords, type SavedAmounts, savedAmounts } from '../../../views/salvage.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
+import type { ActionContext, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
+import { doStep } from '../../drive/steps.js'
+import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { SavedFolder } from '../../model/saved-state.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { createRows, type Rows } from '../../state/rows.js'
-import { shownAccount, useAccount, verdictTexts } from '../account/follow-account.js'
-import { produceAction } from './produce-action.js'
+import { shownAccount, useAccount } from '../account/follow-account.js'
+import { openRow } from '../listing/open-row.js'
 import { manifestOf, readFolders, SAVED_FILES_SCREEN, SAVED_SCREEN } from './read-saved.js'
 
-type View = AppView<ConsoleData>
-
 interface FolderRow extends SavedFolder {
-  readonly partitions: readonly string[]
-  readonly records: number
-  readonly bytes: number
+  /** Null: the folder cannot be read. */
+  readonly amounts: SavedAmounts | null
 }
 
-/** The salvages of this cluster, below what the incident has cut, saved and produced again. */
+/** The saved records of this cluster by folder, below what the incident has truncated, saved and replayed. */
 export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
-  const all = lastOf<FolderRow>()
-  const summary = lastOf<string>()
-  const make = createRows<FolderRow>({
-    key: ({ folder }) => folder,
-    words: ({ folder, partitions }) => `${basename(folder)} ${partitions.join(' ')}`,
-    sorts: [{ id: 'newest', label: 'newest first', compare: null }],
-    markable: false,
-  })
-  const rows = ({ data: { saved }, list }: View): Rows<FolderRow> =>
-    make(
-      all([saved.folders], () => (saved.folders ?? []).map(folderRow)),
-      list,
-    )
-
-  return {
+  const rows = lastOf<FolderRow>()
+  const summary = lastOf<Document[number]>()
+  const screen = listScreen<ConsoleData, FolderRow>({
     id: SAVED_SCREEN,
     title: 'Saved records',
-    rows,
-    render(view) {
-      const totals = summary([view.data.steps.assessment, view.data.saved.account], () => totalsTexts(view.data))
-      return <SavedFolders view={view} rows={rows(view)} totals={totals} services={services} />
+    key: ({ folder }) => folder,
+    words: ({ folder, manifest }) =>
+      [basename(folder), ...(typeof manifest === 'string' ? [] : manifest.files.map(partitionName))].join(' '),
+    sorts: [{ id: 'newest', label: 'newest first', compare: null }],
+    markable: false,
+    all: ({ data: { saved } }) => rows([saved.folders], () => (saved.folders ?? []).map(folderRow)),
+    columns: ({ length }) => (length === 0 ? [] : COLUMNS),
+    headTitle: () => 'This incident',
+    head: ({ data }) => summary([data.steps.assessment, data.saved.account], () => lossesIn(data)),
+    empty({ data: { saved } }) {
+      if (saved.folders === null) return 'Reading the folders.'
+      return saved.folders.length === 0 ? 'No records are saved for this cluster.' : 'No folder matches the filter.'
     },
-    actions: [
+    details: (row) => (row === null ? [] : folderDetails(row)),
+    detailRows: () => 3,
+    actions: () => [
       {
-        id: 'saved.open',
-        keys: ['enter', 'right'],
-        label: 'list the partitions of this folder',
-        hint: 'partitions',
-        hintOrder: 10,
-        scope: SAVED_SCREEN,
+        ...openRow(SAVED_SCREEN, { label: 'list the partitions of this folder', hint: 'partitions' }, (folder, view) =>
+          view.control.open(SAVED_FILES_SCREEN, { folder }),
+        ),
         enabled: ({ data, row }) => row !== null && (manifestOf(data, row) !== null || 'this folder cannot be read'),
-        run: ({ control, row }) => control.open(SAVED_FILES_SCREEN, { folder: row ?? '' }),
       },
-      produceAction(SAVED_SCREEN, services),
+      replayAction(SAVED_SCREEN, services),
     ],
+  })
+  return {
+    ...screen,
+    render: (view) => (
+      <>
+        <FollowFolders data={view.data} services={services} />
+        {screen.render(view)}
+      </>
+    ),
   }
 }
 
-interface SavedFoldersProps {
-  readonly view: View
-  readonly rows: Rows<FolderRow>
-  readonly totals: readonly string[]
-  readonly services: ConsoleServices
-}
-
-/** Rows that the list of folders keeps, with its titles, details and borders. */
-const LEAST_LIST = 9
-
-function SavedFolders({ view, rows, totals, services }: SavedFoldersProps): ReactElement {
-  useAccount(view.data, services)
-  // Each salvage adds to the timeline, whichever program takes it.
-  const events = view.data.steps.assessment?.incident.progress.timeline.length
+/** Draws nothing, and keeps the folders and the totals current while the screen shows. */
+function FollowFolders({ data, services }: { data: ConsoleData; services: ConsoleServices }): ReactElement | null {
+  useAccount(data, services)
+  // Each save adds to the timeline, whichever program makes it.
+  const events = data.steps.assessment?.incident.progress.timeline.length
   // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
   useEffect(() => services.inBackground((control) => readFolders(control, services)), [events])
-  const lines = totals.flatMap((text) => sentenceLines(text, panelColumns(view.body.columns), 'plain', ''))
-  const summary = { title: 'This incident', lines }
-  const list = { view, rows, columns: rows.total === 0 ? [] : COLUMNS, look: LOOK }
-  return <SummaryAndList title="Saved records" summary={summary} leastList={LEAST_LIST} {...list} />
+  return null
 }
 
-function totalsTexts(data: ConsoleData): string[] {
+function lossesIn(data: ConsoleData): Document {
   const account = shownAccount(data)
-  if (account === null) return ['The incident record has not been read yet.']
-  return account.startedAt === null
-    ? ['No incident is recorded.']
-    : [totalLossLine(account.totals.lostEntirely) ?? [], verdictTexts(account)].flat()
+  if (account === null) return sentences(['The incident state has not been read yet.'], 'muted')
+  return account.startedAt === null ? sentences(['No incident is recorded.']) : lossSummary(account)
 }
 
 function folderRow(saved: SavedFolder): FolderRow {
-  const files = typeof saved.manifest === 'string' ? [] : saved.manifest.files
-  return {
-    ...saved,
-    partitions: [...new Set(files.map(partitionName))],
-    records: files.reduce((sum, { records }) => sum + records, 0),
-    bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
-  }
+  return { ...saved, amounts: typeof saved.manifest === 'string' ? null : savedAmounts(saved.manifest) }
 }
 
-/** A cell of a folder that could be read. What another one holds is unknown. */
-function known(text: (row: FolderRow) => string): Column<FolderRow>['cell'] {
-  return (row) => (typeof row.manifest === 'string' ? span('unknown', '?') : text(row))
+function known(text: (amounts: SavedAmounts) => string): Column<FolderRow>['cell'] {
+  return ({ amounts }) => (amounts === null ? span('unknown', '?') : text(amounts))
 }
 
 const COLUMNS: readonly Column<FolderRow>[] = [
-  { title: 'folder', min: 16, want: 28, cut: 'middle', cell: ({ folder }) => basename(folder) },
-  { title: 'partitions', min: 10, want: 10, align: 'right', cell: known(({ partitions }) => count(partitions.length)) },
-  { title: 'records', min: 7, want: 11, align: 'right', cell: known(({ records }) => count(records)) },
-  { title: 'size', min: 9, want: 9, align: 'right', drop: 1, cell: known(({ bytes }) => bytesText(bytes)) },
+  { title: 'FOLDER', cut: 'middle', cell: ({ folder }) => basename(folder) },
+  { title: 'PARTITIONS', align: 'right', cell: known(({ partitions }) => count(partitions)) },
+  { title: 'RECORDS', align: 'right', cell: known(({ records }) => count(records)) },
+  { title: 'SIZE', align: 'right', drop: 1, cell: known(({ bytes }) => bytesText(bytes)) },
   {
-    title: 'state',
-    min: 10,
-    want: 'rest',
+    title: 'STATE',
     cell({ manifest, isOfIncident }) {
       if (typeof manifest === 'string') return span('offline', 'UNREADABLE')
       if (manifest.missing.length > 0) return span('warning', 'incomplete')
@@ -129,24 +108,32 @@ const COLUMNS: readonly Column<FolderRow>[] = [
   },
 ]
 
-const LOOK: ListLook<ConsoleData, FolderRow> = {
-  empty({ data: { saved } }) {
-    if (saved.folders === null) return 'Reading the folders.'
-    return saved.folders.length === 0 ? 'No records are saved for this cluster.' : 'No folder matches the filter.'
-  },
-  detailRows: () => 3,
-  details(row, { body }): Line[] {
-    if (row === null) return []
-    const { folder, manifest, isOfIncident } = row
-    if (typeof manifest === 'string') return sentenceLines(manifest, body.columns, 'offline')
-    const [missing] = manifest.missing
-    const texts = [
-      `Saved at ${utcText(manifest.takenAt)} in ${folder}`,
-      ...(missing === undefined
-        ? []
-        : [`Records of ${counted(manifest.missing.length, 'replica')} are missing: ${missing.reason}`]),
-      ...(isOfIncident ? [] : ['This folder is not part of this incident: use "salvage produce FOLDER".']),
-    ]
-    return texts.flatMap((text) => sentenceLines(text, body.columns, 'muted'))
-  },
+function folderDetails({ folder, manifest, isOfIncident }: FolderRow): Document {
+  if (typeof manifest === 'string') return sentences([manifest], 'offline')
+  const other = isOfIncident ? null : 'This folder is not part of this incident: use "salvage produce FOLDER".'
+  return [...missingRecords(manifest), ...sentences([other, `Saved at ${utcText(manifest.takenAt)} in ${folder}`])]
+}
+
+/** Does the recovery's replay step, also if the step was skipped. */
+export function replayAction(scope: string, services: ConsoleServices): Action<ActionContext<ConsoleData>> {
+  return {
+    id: `${scope}.produce`,
+    keys: ['p'],
+    label: 'replay all saved records of this incident that the leaders lack',
+    changes: true,
+    hint: 'replay',
+    hintOrder: 20,
+    scope,
+    enabled: ({ data }) => data.steps.isCurrent || 'the steps are not current: wait a moment',
+    async run({ control, data, body }) {
+      if (data.steps.assessment === null) return
+      const assessment = await withProduceOffered(data.steps.assessment)
+      const step = assessment.steps.find(({ kind }) => kind === 'produce')
+      if (step === undefined) return control.notice('The leaders lack no saved record of this incident.', 'ok')
+      if (step.state !== 'ready') {
+        return control.notice('Finish the earlier steps first: they decide which records are truncated.', 'warning')
+      }
+      await doStep(control, services, { step, assessment, readvise: withProduceOffered }, panelColumns(body.columns))
+    },
+  }
 }

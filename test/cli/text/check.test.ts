@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterCheck } from '../../../src/recovery/read/check-cluster.js'
-import { checkText } from '../../../src/views/text/check-text.js'
+import { checkReport } from '../../../src/views/check.js'
+import { documentText } from '../../../src/views/render.js'
 
 const linesFor = (...granted: readonly (boolean | null)[]) =>
-  checkText(
-    {
+  documentText(
+    checkReport({
       capabilities: { mode: 'kraft', elr: true, method: 'reorder', brokers: [] },
       permissions: granted.map((one, index) => ({
         name: `right ${index}`,
@@ -13,8 +14,8 @@ const linesFor = (...granted: readonly (boolean | null)[]) =>
         fix: `fix ${index}`,
       })),
       problems: [],
-    } as unknown as ClusterCheck,
-    null,
+    } as unknown as ClusterCheck),
+    { width: null, all: true },
   )
 
 describe('permissions that are unknown', () => {

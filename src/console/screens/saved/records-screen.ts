@@ -1,14 +1,11 @@
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../../lib/text/wording.js'
-import type { Column } from '../../../views/layout/columns.js'
-import { sentenceLines } from '../../../views/layout/sentence.js'
-import { ListPanel } from '../../app/list-panel.js'
-import { type ListLook, lastOf } from '../../app/list-screen.js'
-import type { ActionContext, AppView, Screen } from '../../app/screen.js'
+import { type Document, sentences } from '../../../views/document.js'
+import { lastOf, listScreen } from '../../app/list-screen.js'
+import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ReadPage, SavedPage } from '../../model/saved-state.js'
-import { createRows, type Rows } from '../../state/rows.js'
 import { type RecordRow, recordColumns, recordDetails } from '../compare/records-screen.js'
 import { PAGE_RECORDS, SAVED_RECORDS_SCREEN, showPage } from './read-saved.js'
 
@@ -16,35 +13,31 @@ type Context = ActionContext<ConsoleData>
 
 /** The saved records of one replica, a page at a time. Keys, values and headers are escaped. */
 export function savedRecordsScreen(): Screen<ConsoleData> {
-  const all = lastOf<RecordRow>()
-  const columns = lastOf<Column<RecordRow>>()
-  const make = createRows<RecordRow>({
+  const rows = lastOf<RecordRow>()
+  return listScreen<ConsoleData, RecordRow>({
+    id: SAVED_RECORDS_SCREEN,
+    title: 'Saved records of a partition',
     key: ({ key }) => key,
     words: (row) => (row.kind === 'record' ? Object.values(row.cells).join(' ') : ''),
     sorts: [{ id: 'offset', label: 'by offset', compare: null }],
     markable: false,
-  })
-  const records = ({ saved: { page } }: ConsoleData): readonly RecordRow[] =>
-    all([page], () => readOf(page)?.records.map((cells) => ({ kind: 'record', key: cells.offset, cells })) ?? [])
-  const rows = ({ data, list }: AppView<ConsoleData>): Rows<RecordRow> => make(records(data), list)
-  return {
-    id: SAVED_RECORDS_SCREEN,
-    title: 'Saved records of a partition',
-    rows,
-    render(view) {
-      const shown = records(view.data)
-      return (
-        <ListPanel
-          title={titleOf(view.data.saved.page)}
-          height={view.body.rows}
-          view={view}
-          rows={rows(view)}
-          columns={columns([shown], () => (shown.length === 0 ? [] : recordColumns(shown)))}
-          look={LOOK}
-        />
-      )
+    all: ({ data: { saved } }) =>
+      rows(
+        [saved.page],
+        () => readOf(saved.page)?.records.map((cells) => ({ kind: 'record', key: cells.offset, cells })) ?? [],
+      ),
+    columns: (shown) => (shown.length === 0 ? [] : recordColumns(shown)),
+    heading: ({ data }) => titleOf(data.saved.page),
+    head: ({ data: { saved } }) => sentences([typeof saved.page?.read === 'string' ? saved.page.read : null], 'offline'),
+    empty({ data: { saved }, list }) {
+      if (saved.page?.read == null) return 'Checking and reading the file.'
+      if (typeof saved.page.read === 'string') return 'No record is shown.'
+      return list.filter === ''
+        ? 'No record is saved from this offset on.'
+        : 'No record of this page matches the filter.'
     },
-    actions: [
+    details: recordDetails,
+    actions: () => [
       turn('next', 'n', (page) => {
         const next = readOf(page)?.next ?? null
         return next === null ? null : [...page.starts, next]
@@ -61,7 +54,7 @@ export function savedRecordsScreen(): Screen<ConsoleData> {
         run: goToOffset,
       },
     ],
-  }
+  })
 }
 
 function readOf(page: SavedPage | null): ReadPage | null {
@@ -101,15 +94,4 @@ async function goToOffset({ control, data: { saved } }: Context): Promise<void> 
   const digits = typed.trim().replaceAll(',', '')
   if (!/^\d{1,15}$/.test(digits)) return control.notice(`"${typed}" is not an offset.`, 'warning')
   await showPage(control, { ...saved.page, starts: [...saved.page.starts, Number(digits)] })
-}
-
-const LOOK: ListLook<ConsoleData, RecordRow> = {
-  head: ({ data: { saved }, body }) =>
-    typeof saved.page?.read === 'string' ? sentenceLines(saved.page.read, body.columns, 'offline') : [],
-  empty({ data: { saved }, list }) {
-    if (saved.page?.read == null) return 'Checking and reading the file.'
-    if (typeof saved.page.read === 'string') return 'No record is shown.'
-    return list.filter === '' ? 'No record is saved from this offset on.' : 'No record of this page matches the filter.'
-  },
-  details: recordDetails,
 }
