@@ -134,11 +134,11 @@ function withUnsaved(kept: Remembered, last: Remembered): Remembered {
 }
 
 function unreadable(error: unknown): string {
-  return `The incident record cannot be read: ${errorText(error)}. It may name a broker that was stopped with emptied disks. Repair that file, or move it away if you know which disks are original. Start no broker before that.`
+  return `The incident state cannot be read: ${errorText(error)}. It may name a broker that was stopped with emptied disks. Repair that file, or move it away if you know which disks are original. Start no broker before that.`
 }
 
 export function notKept(error: unknown): string {
-  return `The incident record cannot be kept: ${errorText(error)}. Once a broker is stopped, nothing else shows that its disks were emptied. Write down the alarms, and fix that or set KAFKA_RECOVERY_HOME to another folder. Start no broker before that.`
+  return `The incident state cannot be kept: ${errorText(error)}. Once a broker is stopped, nothing else shows that its disks were emptied. Write down the alarms, and fix that or set KAFKA_RECOVERY_HOME to another folder. Start no broker before that.`
 }
 
 /** Ends the alarm about wiped partitions. Rejects with one line if that cannot be stored. @returns those partitions */

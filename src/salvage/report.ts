@@ -35,7 +35,7 @@ export function savedText(totals: SalvageTotals): string {
   const { lost, saved, records, bytes, someNotRead } = totals
   const what = [counted(records, 'record'), bytesText(bytes), ...timesText(totals)]
   const cut = lostOffsetsText({ known: someNotRead ? null : lost, atLeast: lost, ...allInMark(totals.allIn ?? 0) })
-  return `the plan cuts ${cut}, saved ${count(saved)}${saved === 0 ? '' : ` (${what.join(', ')})`}`
+  return `the plan truncates ${cut}, saved ${count(saved)}${saved === 0 ? '' : ` (${what.join(', ')})`}`
 }
 
 /** "02:11:07 to 02:14:55 UTC", with the day where they are of two; none where the records have no times. */

@@ -36,7 +36,7 @@ describe('an election that cuts records', () => {
     for (const word of [...given, ...ACCEPT_LOSS]) expect(next).toContain(word)
     const ran = await recovery(...next, '--yes', '--json')
     expect(documentOf(ran)).toMatchObject({ summary: { elected: 2 }, salvage: { folder: saved, saved: 601 } })
-    expect(ran.stderr).toContain(`601 offsets on broker 1 will be cut: saved first to ${saved}`)
+    expect(ran.stderr).toContain(`601 offsets on broker 1 will be truncated: saved first to ${saved}`)
   })
 
   test('the command for a file of designated leaders saves first, too', async () => {
@@ -49,7 +49,7 @@ describe('an election that cuts records', () => {
   })
 
   test('without --salvage both programs say that nothing is saved first, and what would save it', async () => {
-    const notSaved = '601 offsets on broker 1 will be cut and NOT saved first: --salvage DIR saves them'
+    const notSaved = '601 offsets on broker 1 will be truncated and NOT saved first: --salvage DIR saves them'
     const { server, file } = await night('unsaved')
     const unconfirmed = await recovery('elect', '--plan', file, ...server)
     expect(unconfirmed.exit).toBe(4)

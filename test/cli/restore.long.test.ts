@@ -46,7 +46,7 @@ test('after a run that was killed status is not well, and the folder of its salv
   const { server, simulator } = await interruptedRun('--salvage', saved)
   await simulator.apply({ brokerUp: 3 })
   const status = await recovery('status', '--all', '--exit-code', ...server)
-  expect(status.stderr).toContain(`the records that it cut were saved in ${saved}`)
+  expect(status.stderr).toContain(`the records that it truncated were saved in ${saved}`)
   expect(status.stdout).toMatch(/^summary: .*1 assignment re-ordered by an earlier run: kafka-recovery restore$/m)
   expect(status.stdout).toContain('Restore the assignments of an interrupted election.')
   expect(status.exit).toBe(1)

@@ -171,7 +171,9 @@ describe('elect on a terminal', () => {
     expect(above).toMatch(/1,150 +partitions +planned/)
     expect(above).toMatch(/lost at least [\d,]+ \+ \?/)
     expect(above).toContain('The recovery steps would not elect these now.')
-    expect(above.replace(/ +/g, ' ')).toMatch(/offsets on .* will be cut and NOT saved first: --salvage DIR saves them/)
+    expect(above.replace(/ +/g, ' ')).toMatch(
+      /offsets on .* will be truncated and NOT saved first: --salvage DIR saves them/,
+    )
     // Groups where a script gets each by name, and the sum last.
     expect(lines.join('\n')).not.toMatch(/^audit-\d+: skipped/m)
     expect(lines.join('\n')).toMatch(/\n1,150 elected, 50 skipped in .* s\nDO NOW /)

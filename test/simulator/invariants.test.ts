@@ -188,7 +188,7 @@ const related = fc.tuple(records, fc.nat(12), records).map(([common, keep, other
   return { leader: [...base, ...mine], follower: [...base, ...theirs], agreement: base.length }
 })
 
-test('a follower is cut to what it shares with its new leader, record by record', () => {
+test('a follower is truncated to what it shares with its new leader, record by record', () => {
   fc.assert(
     fc.property(related, ({ leader, follower, agreement }) => {
       const leaderLog = logOf(leader)

@@ -60,7 +60,7 @@ describe('a night on which records diverged', () => {
     screen.send('a')
     const text = `elect 2 ${placeOf(started)}`
     await acknowledge(screen, text)
-    await screen.waitFor('601 offsets on broker 1 will be cut')
+    await screen.waitFor('601 offsets on broker 1 will be truncated')
     expect(started.writes()).toEqual([])
     screen.send(`${text}\r`)
     await screen.waitFor('2 elected')

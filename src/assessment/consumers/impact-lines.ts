@@ -50,7 +50,7 @@ const RESET =
   '  auto.offset.reset is a setting of each consumer, and unknown here: earliest reads again from the log start, latest skips to the log end, none stops with an error.'
 
 const ABORT =
-  '  A transaction that no coordinator reports may have been committed: the election cuts its end. Aborting it hides its records from read_committed consumers.'
+  '  A transaction that no coordinator reports may have been committed: the election truncates its end. Aborting it hides its records from read_committed consumers.'
 
 function groupsSummary(readers: number, affected: number, incomplete: boolean): string {
   const read = incomplete ? ' that could be read' : ''
@@ -100,7 +100,7 @@ function sharePartitionLines(impact: ShareGroupImpact, tools: ToolConnection): s
     offset === null || skips === null
       ? `is at an unknown offset (${offsetReason})`
       : `is at ${count(offset)} and skips ${counted(skips, 'new offset')}`
-  const state = `  ${group}: ${partitionName(impact)} is cut to ${count(logEndOffset)}; the group ${position}.`
+  const state = `  ${group}: ${partitionName(impact)} is truncated to ${count(logEndOffset)}; the group ${position}.`
   const reset = `    ${resetCommand(impact, tools)}`
   if (resetTo === null) {
     return [

@@ -249,7 +249,7 @@ function gateStep(input: StepsInput, isDone: boolean): StepDraft {
   return {
     id: 'gate',
     title: `Gate: ${isDone ? 'safe' : 'not safe'} to start broker ${broker} with an empty ${path}`,
-    why: `Do not start broker ${broker} with an empty directory until the partitions that it led last have another leader, and the records that its start would cut are saved.`,
+    why: `Do not start broker ${broker} with an empty directory until the partitions that it led last have another leader, and the records that its start would truncate are saved.`,
     how: [say(how)],
     check: 'the gate is open',
     seen: gateLines(gate, broker).join('; '),

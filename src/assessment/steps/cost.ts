@@ -128,7 +128,7 @@ function comparedHarms(
 }
 
 /** Below any high watermark. A checkpointed one lags by seconds, so also what all replicas with a role share. */
-function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
+export function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
   const below = replicas.flatMap(({ held }) =>
     held === null ? [] : byEpoch(held, held.logStartOffset, held.highWatermark ?? held.logEndOffset),
   )

@@ -113,6 +113,7 @@ function electDraft(world: World, decided: readonly Partition[]): Draft {
     action: {
       kind: 'elect',
       leaders,
+      missing: { gone: unavailable(cases, false), returning: unavailable(cases, true) },
       ...(choices.length === 0 ? {} : { choices }),
       ...(world.choicesProblem === null ? {} : { choicesProblem: world.choicesProblem }),
       ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(cases) }),
@@ -120,6 +121,15 @@ function electDraft(world: World, decided: readonly Partition[]): Draft {
     partitions: leaders,
     accept: STEP_CODES.filter((code) => wanted.has(code)),
   }
+}
+
+function unavailable(cases: readonly Partition[], willReturn: boolean): number[] {
+  const brokers = new Set<number>()
+  for (const { replicas } of cases) {
+    for (const { broker, access, returns } of replicas)
+      if (access === 'away' && returns === willReturn) brokers.add(broker)
+  }
+  return [...brokers].sort((a, b) => a - b)
 }
 
 /** Whether nothing that a partition held will come back: only new, empty replicas can serve it. */

@@ -273,16 +273,24 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
 /** Salvages of an emptied leader before it is stopped anyway: producers may never pause. */
 export const MOST_SAVES = 3
 
+/** What an unavailable replica is known to truncate once it follows the partition's leader. */
+export function lostByFollowing(
+  { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
+  { held }: Replica,
+): readonly LostRange[] {
+  const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
+  if (leaderLog === null || held === null) return NONE
+  const older = rangesOf(held).filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
+  return missingFrom(leaderLog, older)
+}
+
 /** Of a partition with a leader: an unavailable replica follows that leader as soon as it is back. */
 function ledFindings({ state, replicas, secured, saves }: Partition): Findings {
   const leader = replicas.find(({ broker }) => broker === state.leader)
   const away = replicas.filter(({ access }) => access === 'away')
   const leaderLog = leader?.log ?? null
-  const lostBy = ({ held }: Replica): readonly LostRange[] => {
-    if (leaderLog === null || held === null) return []
-    const older = rangesOf(held).filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
-    return withoutRanges(missingFrom(leaderLog, older), secured)
-  }
+  const lostBy = (replica: Replica): readonly LostRange[] =>
+    withoutRanges(lostByFollowing({ state, replicas }, replica), secured)
   // Stopping the leader is in vain if its log would be chosen again.
   const wouldReplaceLeader = (replica: Replica): boolean =>
     leader === undefined || ranked(state, [leader, replica])[0] === replica

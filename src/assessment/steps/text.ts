@@ -1,5 +1,6 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
 import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
@@ -27,7 +28,7 @@ export function stepWords({ action, partitions }: Draft): Words {
     case 'restoreQuorum':
       return quorumWords(action)
     case 'fixRecord':
-      return { title: 'Fix the incident record.', reason: sentence(action.problem) }
+      return { title: 'Fix the incident state.', reason: sentence(action.problem) }
     case 'chooseLeader':
       return { title: `Remove what blocks the election of ${names}.`, reason: sentence(action.problem) }
     case 'restoreAssignments':
@@ -38,7 +39,7 @@ export function stepWords({ action, partitions }: Draft): Words {
     case 'acknowledgeWiped':
       return {
         title: `Hard-link any *.log.deleted files of ${names} on the followers, then acknowledge the wipe.`,
-        reason: 'An empty log became leader, and Kafka deletes the cut segments after 60 s by default.',
+        reason: 'An empty log became leader, and Kafka deletes the truncated segments after 60 s by default.',
       }
     case 'disableUnclean':
       return {
@@ -94,7 +95,7 @@ export function stepWords({ action, partitions }: Draft): Words {
       return waitWords(action, names)
     case 'produce':
       return {
-        title: `Produce the saved records ${action.offsets === 0 ? 'that were cut' : `of ${names}`} again.`,
+        title: `Replay the saved records ${action.offsets === 0 ? 'that were truncated' : `of ${names}`}.`,
         reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
       }
   }
@@ -112,18 +113,22 @@ function electWords(action: ActionOf<'elect'>, leader: string, names: string): W
     choicesProblem && `The choices saved by the console are ignored: ${choicesProblem}.`,
     followed.length > 0 && `The leader of ${partitionsText(followed)} was chosen by hand.`,
     !isByHand && electReason(action),
+    !isByHand &&
+      (leader === BEST ? 'Each gets its best remaining log.' : `${capitalized(leader)} has the best remaining log.`),
   ]
   const elected = followed.length > 0 && leader === BEST ? `the chosen ${isByHand ? '' : 'or best '}replica` : leader
   return { title: `Elect ${elected} for ${names}.`, reason: reasons.filter(Boolean).join(' ') }
 }
 
-function electReason({ alternative }: ActionOf<'elect'>): string {
-  if (alternative === undefined) return 'Kafka elects no good replica by itself.'
-  if (alternative === null) return 'No other replica will return, so waiting does not help.'
-  const others = brokerList(alternative.brokers.toSorted((a, b) => a - b))
-  return isCheaper(FREE, alternative.extra, 'tailMoved')
-    ? `More records would be truncated if ${others} started first.`
-    : `Waiting for ${others} would keep no more records.`
+function electReason({ alternative, missing = { gone: [], returning: [] } }: ActionOf<'elect'>): string {
+  const { gone, returning } = missing
+  const others = brokerList((alternative?.brokers ?? returning).toSorted((a, b) => a - b))
+  if (alternative != null && isCheaper(FREE, alternative.extra, 'tailMoved')) {
+    return `More records would be truncated if ${others} started first.`
+  }
+  if (alternative != null || returning.length > 0) return `Waiting for ${others} would keep no more records.`
+  if (gone.length === 0) return 'Every replica is running, but Kafka does not know which one has all committed records.'
+  return `${capitalized(brokerList(gone))} ${gone.length === 1 ? 'is' : 'are'} gone, so waiting will not help.`
 }
 
 /** What the best alternative to an election would cost. Null: there is none. */
@@ -227,7 +232,7 @@ function declareWords(
     case 'copy':
       return {
         title: `Name the log directories of broker ${broker}, to keep the original offsets.`,
-        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}; copied to a surviving replica, they need not be produced again.`,
+        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}; copied to a surviving replica, they need no replay.`,
       }
     case 'mount':
       return {
@@ -270,14 +275,11 @@ function startWords(action: ActionOf<'start'>): Words {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
   }
-  const how = changed.length === 0 ? 'without changing a disk' : changed.map(change).join(' and ')
+  const how = changed.length === 0 ? '' : ` ${changed.map(change).join(' and ')}`
+  const compared = recovers === 0 ? counted(electable, 'offline partition') : `${count(electable)} more`
   const gains = [
-    ...(recovers === 0 ? [] : [`${counted(recovers, 'partition')} can recover`]),
-    ...(electable === 0
-      ? []
-      : [
-          `its logs of ${recovers === 0 ? counted(electable, 'offline partition') : `${count(electable)} more`} can be compared`,
-        ]),
+    ...(recovers === 0 ? [] : [`can bring ${counted(recovers, 'partition')} online`]),
+    ...(electable === 0 ? [] : [`shows its logs of ${compared}`]),
   ]
   const unread = followsUnread
     ? '; it truncates what its leaders lack, so after an unclean election declare its disk with --log-dir first'
@@ -286,39 +288,42 @@ function startWords(action: ActionOf<'start'>): Words {
     title:
       isFenced && changed.length === 0
         ? `Reconnect broker ${broker} to the controller, or restart it.`
-        : `Start broker ${broker} ${how}.`,
+        : `Start broker ${broker}${how}.`,
     reason: [
       ...(emptied.length === 0
         ? []
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
-      ...(gains.length === 0 ? [] : [sentence(gains.join(', and '))]),
+      ...(gains.length === 0 ? [] : [`This ${gains.join(', and ')}.`]),
       ...(truncates === 0 ? [] : [`This order truncates about ${counted(truncates, 'offset')}.`]),
-      ...(mayCutSaved ? ['Replicas may be cut; the saved copies stay.'] : []),
-      ...(gains.length + emptied.length > 0 ? [] : [`It returns as a follower and copies what it lacks${unread}.`]),
+      ...(mayCutSaved ? ['Replicas may be truncated; the saved copies stay.'] : []),
+      ...(gains.length + emptied.length > 0
+        ? []
+        : [
+            `${followsUnread ? 'It' : 'This is safe now: it'} returns as a follower and copies what it lacks${unread}.`,
+          ]),
     ].join(' '),
   }
 }
 
 /** The source comes first: two saves may differ in nothing else, and a narrow screen cuts the end of a title. */
-function saveWords({ disk, offsets, failingBrokers }: ActionOf<'save'>, names: string): Words {
-  const source =
-    disk !== null
-      ? ` from the disk of broker ${disk.broker}:`
-      : failingBrokers.length > 0
-        ? ` from ${brokerList(failingBrokers)}:`
-        : ''
-  if (offsets === 0) {
-    return {
-      title: `Save${source} the newest records of ${names}.`,
-      reason: 'A replica that returns may lack them, and would cut them as leader.',
-    }
-  }
+function saveWords({ disk, offsets, records, failingBrokers }: ActionOf<'save'>, names: string): Words {
+  const failing = failingBrokers.length > 0 ? ` from ${brokerList(failingBrokers)}:` : ''
+  const source = disk === null ? failing : ` from the disk of broker ${disk.broker}:`
+  const wanted = records.reduce(
+    (sum, { replicas }) => sum + distinctOffsets(replicas.flatMap(({ ranges }) => ranges)),
+    0,
+  )
+  const precaution = 'A replica that returns may lack the newest records, and would truncate them as leader.'
+  const reasons = [
+    offsets > 0 &&
+      disk === null &&
+      `The logs differ by ${offsetsText(offsets)}, and the next leader truncates what it lacks.`,
+    offsets > 0 && disk !== null && 'Only this disk holds them.',
+    wanted > offsets && precaution,
+  ]
   return {
-    title:
-      disk === null
-        ? `Save${source} ${count(offsets)} or more offsets of ${names} that may be cut.`
-        : `Save${source} ${offsetsText(offsets)} of ${names}.`,
-    reason: disk === null ? 'The logs differ, and the next leader cuts what it lacks.' : 'Only this disk holds them.',
+    title: `Save${source} up to ${counted(wanted, 'at-risk record')} of ${names}.`,
+    reason: reasons.filter(Boolean).join(' '),
   }
 }
 
@@ -387,14 +392,14 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
     const holders = brokerList([...new Set(same.flatMap(({ holder }) => holder ?? []))].sort((a, b) => a - b))
     const clauses: Readonly<Record<Blocker['code'], string>> = {
       noQuorum: 'the controllers have no quorum',
-      record: 'the incident record cannot be read or kept',
+      record: 'the incident state cannot be read or kept',
       unclean: 'unclean leader election is on for a topic with offline partitions',
       danger: `any start can make ${holders} leader of ${names} with a shorter log`,
       doubt: `${holders} may have come back with an emptied log of ${names}`,
       wipes: `${names} would get a leader with less than ${holders}`,
       waitsFor: `${names} would get a leader with less than ${holders} may hold`,
       replaces: `an emptied log of ${names} would lead before the records on ${holders} are saved`,
-      emptiedLeader: `it would cut ${names} to the emptied log of ${holders}`,
+      emptiedLeader: `it would truncate ${names} to the emptied log of ${holders}`,
       silent: `${holders} did not report the logs of ${names}`,
       unheld: `the stop of ${holders} is not yet seen to hold`,
       onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,

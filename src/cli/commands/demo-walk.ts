@@ -53,7 +53,7 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   const before = liveAssessmentOf(first)
   say(output, ...factLines(statusOf(before.view), before, width), '')
 
-  const { reading, turn } = await driver.toEnd(first)
+  const { reading, turn } = await driver.auto(first)
   const after = liveAssessmentOf(reading)
   // The salvages are removed with the demo's folder.
   const account = { ...accountOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }

@@ -1,20 +1,22 @@
 import type { Step, StepCode } from '../../assessment/steps/step.js'
 import { totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
-import { Driver, type Turn } from '../../recovery/drive/driver.js'
-import type { Operator } from '../../recovery/drive/operator.js'
-import { writesToCluster } from '../../recovery/drive/perform.js'
+import { runAtOnce } from '../../lib/slices.js'
+import { previewingPath } from '../../recovery/drive/ceremony.js'
+import { Driver, type Ended as DriverEnded } from '../../recovery/drive/driver.js'
+import type { Operator, PathPreview } from '../../recovery/drive/operator.js'
+import { dryRunView } from '../../views/dry-run.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
 import type { TextLine } from '../../views/text/lines.js'
 import { endLines, isServed, stoppedLines } from '../../views/text/recover-text.js'
 import { headingOf, lossLines } from '../../views/text/status-screen.js'
-import { labelled, nextStepLines, screenWidth, wholePathLines } from '../../views/text/steps-text.js'
+import { nextStepLines, screenWidth } from '../../views/text/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
-import { say, withOperator } from '../tasks/operator.js'
+import { confirmableLines, say, withOperator } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
@@ -53,20 +55,23 @@ async function drive(
   const { output } = context
   const width = screenWidth(output.columns)
   const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
-  const driver = new Driver(driveSession(session, limits), operator)
+  const driven = driveSession(session, limits)
+  const driver = new Driver(driven, operator)
   const first = await session.read()
   say(output, ...headingOf(first.assessment.view.snapshot, session.target, width))
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
-  if (first.connected === null) say(output, 'No broker answers. These steps come from the incident record.')
+  if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
   const source = fromControllersText(first.assessment.view.snapshot)
   if (source !== null) say(output, source)
   const driving =
     options.dryRun === true
-      ? dryRun(context, driver, first)
+      ? dryRun(context, runAtOnce(previewingPath(first.assessment, driven, false)), first, options.all === true)
       : options.step === undefined
-        ? driver.toEnd(first)
+        ? operator.deliberates
+          ? driver.auto(first)
+          : driver.toEnd(first)
         : oneStep(context, driver, session, first, options.step, options.skip === true)
-  const ended = await driving.catch((error: unknown) => Promise.reject(midway(context, driver, error)))
+  const ended = await Promise.resolve(driving).catch((error: unknown) => Promise.reject(midway(context, driver, error)))
   const closing = await closingLines(context, ended, options)
   if (closing.length > 0) say(output, '', ...closing)
   if (output.json) output.document(recoverToJson(driver, ended))
@@ -128,22 +133,12 @@ function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
   return turn === 'next' && (options.dryRun === true || isServed(assessment)) ? EXIT.done : EXIT.failed
 }
 
-interface Ended {
-  readonly reading: SessionRead
-  readonly turn: Turn
-}
+type Ended = DriverEnded<SessionRead>
 
-async function dryRun({ output }: CommandContext, driver: Driver<SessionRead>, reading: SessionRead): Promise<Ended> {
-  const { steps, done } = reading.assessment
-  const [step] = steps
-  if (step === undefined) return { reading, turn: 'next' }
-  say(output, '', ...wholePathLines(reading.assessment, screenWidth(output.columns)))
-  if (writesToCluster(step)) {
-    say(output, '', `Step ${done.length + 1} in detail:`)
-    await driver.preview(step, reading)
+function dryRun({ output }: CommandContext, path: PathPreview, reading: SessionRead, all: boolean): Ended {
+  if (path.dryRun.steps.length > 0) {
+    say(output, '', ...confirmableLines(dryRunView(path), output, all), '', 'Dry run: nothing was sent.')
   }
-  const closing = 'Dry run: nothing was sent. Later steps assume that undeclared disks are intact.'
-  say(output, '', ...labelled('', closing, 0, screenWidth(output.columns)))
   return { reading, turn: 'next' }
 }
 

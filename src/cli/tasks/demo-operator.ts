@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import type { Assessment } from '../../assessment/assessment.js'
-import type { Action, Step } from '../../assessment/steps/step.js'
+import type { Step } from '../../assessment/steps/step.js'
 import type { DemoHands } from '../../console/model/services.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import type { Operator, Question } from '../../recovery/drive/operator.js'
+import type { Operator, Question, Reply } from '../../recovery/drive/operator.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
@@ -21,15 +20,22 @@ export interface Stage {
 }
 
 /** Plays the operator of a scenario: answers as its `disks` say, confirms everything, and works on the simulated hosts. */
-export function demoOperator(stage: Stage, { stop, progress }: Operator): Operator {
-  const { ask, onHost } = demoHands(stage)
-  return { isPresent: true, deliberates: false, stop, ask, confirm: async () => 'yes', progress, onHost }
+export function demoOperator(stage: Stage, { stop, progress, confirm: print }: Operator): Operator {
+  const { stateOf, pathsOf, onHost } = demoHands(stage)
+  const reply = async (question: Question): Promise<Reply> => {
+    const disks = stateOf(question)
+    return { disks, paths: await pathsOf(question, disks) }
+  }
+  const confirm: Operator['confirm'] = async (request) => (request.kind === 'dryRun' ? print(request) : 'yes')
+  const ask: Operator['ask'] = (questions) => Promise.all(questions.map(reply))
+  return { isPresent: true, deliberates: false, stop, ask, confirm, progress, onHost }
 }
 
 /** What only a person at the brokers' hosts could know and do, done on the simulated ones. */
 export function demoHands(stage: Stage): DemoHands {
   return {
-    ask: (question) => trueAnswer(stage, question),
+    stateOf: (question) => trueState(brokerOf(stage, question.action.broker), question),
+    pathsOf: (question, disks) => truePaths(stage, question, disks),
     onHost: (step) => onHost(stage, step),
     repairDisk: (directory, method) => stage.simulator.apply({ [DISK_EVENTS[method]]: directory }),
   }
@@ -41,17 +47,14 @@ function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-async function trueAnswer(stage: Stage, { about, step, assessment }: Question): Promise<string[]> {
-  const { action } = step
-  if (action.kind !== 'declare' || about === 'emptiedDirs') return []
+async function truePaths(stage: Stage, { action }: Question, disks: DiskState | null): Promise<string[]> {
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
-  if (about === 'state') return [stateOf(host, action, step, assessment)]
-  if (about === 'copyDirs') {
+  if (question === 'copy') {
     const target = action.copy?.targets.find((candidate) => brokerOf(stage, candidate.broker).takesCopy === true)
     return target === undefined ? [] : writeHostDisks(stage, target.broker)
   }
-  const isReadable = question !== 'mount' || ['intact', 'readable'].includes(host.disks ?? 'intact')
+  const isReadable = question !== 'returned' && ['intact', 'readable'].includes(disks ?? host.disks ?? 'intact')
   const mounts: string[] = []
   for (const path of isReadable ? (logDir === null ? host.logDirs : [logDir]) : []) {
     const into = await mkdtemp(join(stage.folder, `${basename(path)}-`))
@@ -61,12 +64,9 @@ async function trueAnswer(stage: Stage, { about, step, assessment }: Question): 
   return mounts
 }
 
-function stateOf(
-  { id, disks }: ScenarioBroker,
-  { question }: Action & { readonly kind: 'declare' },
-  { partitions }: Step,
-  { view }: Assessment,
-): DiskState {
+function trueState({ id, disks }: ScenarioBroker, asked: Question): DiskState | null {
+  const [{ question }, { partitions }, { view }] = [asked.action, asked.step, asked.assessment]
+  if (question === 'mount' || question === 'copy') return null
   if (question === 'directory' && disks === 'gone') return 'emptied'
   if (question !== 'returned') return disks ?? 'intact'
   if (disks === 'intact' || disks === 'emptied') return disks

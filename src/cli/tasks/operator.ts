@@ -1,27 +1,21 @@
-import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { counted, isTyped } from '../../lib/text/wording.js'
-import { isOnHost } from '../../recovery/drive/driver.js'
-import type {
-  Answer,
-  Confirmation,
-  DriveEvent,
-  Operator,
-  Question,
-  StepOutcome,
-} from '../../recovery/drive/operator.js'
+import { isOnHost } from '../../recovery/drive/ceremony.js'
+import type { Answer, Confirmation, DriveEvent, Operator, StepOutcome } from '../../recovery/drive/operator.js'
 import { writesToCluster } from '../../recovery/drive/perform.js'
-import { typedAnswer } from '../../recovery/drive/statement.js'
+import { type Confirmable, dryRunView, phasedTitle } from '../../views/dry-run.js'
+import { documentText } from '../../views/render.js'
+import { stepView } from '../../views/step-preview.js'
 import { EXAMPLES, listsEach } from '../../views/text/grouping.js'
 import type { TextLine } from '../../views/text/lines.js'
 import { findingsText } from '../../views/text/produce-text.js'
-import { previewLines } from '../../views/text/step-preview.js'
-import { answerLines, hostAdvice, labelled, screenWidth } from '../../views/text/steps-text.js'
+import { hostAdvice, labelled, screenWidth } from '../../views/text/steps-text.js'
 import { ask, confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
+import { askForm } from './form.js'
 import { type Progress, startProgress } from './progress.js'
 
 /** What the command line has decided in advance, and how much is printed. */
@@ -49,7 +43,7 @@ export async function withOperator<T>(
       isPresent: isAsked,
       deliberates: isAsked,
       stop: context.interruption.signal,
-      ask: async (question) => (isAsked ? answer(context, question) : null),
+      ask: async (questions) => (isAsked ? askForm(context, questions) : null),
       confirm: (request) => decide(context, request, options, isAsked),
       progress: (event) => printer.print(event),
     })
@@ -64,26 +58,25 @@ export function say(output: Output, ...lines: readonly TextLine[]): void {
   else output.text(lines)
 }
 
-async function answer(context: CommandContext, question: Question): Promise<readonly string[] | null> {
-  const { output } = context
-  if (question.about !== 'state') {
-    output.note(question.advice)
-    return typedAnswer(question, await ask(context, `${question.label} `))
-  }
-  for (const text of answerLines(question.step)) output.note(text)
-  for (;;) {
-    const line = (await ask(context, 'Answer (? if you are not sure): ')).trim()
-    const words = typedAnswer(question, line)
-    if (line === '' || words !== null) return words
-    output.note(line === '?' ? question.advice : `Answer ${Object.keys(question.choices).join(', ')} or ?.`)
-  }
+/** The details first, so that the totals and the risks stand next to the prompt. */
+export function confirmableLines(
+  { summary, details }: Confirmable,
+  output: Output,
+  all: boolean,
+  indent = '',
+): TextLine[] {
+  const page = { width: screenWidth(output.columns) - indent.length, all }
+  const gap = indent === '' ? [''] : []
+  return [...documentText(details, page), ...gap, ...documentText(summary, page)].map((line) =>
+    typeof line === 'string' ? `${indent}${line}`.trimEnd() : { ...line, text: indent + line.text },
+  )
 }
 
 /** The questions of an election are answered by `electionDialog`, which has the plan's text. */
 async function decide(
   context: CommandContext,
   request: Confirmation,
-  { yes = false, accept = [] }: OperatorOptions,
+  { yes = false, accept = [], all = false, isCompact = false }: OperatorOptions,
   isAsked: boolean,
 ): Promise<Answer> {
   const { output } = context
@@ -94,22 +87,37 @@ async function decide(
     await confirm(context, phrase, yes)
     return 'yes'
   }
+  if (request.kind === 'dryRun') {
+    const heading = [request.beyond, 'DRY RUN: what the recovery will do from here.'].filter(Boolean).join(' ')
+    const lines = confirmableLines(dryRunView(request, !isCompact), output, all)
+    say(output, '', ...labelled('', heading, 0, screenWidth(output.columns)), ...lines)
+    await output.flushed()
+    return isAsked ? typed(context, request.phrase, 'run all of this', 'steps') : yes ? 'yes' : 'no'
+  }
   if (request.kind !== 'step') return 'no'
   await output.flushed()
-  const { step, phrase } = request
-  const missing = step.accept.filter((code) => !accept.includes(code))
-  if (!isAsked) return missing.length === 0 && (yes || phrase === null) ? 'yes' : 'no'
-  const acknowledged = missing.length === 0 ? 'yes' : await typed(context, `accept ${missing.join(' ')}`, step)
-  return acknowledged !== 'yes' || phrase === null ? acknowledged : typed(context, phrase, step)
+  const { step, phrase, changes } = request
+  const isAccepted = step.accept.every((code) => accept.includes(code))
+  if (isAccepted && !changes) return 'yes'
+  if (!isAsked) return isAccepted && yes ? 'yes' : 'no'
+  return typed(context, phrase, 'go on', step.isOptional ? 'skip' : null)
 }
 
-async function typed(context: CommandContext, phrase: string, { isOptional }: Step): Promise<Answer> {
-  const prompt = `Type "${terminalText(phrase)}" to go on${isOptional ? ', or "skip"' : ''}: `
+const OTHER_ANSWERS = { skip: ', or "skip"', steps: ', or "steps" to confirm each step' }
+
+/** `phrase` null: there is no risk, and "y" is enough. */
+async function typed(
+  context: CommandContext,
+  phrase: string | null,
+  purpose: string,
+  other: keyof typeof OTHER_ANSWERS | null,
+): Promise<Answer> {
+  const prompt = `Type "${terminalText(phrase ?? 'y')}" to ${purpose}${other === null ? '' : OTHER_ANSWERS[other]}: `
   for (;;) {
     const line = (await ask(context, prompt)).trim()
-    if (isTyped(line, phrase)) return 'yes'
-    if (isOptional && line === 'skip') return 'skip'
-    if (line === '') return 'no'
+    if (phrase === null ? /^y(es)?$/i.test(line) : isTyped(line, phrase)) return 'yes'
+    if (line === other) return 'skip'
+    if (line === '' || /^no?$/i.test(line)) return 'no'
     context.output.note('The text did not match. Try again, or press Enter to stop here.')
   }
 }
@@ -136,7 +144,7 @@ class Printer {
     const isQuiet = this.#performing !== null && output.stderrColumns === null
     switch (event.type) {
       case 'step':
-        this.#title(event.step, event.assessment)
+        this.#title(event.step)
         return
       case 'note':
         this.#tell(event.text)
@@ -151,7 +159,7 @@ class Printer {
       case 'saving':
         return
       case 'preview':
-        if (!this.#isBrief) say(output, ...previewLines(event, { width: this.#width, all }))
+        if (!this.#isBrief) say(output, ...confirmableLines(stepView(event, all), output, all, '  '))
         if (event.command === null) return
         say(output, '  Your profile runs, on this machine:', ...commandLines(event.command.argv, this.#width))
         return
@@ -200,8 +208,8 @@ class Printer {
         return
       }
       case 'count': {
-        const name = `${this.#performing?.kind}${event.unit === 'byte' ? ', bytes' : ''}`
-        this.#progress.count(name, event.done, event.total)
+        const name = this.#performing?.kind === 'produce' ? 'replay' : `${this.#performing?.kind}`
+        this.#progress.count(name, event.done, event.total, event.unit)
         return
       }
     }
@@ -229,10 +237,10 @@ class Printer {
     if (!this.#isBrief) say(this.context.output, ...labelled('', text, 2, this.#width))
   }
 
-  #title(step: Step, { done, steps }: Assessment): void {
+  #title(step: Step): void {
     const { output } = this.context
     const { isCompact = false } = this.options
-    const title = `[${done.length + steps.indexOf(step) + 1}/${done.length + steps.length}] ${step.title}`
+    const title = phasedTitle(step)
     this.#isBrief = isCompact && this.#kindsShown.has(step.kind) && !writesToCluster(step)
     this.#kindsShown.add(step.kind)
     if (!isCompact) say(output, '')

@@ -4,6 +4,7 @@ import type { RecoveryEvent } from '../../election/apply/outcome.js'
 import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../election/apply/progress.js'
 import { isDone } from '../../election/apply/report.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
+import { measuredCount } from '../../recovery/drive/meter.js'
 import type { SalvageEvent } from '../../salvage/events.js'
 import {
   amountSaved,
@@ -22,7 +23,7 @@ export interface Progress {
   readonly event: (event: RecoveryEvent) => void
   readonly salvage: (event: SalvageEvent) => void
   /** A job that only counts. */
-  readonly count: (phase: string, done: number, total: number) => void
+  readonly count: (phase: string, done: number, total: number, unit?: 'record' | 'partition' | 'byte') => void
   /** A line for the operator while the job goes on: the bar makes room for it. */
   readonly note: (line: string) => void
   readonly stop: () => void
@@ -111,8 +112,9 @@ function bar(output: Output, width: number): Progress {
   return {
     stop,
     note: say,
-    count(name, done, all) {
-      show({ phase: name, amount: `${numberText(done)}/${numberText(all)}`, share: done / all, remainingMs: null })
+    count(name, done, all, unit = 'record') {
+      const measured = measuredCount({ done, total: all, unit }, performance.now() - begun)
+      show({ ...measured, phase: name, share: measured.share ?? 0 })
     },
     readingLogs({ answered, failed, asked }) {
       const done = answered + failed

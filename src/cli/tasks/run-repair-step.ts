@@ -78,7 +78,7 @@ export async function electForRepair(
   }
   const beforeWrite = (): Promise<void> =>
     declareMethod(repair, options.method ?? null, recordPortsOf(connected)).catch((error: unknown) =>
-      output.note(`warning: the incident record was not updated: ${errorText(error)}`),
+      output.note(`warning: the incident state was not updated: ${errorText(error)}`),
     )
   const extras = { terms, whileDown: repair.broker, beforeWrite, closing: lookAgain(repair, options, output.columns) }
   return (await electPlan(context, connected, planned, recovery, extras)).exit

@@ -1,8 +1,9 @@
+import { phaseOf } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { count, counted } from '../../lib/text/wording.js'
-import { isPlayable } from '../../recovery/drive/driver.js'
+import { isPlayable } from '../../recovery/drive/ceremony.js'
+import { Meter, measuredText } from '../../recovery/drive/meter.js'
 import {
   type Answer,
   type Confirmation,
@@ -11,23 +12,25 @@ import {
   type Operator,
   type Preview,
   type Question,
+  type Reply,
   untilStopped,
 } from '../../recovery/drive/operator.js'
 import { writesToCluster } from '../../recovery/drive/perform.js'
-import { typedAnswer } from '../../recovery/drive/statement.js'
-import { amountSaved, NO_SALVAGE, salvageAfter, shareSaved } from '../../salvage/progress.js'
+import { type Document, sentences } from '../../views/document.js'
+import { dryRunView } from '../../views/dry-run.js'
 import type { Sentence } from '../../views/layout/sentence.js'
 import { wrapSentence } from '../../views/layout/wrap.js'
-import { previewLines } from '../../views/text/step-preview.js'
-import { answerLines, hostAdvice } from '../../views/text/steps-text.js'
-import { QUESTION_SHOWS } from '../app/layout.js'
+import { stepView } from '../../views/step-preview.js'
+import { hostAdvice } from '../../views/text/steps-text.js'
 import type { ConsoleControl } from '../app/screen.js'
+import { QUESTION_SHOWS } from '../components/dialog.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import type { StepRun } from '../model/steps-state.js'
 import { RECOVERY_SCREEN } from '../screens/listing/open-recovery.js'
 import { newList } from '../state/list-state.js'
-import { type Question as Dialog, topView } from '../state/ui-state.js'
+import { topView } from '../state/ui-state.js'
+import { askForm } from './form.js'
 import { inShift, type Shift } from './shift.js'
 
 type Control = ConsoleControl<ConsoleData>
@@ -41,8 +44,9 @@ export interface DriveResult {
 
 export interface Driven {
   readonly title: string
-  /** Of a question's text. columns */
-  readonly width: number
+  /** @deprecated Questions wrap themselves. */
+  readonly width?: number
+  readonly isAuto?: boolean
   /** Takes each line of a command's output, for a screen of its own. Absent: the Recovery screen is shown. */
   readonly onOutput?: (line: string) => void
 }
@@ -65,7 +69,7 @@ export function drive(
       isPresent: true,
       deliberates: true,
       stop: shift.stop,
-      ask: (question) => dialogs.ask(question),
+      ask: (questions) => dialogs.ask(questions),
       confirm: (request) => dialogs.confirm(request),
       progress: (event) => dialogs.progress(event),
       ...(demo && { onHost: demo.onHost }),
@@ -84,11 +88,8 @@ export function headingOf({ title, reason }: Step): Sentence[] {
 
 /** Lines of a command's output that are kept. */
 const OUTPUT_LINES = 3
-/** A question can be scrolled, so its preview lists up to this many partitions. */
-const LISTED = 2_000
 /** Columns of a question on the narrowest screen, inside its box. */
 const NARROWEST = 56
-const IN_DEMO = 'The demo has filled in the true answer. It also mounts any disk that can be read.'
 
 /** The questions, the progress and the result of one piece of work, on the console's screen. */
 class Dialogs {
@@ -98,7 +99,11 @@ class Dialogs {
   #notes: string[] = []
   #preview: Preview | null = null
   #result: DriveResult | null = null
-  #salvage = NO_SALVAGE
+  #meter = new Meter()
+  /** The step that the driver announced last. */
+  #step: Step | null = null
+  /** What a step on a host waits for. It stays on screen while the cluster is read again and again. */
+  #awaited: string | null = null
   /** When the confirmed work began. Null: it has not. */
   #beganMs: number | null = null
 
@@ -111,47 +116,49 @@ class Dialogs {
     this.#before = control.data.stepRun
   }
 
-  async ask(question: Question): Promise<readonly string[] | null> {
+  async ask(questions: readonly Question[]): Promise<readonly Reply[] | null> {
     const { demo } = this.services.stepTools
-    const { step, about, label, advice, choices } = question
-    if (demo !== null && about === 'mounts') {
-      this.#begin('The demo is mounting the disk.')
-      return untilStopped(demo.ask(question), this.shift.stop)
-    }
-    // On a real cluster the line is empty, so that Enter alone declares no state.
-    const initial = demo === null ? '' : (await demo.ask(question)).join(',')
-    const hint: Sentence = { sentence: demo !== null && about === 'state' ? IN_DEMO : advice, token: 'muted' }
-    const body = [...headingOf(step), ...(about === 'state' ? answerLines(step) : []), hint]
-    const line = await this.control.ask({ label, initial, body })
-    const answer = line === null ? null : typedAnswer(question, line)
-    if (line !== null && answer === null) {
-      this.control.notice(`Nothing was recorded. The answers are: ${Object.keys(choices).join(', ')}.`, 'warning')
-    }
-    return answer
+    this.#pause()
+    const replies = await askForm(this.control, questions, demo)
+    if (replies === null || demo === null) return replies
+    this.#begin('The demo is mounting the disks.')
+    const mounted = questions.map(async (question, index) => {
+      const disks = replies[index]?.disks ?? null
+      return { disks, paths: await demo.pathsOf(question, disks) }
+    })
+    return untilStopped(Promise.all(mounted), this.shift.stop)
   }
 
   async confirm(request: Confirmation): Promise<Answer> {
     this.#pause()
     if (request.kind === 'command') {
-      const notes = request.notes.map((sentence) => ({ sentence }))
-      return this.#typed([request.phrase], request.command, notes, `, for at most ${request.timeLimitMs / 1000} s`)
+      const limit = `, for at most ${request.timeLimitMs / 1000} s`
+      return this.#typed('Confirm', request.phrase, request.command, sentences(request.notes), limit)
+    }
+    if (request.kind === 'dryRun') {
+      const { summary, details } = dryRunView(request)
+      const body = [...sentences([request.beyond], 'danger'), ...summary, ...details]
+      return this.#typed('Dry run: confirm to run all of it', request.phrase, null, body)
     }
     const preview = this.#preview
     if (request.kind !== 'step' || preview === null) return 'no'
     const { step, phrase } = request
     const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
-    const body: Dialog['body'] = [
+    const { summary, details } = stepView(preview, false)
+    return this.#typed('Confirm', phrase, preview.command, [
       ...headingOf(step),
-      ...this.#notes.splice(0).map((sentence): Sentence => ({ sentence, token: 'danger' })),
-      ...previewLines(preview, { width: this.driven.width, all: step.partitions.length <= LISTED }),
-      ...(isPlayed ? [{ sentence: 'The demo does this for you on the simulated host.', token: 'muted' as const }] : []),
-    ]
-    const accept = step.accept.length === 0 ? [] : [`accept ${step.accept.join(' ')}`]
-    return this.#typed(phrase === null ? accept : [...accept, phrase], preview.command, body)
+      ...sentences(this.#notes.splice(0), 'danger'),
+      ...summary,
+      ...sentences([isPlayed ? 'The demo does this for you on the simulated host.' : null], 'muted'),
+      ...details,
+    ])
   }
 
   progress(event: DriveEvent): void {
     switch (event.type) {
+      case 'step':
+        this.#next(event.step)
+        return
       case 'note':
         this.#notes.push(event.text)
         return
@@ -160,7 +167,7 @@ class Dialogs {
         this.control.notice(event.text, 'danger')
         return
       case 'reading':
-        this.#begin(event.text)
+        this.#begin(this.#awaited ?? event.text)
         return
       case 'preview':
         this.#preview = event
@@ -171,10 +178,12 @@ class Dialogs {
         this.#work()
         return
       case 'running':
+      case 'saving':
         this.#work()
         return
       case 'electing':
         this.shift.electing(event.plan.partitions)
+        this.#work()
         return
       case 'output':
         this.driven.onOutput?.(event.line)
@@ -183,80 +192,94 @@ class Dialogs {
       case 'performed': {
         const { isDone, text, notes } = event.outcome
         // After a failed command, the lines that it printed stay on the screen.
-        this.#result = isDone || notes.length > 0 ? { isDone, text, notes } : { isDone, text }
+        this.#note(isDone || notes.length > 0 ? { isDone, text, notes } : { isDone, text })
+        this.shift.settle()
         return
       }
       case 'result':
-        this.#result = { isDone: event.isDone, text: event.text }
+        this.#note({ isDone: event.isDone, text: event.text })
         return
       case 'awaiting':
         this.#await(event)
         return
-      case 'count': {
-        const { done, total, unit } = event
-        const share = total === 0 ? 1 : Math.min(1, done / total)
-        this.#show(() => ({ text: `${count(done)} of ${counted(total, unit)}.`, share }))
-        return
+      default: {
+        const measured = this.#meter.after(event, performance.now() - (this.#beganMs ?? 0))
+        if (measured !== null) this.#show(() => ({ text: `${measuredText(measured)}.`, share: measured.share }))
       }
-      case 'salvage': {
-        const saved = salvageAfter(this.#salvage, event.event)
-        this.#salvage = saved
-        const text = `Saved ${amountSaved(saved, performance.now() - (this.#beganMs ?? 0))}.`
-        this.#show(() => ({ text, share: saved.totalBytes === null ? null : shareSaved(saved) }))
-        return
-      }
-      case 'election': {
-        if (event.event.type !== 'phase') return
-        const { batch, batches } = event.event
-        this.#show(() => ({ text: `Batch ${batch} of ${batches}.`, share: (batch - 1) / batches }))
-        return
-      }
-      default:
-        return
     }
   }
 
   fail(error: unknown): void {
     const isStop = this.shift.stop.aborted && error === this.shift.stop.reason
-    const text = isStop ? `Stopped${this.#beganMs === null ? ', and nothing was sent' : ''}.` : errorText(error)
-    if (this.shift.isHeld) this.end(isStop && this.#result !== null ? null : { isDone: false, text })
+    const { isAuto = false } = this.driven
+    const stopped = isAuto
+      ? 'Stopped. Press u to go on.'
+      : `Stopped${this.#beganMs === null ? ', and nothing was sent' : ''}.`
+    const text = isStop ? stopped : errorText(error)
+    if (this.shift.isHeld) this.end(isStop && !isAuto && this.#result !== null ? null : { isDone: false, text })
     else if (!isStop) this.control.notice(text, 'danger')
   }
 
   end(given: DriveResult | null): void {
-    const result = given ?? this.#result
+    if (given !== null) this.#note(given, this.driven.title)
+    const result = this.#result
     if (result === null || !this.shift.isHeld) {
       this.#pause()
       return
     }
     const { live } = this.services
-    const { title } = this.driven
     const { isDone, text, notes } = result
-    const ran = [`${title} ${text}`, ...(notes ?? [])].map((line) => ({ at: new Date(), text: line }))
     live.outdate()
     this.shift.release()
+    const ended = { ...this.#run(text), state: isDone ? 'done' : 'failed' } as const
+    const title = given === null ? ended.title : this.driven.title
     this.control.update(
       (data) => ({
         ...data,
         steps: live.current().steps,
-        stepRun: {
-          title,
-          state: isDone ? 'done' : 'failed',
-          text,
-          share: null,
-          lines: notes ?? data.stepRun?.lines ?? [],
-        },
-        ran: [...data.ran, ...ran],
+        stepRun: { ...ended, title, lines: notes ?? data.stepRun?.lines ?? [] },
       }),
       'now',
     )
   }
 
-  /** Has each text typed in turn. A command comes first in the question, since the rest may have to be scrolled to. */
+  /** Keeps a result for the end of the work, and lists it under Activity. */
+  #note(result: DriveResult, title = this.#title): void {
+    this.#result = result
+    const ran = [`${title} ${result.text}`.trim(), ...(result.notes ?? [])].map((text) => ({ at: new Date(), text }))
+    this.control.update((data) => ({ ...data, ran: [...data.ran, ...ran] }))
+  }
+
+  get #title(): string {
+    return this.#step?.title ?? this.driven.title
+  }
+
+  #run(text: string): StepRun {
+    const phase = this.#step && phaseOf(this.#step)
+    return {
+      title: this.#title,
+      phase,
+      isAuto: this.driven.isAuto === true,
+      state: 'running',
+      text,
+      share: null,
+      lines: [],
+    }
+  }
+
+  #next(step: Step): void {
+    this.#step = step
+    this.#notes = []
+    this.#awaited = step.kind === 'wait' ? step.reason : null
+    if (this.shift.isHeld) this.#show(() => this.#run(this.#awaited ?? ''))
+  }
+
+  /** `phrase` null: there is no risk, and one key confirms. A command comes first, since it must be seen whole. */
   async #typed(
-    texts: readonly string[],
+    title: string,
+    phrase: string | null,
     command: HostCommand | null,
-    rest: Dialog['body'],
+    rest: Document,
     limit = '',
   ): Promise<Answer> {
     const body = [...rest]
@@ -269,24 +292,24 @@ class Dialogs {
       }
       body.unshift(line, { sentence: `This command runs on this machine, without a shell${limit}.`, token: 'muted' })
     }
-    for (const text of texts) if (!(await this.shift.typed(text, body))) return 'no'
-    return 'yes'
+    const { stop } = this.shift
+    const question = { title, body, label: phrase === null ? 'Go on?' : `Type: ${phrase}`, expected: phrase ?? 'y' }
+    const answer = stop.aborted ? null : await untilStopped(this.control.ask(question), stop).catch(() => null)
+    return answer === null ? 'no' : 'yes'
   }
 
   #await({ step, assessment, by }: DriveEvent & { readonly type: 'awaiting' }): void {
-    if (by === 'hand') {
-      this.control.notice(
-        ['Do this yourself now.', hostAdvice(step, assessment), ...this.#notes].join(' ').trim(),
-        'warning',
-      )
-    } else {
-      const ran = `${this.#result?.text} The step is done when the cluster shows it.`
-      this.#result = { isDone: true, text: by === 'demo' ? `Done: ${step.title}` : ran }
-    }
+    const byHand = ['Do this yourself now.', hostAdvice(step, assessment), ...this.#notes].join(' ').trim()
+    const ran = `${this.#result?.text} The step is done when the cluster shows it.`
+    this.#awaited = by === 'hand' ? byHand : 'Waiting until the cluster shows it.'
+    if (by === 'demo') this.#note({ isDone: true, text: `Done: ${step.title}` }, '')
+    else if (by === 'command') this.#result = { isDone: true, text: ran }
+    else if (this.driven.isAuto !== true) this.control.notice(byHand, 'warning')
   }
 
   #work(): void {
     this.#beganMs = performance.now()
+    this.#meter = new Meter()
     this.#begin('')
   }
 
@@ -294,7 +317,7 @@ class Dialogs {
   #begin(text: string): void {
     const { control, shift, driven } = this
     if (shift.isHeld) {
-      this.#show(() => ({ text }))
+      this.#show(() => ({ text, share: null }))
       return
     }
     shift.hold()
@@ -304,8 +327,7 @@ class Dialogs {
       control.changeList(newList, { screen: RECOVERY_SCREEN, params: {} })
       if (topView(control.ui).screen !== RECOVERY_SCREEN) control.switchTo(RECOVERY_SCREEN)
     }
-    const stepRun: StepRun = { title: driven.title, state: 'running', text, share: null, lines: [] }
-    control.update((data) => ({ ...data, stepRun }), 'now')
+    control.update((data) => ({ ...data, stepRun: this.#run(text) }), 'now')
   }
 
   /** Nothing is in progress during a question, or after work that did nothing. */
@@ -316,6 +338,8 @@ class Dialogs {
   }
 
   #show(change: (run: StepRun) => Partial<StepRun>): void {
+    // The answer to ctrl-c stays until the work has stopped.
+    if (this.shift.stop.aborted) return
     this.control.update(({ stepRun, ...data }) => ({ ...data, stepRun: stepRun && { ...stepRun, ...change(stepRun) } }))
   }
 }

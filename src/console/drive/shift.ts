@@ -21,6 +21,8 @@ export interface Shift {
   release(): void
   /** The leaders that the next reading shows for these partitions did not come back by themselves. */
   electing(partitions: readonly TopicPartition[]): void
+  /** Ends `electing` with the next reading. Work of several steps calls it after each. */
+  settle(): void
   /** Whether the operator types this text. `otherwise`: what any other answer does, if it does not cancel. */
   typed(text: string, body: Question['body'], otherwise?: string): Promise<boolean>
 }
@@ -35,6 +37,9 @@ export async function inShift(
   const abort = new AbortController()
   const { signal: stop } = abort
   const whenRead: (() => void)[] = []
+  const settle = (): void => {
+    for (const done of whenRead.splice(0)) live.readNow().then(done, done)
+  }
   let over: (() => void) | null = null
   let end = (): void => {}
   const ended = new Promise<void>((resolve) => {
@@ -60,6 +65,7 @@ export async function inShift(
         over = null
       },
       electing: (partitions) => void whenRead.push(live.electing(partitions)),
+      settle,
       async typed(expected, body, otherwise) {
         if (stop.aborted) return false
         const question = {
@@ -73,7 +79,7 @@ export async function inShift(
     })
   } finally {
     end()
-    for (const done of whenRead) live.readNow().then(done, done)
+    settle()
   }
 }
 

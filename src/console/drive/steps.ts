@@ -1,8 +1,10 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { Driver, type DriveSession, isOnHost, isPlayable, type Read } from '../../recovery/drive/driver.js'
+import { isOnHost, isPlayable } from '../../recovery/drive/ceremony.js'
+import { Driver, type DriveSession, type Read, type Turn } from '../../recovery/drive/driver.js'
 import { hostCommandOf } from '../../recovery/drive/host-command.js'
+import { untilStopped } from '../../recovery/drive/operator.js'
 import { skipCost, writesToCluster } from '../../recovery/drive/perform.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
@@ -23,7 +25,7 @@ export interface Advised {
 /** Between two readings while the driver waits for a step's effect. ms */
 const POLL_MS = 1_000
 
-function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: Advised): DriveSession<Read> {
+function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: Partial<Advised>): DriveSession<Read> {
   const { savedAs, readOnly, repairCommands } = data.place
   const ports = { ...services.recordPorts, ...drivePortsIn(data, services) }
   return {
@@ -45,13 +47,37 @@ export async function doStep(
   control: Control,
   services: ConsoleServices,
   shown: Advised,
-  width: number,
+  _width?: number,
+  onOutput?: (line: string) => void,
 ): Promise<void> {
   const { step } = shown
   if (step.kind === 'wait') return control.notice(`No key is needed. ${step.title}`, 'muted')
-  await drive(control, services, { title: step.title, width }, async (operator) => {
+  await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
     await new Driver(sessionOf(control.data, services, shown), operator).take(step, shown)
     return null
+  })
+}
+
+/** Why Auto has ended, by the driver's last turn. */
+const AUTO_ENDS: Readonly<Record<Turn, string>> = {
+  next: 'No step is left.',
+  decision: 'Not confirmed. Press u to go on, or Enter for a single step.',
+  byHand: 'The next step needs work by hand. Then press u to go on.',
+  failed: 'A step has failed. Fix the cause, then press u to go on.',
+  timedOut: 'The cluster did not show the effect of a step. Press u to wait again.',
+}
+
+/** Runs the whole recovery: one form, a dry run, one confirmation. */
+export function startAuto(control: Control, services: ConsoleServices): Promise<void> {
+  return drive(control, services, { title: 'Automated recovery.', isAuto: true }, async (operator) => {
+    const session = sessionOf(control.data, services, {})
+    const driver = new Driver(session, operator)
+    operator.progress({ type: 'reading', text: 'Reading the cluster.' })
+    const { turn } = await driver.auto(await untilStopped(session.read(), operator.stop))
+    const failure = turn === 'failed' ? driver.performed.at(-1)?.outcome : undefined
+    const notes = failure === undefined || failure.isDone ? [] : [failure.text, ...failure.notes]
+    if (turn === 'decision') control.notice(AUTO_ENDS.decision, 'muted')
+    return turn === 'decision' ? null : { isDone: turn === 'next', text: AUTO_ENDS[turn], notes }
   })
 }
 
@@ -76,11 +102,11 @@ export function askToSkip(control: Control, services: ConsoleServices, shown: Ad
   const cost = skipCost(step)
   const later =
     step.kind === 'produce'
-      ? 'You can still produce them from the Saved records tab.'
+      ? 'You can still replay them from the Saved tab.'
       : 'This step does not come back in this incident.'
   const costs = cost === null ? [] : [{ sentence: cost, token: 'danger' as const }]
   const body = [...headingOf(step), ...costs, { sentence: later }]
-  return drive(control, services, { title: step.title, width: 0 }, async (operator) => {
+  return drive(control, services, { title: step.title }, async (operator) => {
     if ((await control.ask({ label: 'Type: skip', expected: 'skip', body })) === null) return null
     operator.progress({ type: 'reading', text: '' })
     operator.stop.throwIfAborted()

@@ -9,6 +9,7 @@ import { dirScreen } from './cluster/dir-screen.js'
 import { logDirsScreen } from './cluster/log-dirs-screen.js'
 import { compareScreen } from './compare/compare-screen.js'
 import { recordsScreen } from './compare/records-screen.js'
+import { dryRunScreen } from './dry-run-screen.js'
 import { RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { createPartitionLists } from './listing/partition-lists.js'
 import { groupScreen } from './partitions/group-screen.js'
@@ -46,6 +47,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
   }
   const screens: readonly Screen<ConsoleData>[] = [
     recoveryScreen(services),
+    dryRunScreen(services),
     overviewScreen(services, lists),
     groupScreen(services, lists),
     topicsScreen(services, lists),

@@ -5,6 +5,7 @@ import type { ConsoleServices } from '../model/services.js'
 import { accountAction } from './account/account-screen.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
 import { openCompare } from './compare/open-compare.js'
+import { pathActions } from './dry-run-screen.js'
 import { openRecovery, RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { GROUP_SCREEN } from './partitions/overview-screen.js'
 import { PLAN_SCREEN } from './plan/draft/open-plan.js'
@@ -20,6 +21,7 @@ const HISTORY_HINTED: ReadonlySet<string> = new Set([PLAN_SCREEN, REPORT_SCREEN,
 export function everywhereActions(services: ConsoleServices): Action<Context>[] {
   const { live, reportsFolder, journals } = services
   return [
+    ...pathActions(services),
     accountAction(services),
     {
       id: 'read',

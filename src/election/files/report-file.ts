@@ -13,7 +13,7 @@ import { planOf } from './plan-file.js'
 export interface ElectionReport {
   readonly clusterId: string
   readonly elected: readonly ElectedPartition[]
-  /** Where the records that it cut were saved before; null: nowhere, or an earlier version wrote it. */
+  /** Where the records that it truncated were saved before; null: nowhere, or an earlier version wrote it. */
   readonly salvageFolder: string | null
 }
 

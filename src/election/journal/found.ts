@@ -106,7 +106,7 @@ export function describeUnfinished(journal: FoundJournal): string {
 
 /** An interrupted run has kept no report that would name it. */
 function savedText({ salvage }: Pick<JournalContents, 'salvage'>): string {
-  return salvage === null ? '' : `; the records that it cut were saved in ${salvage}`
+  return salvage === null ? '' : `; the records that it truncated were saved in ${salvage}`
 }
 
 function describeReported(path: string, { clusterId, left }: JournalContents): string {

@@ -123,7 +123,7 @@ function headLines(
       'restore: the original order again. Run it after each reorder, also where brokers came or went since.',
       'verify: every partition has the planned leader, and its assignment is as before.',
       '',
-      "Kafka's tools save nothing. Save first what the election cuts, in this folder:",
+      "Kafka's tools save nothing. Save first what the election truncates, in this folder:",
       `  ${commandText(save)}`,
       '',
       'Needs the *.sh tools of Kafka 3.9 or newer in PATH. Lines with SetOrder.java need a JDK, too: kafka-reassign-partitions',

@@ -31,11 +31,11 @@ export function emptyLeaderLine(
   const many = counted(partitions.length, 'partition')
   const others = brokerList(whole)
   const empty = writtenSince === 0 ? 'with an EMPTY log' : 'with a log that was EMPTY when it became leader'
-  const cuts = whole.length === 1 ? 'it cuts its logs' : 'they cut their logs'
+  const cuts = whole.length === 1 ? 'it truncates its logs' : 'they truncate their logs'
   const gone =
     cut.length === 0
       ? ''
-      : ` ${capitalized(brokerList(cut))} ${cut.length === 1 ? 'has cut its logs' : 'have cut their logs'} already.`
+      : ` ${capitalized(brokerList(cut))} ${cut.length === 1 ? 'has truncated its logs' : 'have truncated their logs'} already.`
   const since =
     writtenSince === 0
       ? ''
@@ -62,7 +62,7 @@ export function wipedLine(wiped: readonly WipedPartition[]): string {
   ]
   const brokers = [...new Set(wiped.map(({ broker }) => broker))].sort((a, b) => a - b)
   const names = known.length === wiped.length && more === 0 ? '' : ` (${someNames(wiped)})`
-  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were cut to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or a in the console's alarm.`
+  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were truncated to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or a in the console's alarm.`
 }
 
 function heldText({ held, seenAt }: WipedPartition): string {
@@ -79,7 +79,7 @@ function heldText({ held, seenAt }: WipedPartition): string {
 export const CUT_SEGMENTS_ADVICE: string = [
   'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',
   'No broker needs to stop. Whether any exist is unknown: a log with one segment from offset 0 leaves none.',
-  'Kafka deletes them file.delete.delay.ms after the cut (60 s by default), or when a stopped broker starts.',
+  'Kafka deletes them file.delete.delay.ms after the truncation (60 s by default), or when a stopped broker starts.',
 ].join(' ')
 
 /** The same advice for a header line. */

@@ -29,7 +29,7 @@ export interface Alarm {
   readonly broker: number | null
   /** By topic, then partition; empty: of the whole cluster. */
   readonly partitions: readonly TopicPartition[]
-  /** To be stopped together with it: replicas that have cut their logs to its empty one. Left out: none. */
+  /** To be stopped together with it: replicas that have truncated their logs to its empty one. Left out: none. */
   readonly alsoStop?: readonly number[]
   /** Whole lines for a shell that do what the text says. Left out: none. */
   readonly commands?: readonly string[]

@@ -42,7 +42,7 @@ export interface SeenEmptyPartition extends SeenPartition {
   readonly lossKnownEpoch?: number
 }
 
-/** A partition whose records are lost from every replica in sync: an empty log became its leader, and the others were cut to it. */
+/** A partition whose records are lost from every replica in sync: an empty log became its leader, and the others were truncated to it. */
 export interface WipedPartition extends SeenPartition {
   /** Whose log was seen empty. */
   readonly broker: number

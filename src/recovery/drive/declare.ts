@@ -18,6 +18,7 @@ import type { DeclarePorts, Statement } from './statement.js'
 
 /**
  * Records a statement. It writes nothing to the cluster.
+ * @param asked the steps that it may answer: a form asks ahead of their turn
  * @returns the declarations that were recorded, and one sentence about them
  * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts it
  */
@@ -25,10 +26,11 @@ export async function declare(
   assessment: Assessment,
   statement: Statement,
   ports: DeclarePorts,
+  asked: readonly Step[] = assessment.steps.filter(({ state }) => state === 'ready'),
 ): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
-  const copy = copyQuestionFor(assessment, statement)
+  const copy = copyQuestionFor(asked, statement)
   if (copy !== null) return { declarations: [], text: await nameCopyTarget(assessment, copy, statement.logDirs, ports) }
-  const { view, incident, steps } = assessment
+  const { view, incident } = assessment
   const { snapshot } = view
   const { broker, disks, isOldDiskBack } = statement
   const state = snapshot.brokers.find(({ id }) => id === broker)?.state
@@ -37,9 +39,8 @@ export async function declare(
     throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
   }
   const known = disksIn(incident)(broker)
-  const questions = steps.filter(
-    ({ kind, state, action, ...step }) =>
-      kind === 'declare' && step.broker === broker && state === 'ready' && !isPartOfCopy(action),
+  const questions = asked.filter(
+    (step) => step.kind === 'declare' && step.broker === broker && !isPartOfCopy(step.action),
   )
   const isAsked = (question: string): boolean =>
     questions.some(({ action }) => action.kind === 'declare' && action.question === question)
@@ -168,12 +169,11 @@ async function sortPaths(
   return { mounts, named: logDirs.filter((path) => brokerPaths.includes(path)) }
 }
 
-/** The ready question about a copy, if the statement answers it. */
+/** The question about a copy, if the statement answers it. */
 function copyQuestionFor(
-  { steps }: Assessment,
+  [step]: readonly Step[],
   { broker, disks, isOldDiskBack }: Statement,
 ): { readonly step: Step; readonly choice: CopyChoice } | null {
-  const [step] = steps
   const choice = step?.action.kind === 'declare' ? step.action.copy : undefined
   if (step === undefined || choice === undefined || disks !== 'intact' || isOldDiskBack) return null
   return choice.targets.some((target) => target.broker === broker) ? { step, choice } : null
@@ -204,7 +204,7 @@ async function nameCopyTarget(
     )
   }
   if (target === undefined) {
-    const text = 'Declined the copy: records that only the disk holds are saved and produced again.'
+    const text = 'Declined the copy: records that only the disk holds are saved and replayed.'
     await record(ports, clusterId, { type: 'step', step, result: 'skipped', text, at })
     return text
   }

@@ -1,21 +1,26 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
+import { Approval } from '../../assessment/steps/approval.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
+import { openInquiries } from '../../assessment/steps/phases.js'
 import { type Step, takesDown } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted, readOnlyText } from '../../lib/text/wording.js'
+import { forecastOf, isOnHost, isPlayable, phraseOf, phraseOfPath, previewingPath } from './ceremony.js'
 import { declare } from './declare.js'
 import { awaitedCommand, type HostAccess, hostCommandOf, runHostStep } from './host-command.js'
 import type { StepOutcome } from './operator.js'
-import { type HostCommand, type Operator, type Preview, untilStopped } from './operator.js'
-import { isLocal, performStep, phraseOf, skipStep, stillAdvised, writesToCluster } from './perform.js'
+import { type HostCommand, type Operator, type Preview, type Question, untilStopped } from './operator.js'
+import { isLocal, performStep, skipStep, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
-import type { DrivePorts, Job, Local } from './performing.js'
-import { askStatement, type DeclarePorts } from './statement.js'
+import type { DrivePorts, Local } from './performing.js'
+import { type DeclarePorts, questionOf, statementOf } from './statement.js'
 
 /** One reading of the cluster. `error`: why no broker answers, if the steps come from the record alone. */
 export interface Read {
@@ -42,19 +47,14 @@ export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
 /** next: read again and go on. */
 export type Turn = 'next' | Stop
 
+export interface Ended<R> {
+  readonly reading: R
+  readonly turn: Turn
+}
+
 export interface Performed {
   readonly step: Step
   readonly outcome: StepOutcome
-}
-
-/** Whether the step happens on a broker's host, and not in this program. */
-export function isOnHost({ action, args, kind }: Step): boolean {
-  return isFetch(action) || (args === null && kind !== 'declare' && kind !== 'wait')
-}
-
-/** Whether a demo can do the step on its simulated hosts. */
-export function isPlayable({ kind }: Step): boolean {
-  return kind === 'stop' || kind === 'start' || kind === 'restoreQuorum'
 }
 
 /** Drives steps for every front end: previews one, has it confirmed, reads again, performs it and updates the record. */
@@ -64,20 +64,75 @@ export class Driver<R extends Read> {
   #shown: { readonly step: Step; readonly sinceMs: number } | null = null
   /** Steps on a host that were confirmed, and whose effect is awaited. */
   readonly #awaited = new Set<string>()
+  #isAuto = false
+  /** The dry run that the operator confirmed last, and the profile's commands that it showed. */
+  #approved: { readonly approval: Approval; readonly commands: readonly HostCommand[] } | null = null
 
   constructor(
     private readonly session: DriveSession<R>,
     private readonly operator: Operator,
   ) {}
 
-  /** Until no step is left, or one stops the recovery. `reading` is the last one. */
-  async toEnd(first: R): Promise<{ readonly reading: R; readonly turn: Turn }> {
+  /** Step by step, until none is left or one stops the recovery. `reading` is the last one. */
+  toEnd(first: R): Promise<Ended<R>> {
+    return this.#loop(first, (step, reading) => this.take(step, reading, false))
+  }
+
+  /**
+   * The same with one form and one confirmation, that of the dry run. Each step is still advised from a fresh reading,
+   * and one that exceeds the dry run brings a new one.
+   */
+  auto(first: R): Promise<Ended<R>> {
+    // Nothing could be approved, and single steps go on as far as they only read.
+    this.#isAuto = !this.session.readOnly
+    return this.#loop(first, (step, reading) =>
+      this.#isAuto ? this.#autoTurn(step, reading) : this.take(step, reading, false),
+    )
+  }
+
+  async #loop(first: R, turnAt: (step: Step, reading: R) => Promise<Turn>): Promise<Ended<R>> {
     for (let reading = first; ; reading = await this.#read()) {
       const [step] = reading.assessment.steps
       if (step === undefined) return { reading, turn: this.#closingTurn() }
-      const turn = await this.take(step, reading, false)
+      const turn = await turnAt(step, reading)
       if (turn !== 'next') return { reading, turn }
     }
+  }
+
+  async #autoTurn(step: Step, reading: R): Promise<Turn> {
+    const { assessment } = reading
+    if (step.kind === 'fixRecord' || step.kind === 'chooseLeader') {
+      this.#announce(step, assessment)
+      return 'byHand'
+    }
+    // A danger does not wait for a form, and no forecast can be made without a quorum.
+    const first = assessment.steps.find(({ kind }) => kind !== 'save')
+    const goesFirst = first?.isUrgent === true || first?.kind === 'restoreQuorum'
+    if (goesFirst || step.kind === 'wait' || this.#awaited.has(step.id)) return this.take(step, reading, false)
+    const beyond = this.#approved?.approval.exceededBy(await forecastOf(assessment, step))
+    if (beyond === null && step.kind !== 'declare') return this.take(step, reading, false)
+    const inquiries = openInquiries(assessment)
+    const [inquiry] = inquiries
+    if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, reading)
+    if (inquiry !== undefined) return this.take(inquiry, reading, false)
+    return this.#approve(reading, beyond == null ? null : `${step.title} That needs your approval: ${beyond}.`)
+  }
+
+  async #approve({ assessment }: R, beyond: string | null): Promise<Turn> {
+    const { operator, session } = this
+    const path = await runInSlices(previewingPath(assessment, session, operator.onHost !== undefined), sharedSlices)
+    const phrase = phraseOfPath(path, confirmedName(session.savedAs, assessment.view.snapshot.clusterId))
+    const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
+    const commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')
+    this.#approved = answer === 'yes' ? { approval: new Approval(path.dryRun.steps), commands } : null
+    this.#isAuto = answer !== 'skip'
+    return answer === 'no' ? 'decision' : 'next'
+  }
+
+  /** Whether the approved dry run showed this step, and the very command that does it. */
+  #isApproved({ forecast, command }: Preview): boolean {
+    if (this.#approved === null || this.#approved.approval.exceededBy(forecast) !== null) return false
+    return command === null || this.#approved.commands.some((shown) => isDeepStrictEqual(shown, command))
   }
 
   /** One turn at a ready step. It may only wait a moment for it. `isNamed`: the operator has asked for this very step. */
@@ -86,7 +141,7 @@ export class Driver<R extends Read> {
     const { assessment } = reading
     const { action } = step
     this.#announce(step, assessment)
-    if (action.kind === 'declare') return this.#declare({ step, action, assessment }, reading)
+    if (action.kind === 'declare') return this.#ask(step, [], reading)
     if (isFetch(action)) return this.#onHost(step, reading)
     if (step.args !== null) return this.#perform(step, reading)
     if (isOnHost(step) && !this.#awaited.has(step.id)) {
@@ -124,7 +179,7 @@ export class Driver<R extends Read> {
     }
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
     const copying = await previewOfCopy(assessment, step, ports.folders.salvages)
-    const preview = { step, assessment, replay, copying, command }
+    const preview = { step, assessment, forecast: await forecastOf(assessment, step), replay, copying, command }
     operator.progress({ type: 'preview', ...preview })
     return preview
   }
@@ -166,36 +221,78 @@ export class Driver<R extends Read> {
     this.operator.progress({ type: 'step', step, assessment })
   }
 
-  async #declare(job: Job<'declare'>, reading: R): Promise<Turn> {
+  /** Asks `first` and the other questions among these steps in one form. A reply that is refused is asked for again. */
+  async #ask(first: Step, steps: readonly Step[], reading: R): Promise<Turn> {
     const { operator } = this
-    const statement = await askStatement(job, operator)
-    if (statement === null) return 'decision'
-    try {
-      const latest = operator.deliberates ? await this.#read() : reading
-      const { text } = await declare(latest.assessment, statement, this.session.portsAt(latest))
-      operator.progress({ type: 'result', isDone: true, text })
-    } catch (error) {
-      // A mistyped path or a wrong answer is no reason to leave the recovery.
-      const isMistake = error instanceof InputFileError || error instanceof RefusedError
-      if (!isMistake || !operator.deliberates) throw error
-      operator.progress({ type: 'result', isDone: false, text: error.message })
+    // Where a disk is mounted is part of the answer about its state, and the copy is chosen once the disks are read.
+    const isDue = (step: Step): boolean =>
+      step.action.kind === 'declare' &&
+      step.action.question !== 'copy' &&
+      (step.action.question !== 'mount' ||
+        !steps.some((other) => other !== step && other.broker === step.broker && other.kind === 'declare'))
+    const due = [first, ...steps.filter((step) => step !== first && isDue(step))]
+    let questions = due.flatMap((step) => questionOf(step, reading.assessment) ?? [])
+    while (questions.length > 0) {
+      const replies = await operator.ask(questions)
+      if (replies === null) return 'decision'
+      const refused: Question[] = []
+      for (const [index, question] of questions.entries()) {
+        const reply = replies[index] ?? { disks: null, paths: [] }
+        try {
+          const latest = operator.deliberates || index > 0 ? await this.#read() : reading
+          const statement = statementOf(question, reply)
+          const { text } = await declare(latest.assessment, statement, this.session.portsAt(latest), [question.step])
+          operator.progress({ type: 'result', isDone: true, text })
+        } catch (error) {
+          // A mistyped path or a wrong answer is no reason to leave the recovery.
+          const isMistake = error instanceof InputFileError || error instanceof RefusedError
+          if (!isMistake || !operator.deliberates) throw error
+          operator.progress({ type: 'result', isDone: false, text: error.message })
+          // What the cluster contradicts may no longer be a question, and the next reading shows that.
+          if (error instanceof InputFileError) refused.push({ ...question, refused: { reply, problem: error.message } })
+        }
+      }
+      questions = refused
     }
     return 'next'
   }
 
   /** The step in a reading that is fresh after its confirmation, or the turn if it is not to be done now. */
-  async #confirmed(step: Step, reading: R, phrase: string | null): Promise<Turn | { step: Step; reading: R }> {
-    const { operator } = this
-    const answer = await operator.confirm({ kind: 'step', step, phrase })
+  async #confirmed(preview: Preview, reading: R, changes: boolean): Promise<Turn | { step: Step; reading: R }> {
+    const { operator, session } = this
+    const { step, forecast, command } = preview
+    const isApproved = this.#isApproved(preview)
+    const name = confirmedName(session.savedAs, reading.assessment.view.snapshot.clusterId)
+    // An approval accepts the risks, but cannot say that the work on a host is finished.
+    const followsWork = command !== null && (step.accept.includes('supervised') || this.#followsRepair(step))
+    const answer =
+      isApproved && !followsWork
+        ? 'yes'
+        : await operator.confirm({ kind: 'step', step, phrase: isApproved ? null : phraseOf(preview, name), changes })
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, reading)
-    if (phrase === null && !operator.deliberates) return { step, reading }
+    if (!changes && !operator.deliberates) return { step, reading }
     const fresh = await this.#read()
-    const still = stillAdvised(step, fresh.assessment)
-    if (still !== null) return { step: still, reading: fresh }
+    // Reading a disk changes nothing, so it need not wait for its turn.
+    const still = fresh.assessment.steps.find(
+      ({ id, state, kind }) => id === step.id && (state === 'ready' || kind === 'inspect'),
+    )
+    if (
+      still !== undefined &&
+      new Approval([forecast]).exceededBy(await forecastOf(fresh.assessment, still)) === null
+    ) {
+      return { step: still, reading: fresh }
+    }
     const text = 'The cluster has changed since the preview, and nothing was sent.'
     operator.progress({ type: 'result', isDone: false, text })
     this.#shown = null
     return 'next'
+  }
+
+  /** Between the stop and the start of a repair, someone has to work on the disk. */
+  #followsRepair({ kind, broker, accept }: Step): boolean {
+    return (
+      kind === 'start' && (accept.includes('repairDisk') || this.performed.some(({ step }) => isRepairOf(broker, step)))
+    )
   }
 
   async #onHost(step: Step, first: R): Promise<Turn> {
@@ -208,17 +305,16 @@ export class Driver<R extends Read> {
     if (step.action.kind === 'stop' && step.action.goOffline > 0) {
       this.#note(`${counted(step.action.goOffline, 'more partition')} will be offline until it returns.`)
     }
-    // Between the stop and the start of a repair, someone has to work on the disk.
     const awaitsRepair = step.kind === 'start' && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
     if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
-    const isTyped = command !== null || (play !== undefined && operator.deliberates)
+    const changes = command !== null || (play !== undefined && operator.deliberates)
     let reading = first
-    if (isTyped || takesDown(step)) {
-      await this.preview(step, first, command)
-      const confirmed = await this.#confirmed(step, first, isTyped ? hostPhrase(step, assessment, command) : null)
+    if (changes || takesDown(step)) {
+      const confirmed = await this.#confirmed(await this.preview(step, first, command), first, changes)
       if (typeof confirmed === 'string') return confirmed
       reading = confirmed.reading
     }
+    this.#approved?.approval.spend(step)
     if (command !== null) {
       const job = { step, assessment: reading.assessment, command, timeLimitMs: session.timeLimitMs }
       const outcome = await runHostStep(job, session.portsAt(reading), operator)
@@ -238,12 +334,12 @@ export class Driver<R extends Read> {
 
   async #perform(shown: Step, first: R): Promise<Turn> {
     const { operator, session } = this
-    const { replay } = await this.preview(shown, first)
+    const preview = await this.preview(shown, first)
+    const { replay } = preview
     if (writesToCluster(shown) && session.readOnly) {
       throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     }
-    const name = confirmedName(session.savedAs, first.assessment.view.snapshot.clusterId)
-    const confirmed = await this.#confirmed(shown, first, phraseOf(shown, name, replay))
+    const confirmed = await this.#confirmed(preview, first, writesToCluster(shown) && replay?.records !== 0)
     if (typeof confirmed === 'string') return confirmed
     const { step, reading } = confirmed
     const ports = session.portsAt(reading)
@@ -265,13 +361,6 @@ export class Driver<R extends Read> {
     this.#shown = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
   }
-}
-
-/** What a person types to have a step on a host done, by the profile's command or else by the demo. */
-function hostPhrase(step: Step, assessment: Assessment, command: HostCommand | null): string {
-  if (step.kind === 'restoreQuorum') return 'start controllers'
-  const isRepeated = command !== null && awaitedCommand(step, assessment) !== null
-  return `${command?.name ?? step.kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
 }
 
 function isRepairOf(broker: number | null, { action }: Step): boolean {

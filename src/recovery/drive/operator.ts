@@ -2,8 +2,10 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { WantedAcknowledgement } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
-import type { Step } from '../../assessment/steps/step.js'
+import type { DryRun, ForecastStep } from '../../assessment/steps/dry-run.js'
+import type { Action, Step } from '../../assessment/steps/step.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
+import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
@@ -18,28 +20,38 @@ export interface Operator {
   readonly deliberates: boolean
   /** Aborted when the operator stops the work. Reading ends at once, and a write ends cleanly. */
   readonly stop: AbortSignal
-  /** One of the question's choices, or a list of paths. Null: there is no answer, and the recovery stops here. */
-  ask(question: Question): Promise<readonly string[] | null>
+  /** One form, with a reply for each question. Null: there is none, and the recovery stops here. */
+  ask(questions: readonly Question[]): Promise<readonly Reply[] | null>
   confirm(request: Confirmation): Promise<Answer>
   progress(event: DriveEvent): void
   /** Stops or starts a simulated node at once. Absent: a person or a profile's command does it. */
   readonly onHost?: (step: Step) => Promise<void>
 }
 
-/** skip: go on without this step, or without these partitions. */
+/** skip: go on without this step, without these partitions, or without the dry run's approval, step by step. */
 export type Answer = 'yes' | 'skip' | 'no'
 
-/** One question of a `declare` step. */
+/** What a `declare` step needs to know: the state of a disk, paths, or both. */
 export interface Question {
   readonly step: Step
+  readonly action: Action & { readonly kind: 'declare' }
   readonly assessment: Assessment
-  /** state: of the disks. mounts: where this machine reads them. copyDirs: where it writes those of another broker. */
-  readonly about: 'state' | 'mounts' | 'emptiedDirs' | 'copyDirs'
-  readonly label: string
+  /** "Broker 1", "/data/b on broker 3". */
+  readonly subject: string
+  /** The possible states with their meanings. Empty: only paths are asked for. */
+  readonly choices: Readonly<Partial<Record<DiskState, string>>>
+  /** What the paths are. Null: there are none to give. */
+  readonly paths: string | null
   /** How to find the answer. */
   readonly advice: string
-  /** The possible answers with their meanings. Empty: the answer is a list of paths. */
-  readonly choices: Readonly<Record<string, string>>
+  /** The last reply, and why it could not be recorded. Null: there was none. */
+  readonly refused: { readonly reply: Reply; readonly problem: string } | null
+}
+
+export interface Reply {
+  /** Null: the question has no choices. */
+  readonly disks: DiskState | null
+  readonly paths: readonly string[]
 }
 
 /** A command of the profile, with its placeholders filled in. */
@@ -50,8 +62,10 @@ export interface HostCommand {
 
 /** `phrase` is what a person types to say yes. */
 export type Confirmation =
-  /** The previewed step: first its codes, then its phrase. Null: it changes nothing in the cluster. */
-  | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null }
+  /** The previewed step, with its codes. `phrase` null: it has no risk. `changes`: it writes, or runs a command. */
+  | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
+  /** The whole path. `phrase` null: no step has a risk. `beyond`: why the last approval does not reach. */
+  | (PathPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
   /** A command that belongs to no step. */
   | {
       readonly kind: 'command'
@@ -60,9 +74,9 @@ export type Confirmation =
       readonly notes: readonly string[]
       readonly timeLimitMs: number
     }
-  /** One risk of an election. `others`: the number of partitions that are elected if these are skipped. */
+  /** A risk that shows only after saving. `others`: the number of partitions that are elected if these are skipped. */
   | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
-  /** What is left of a plan after the risks. It may be nothing. */
+  /** A plan with all its risks. skip: ask again without the partitions of those that are not accepted. */
   | { readonly kind: 'election'; readonly plan: Plan }
   /** Saving from brokers with a failed log directory, which can take their other directories offline. */
   | { readonly kind: 'failingBrokers'; readonly brokers: readonly number[]; readonly phrase: string }
@@ -71,11 +85,19 @@ export type Confirmation =
 export interface Preview {
   readonly step: Step
   readonly assessment: Assessment
+  readonly forecast: ForecastStep
   /** What a `produce` step would send. */
   readonly replay: ProducePlan | undefined
   /** What a copy needs and leaves out, one sentence each. */
   readonly copying: readonly string[]
   readonly command: HostCommand | null
+}
+
+/** A dry run, and how its steps on hosts would be done. */
+export interface PathPreview {
+  readonly dryRun: DryRun
+  /** By the id of each step on a host: the profile's command, or who does it. */
+  readonly onHosts: ReadonlyMap<string, HostCommand | 'hand' | 'demo'>
 }
 
 export interface StepOutcome {

@@ -90,7 +90,7 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
   return {
     isDone: open.length === 0,
-    text: `Produced ${counted(done, 'record')} again${open.length === 0 ? '' : `; ${counted(open.length, 'partition')} left`}.`,
+    text: `Replayed ${counted(done, 'record')}${open.length === 0 ? '' : `; ${counted(open.length, 'partition')} left`}.`,
     notes: [
       ...failures.map(({ from, failure }) => `${partitionName(from)}: ${failure}`),
       ...plan.warnings,

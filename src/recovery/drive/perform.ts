@@ -9,7 +9,6 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
-import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import { inspect } from './join-inspection.js'
 import type { StepOutcome } from './operator.js'
 import { copy } from './perform-copy.js'
@@ -32,33 +31,6 @@ const WRITING: ReadonlySet<Action['kind']> = new Set([
 /** Whether the step changes the cluster, by a request or on a broker's disk. */
 export function writesToCluster({ kind }: Step): boolean {
   return WRITING.has(kind)
-}
-
-/**
- * What the operator types to confirm a step on the cluster of this name. Null: the step does not change the cluster.
- * Only the preview of a replay shows whether anything is left to send: producers may have sent the truncated records again.
- */
-export function phraseOf(step: Step, clusterName: string, previewed?: ProducePlan): string | null {
-  const { action, kind, partitions } = step
-  const changed = 'topics' in action ? action.topics : 'settings' in action ? action.settings : partitions
-  return writesToCluster(step) && previewed?.records !== 0 ? `${kind} ${changed.length} ${clusterName}` : null
-}
-
-/** The confirmed step in a fresh reading. Null: it is no longer next, or now goes beyond what was confirmed. */
-export function stillAdvised(confirmed: Step, { steps }: Assessment): Step | null {
-  const step = steps.find(({ id, state }) => id === confirmed.id && state === 'ready')
-  if (step === undefined || step.accept.some((code) => !confirmed.accept.includes(code))) return null
-  if (step.kind === 'save') return step
-  const scope = ({ action, partitions }: Step): string[] => {
-    if (action.kind === 'elect') return action.leaders.map((at) => `${partitionName(at)} ${at.leader}`)
-    if (action.kind === 'start') return action.changed.map(({ path, disks }) => `${path} ${disks}`)
-    if (action.kind === 'copy')
-      return action.logs.map((log) => `${partitionName(log)} ${log.source.logEndOffset} ${action.dirs.join()}`)
-    if ('moves' in action) return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
-    return action.kind === 'disableUnclean' ? [...action.topics] : partitions.map(partitionName)
-  }
-  const shown = new Set(scope(confirmed))
-  return scope(step).every((entry) => shown.has(entry)) ? step : null
 }
 
 /**
@@ -101,8 +73,8 @@ export async function skipStep({ view }: Assessment, step: Step, stores: Inciden
 /** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
 export function skipCost({ kind, action }: Step): string | null {
   if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
-  if (kind === 'save') return 'Skipping gives these records up: a later step may cut them unsaved.'
-  return kind === 'produce' ? 'Consumers miss these records until they are produced.' : null
+  if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
+  return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null
 }
 
 /** Whether the step works on disks and on the record alone, and so can be done while no broker answers. */

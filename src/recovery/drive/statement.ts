@@ -4,8 +4,8 @@ import { ANSWERS } from '../../assessment/steps/text.js'
 import { DISK_STATES, type DiskState } from '../../incident/detectors/declarations.js'
 import { disksIn } from '../../incident/disks.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
-import type { Operator, Question } from './operator.js'
-import type { Job } from './performing.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import type { Question, Reply } from './operator.js'
 
 /** What the operator says about a broker. */
 export interface Statement {
@@ -31,54 +31,54 @@ export interface DeclarePorts extends IncidentStores {
 const HOW_TO_CHECK =
   'Not sure? On the host, run "ls -l" in each directory of log.dirs: an original disk has partition folders from before the outage. If the host does not answer and you cannot wait, say gone, and keep that broker stopped.'
 
-/** Asks what a `declare` step needs to know, and makes a statement of the answers. Null: the operator has cancelled. */
-export async function askStatement(
-  { step, action, assessment }: Job<'declare'>,
-  operator: Pick<Operator, 'ask'>,
-): Promise<Statement | null> {
+const HOW_TO_MOUNT =
+  'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
+
+/** Null: the step is no question. */
+export function questionOf(step: Step, assessment: Assessment): Question | null {
+  const { action } = step
+  if (action.kind !== 'declare') return null
   const { broker, question, logDir } = action
-  const ask = (about: Question['about'], label: string, advice: string, choices = {}): ReturnType<Operator['ask']> =>
-    operator.ask({ step, assessment, about, label, advice, choices })
-  const here = `Paths of the log directories of broker ${broker} on this machine, with commas`
-  if (question === 'copy') {
-    const logDirs = await ask('copyDirs', `${here} (empty: no copy):`, copyAdvice(step, assessment))
-    return logDirs && { broker, disks: 'intact', logDirs, isOldDiskBack: false }
+  const asked = { step, action, assessment, refused: null }
+  const here = 'where this machine can read the disk'
+  switch (question) {
+    case 'copy': {
+      const paths = 'its log directories on this machine; none: no copy'
+      return { ...asked, subject: `Copy to broker ${broker}`, choices: {}, paths, advice: copyAdvice(step, assessment) }
+    }
+    case 'mount':
+      return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths: here, advice: HOW_TO_MOUNT }
+    default: {
+      // A broker that starts truncates before its log can be read, so an intact disk is worth reading too.
+      const paths = { down: `${here}; if emptied, which directories, unless all`, directory: here, returned: null }
+      return {
+        ...asked,
+        subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,
+        choices: ANSWERS[question],
+        paths: paths[question],
+        advice: question === 'returned' ? HOW_TO_CHECK : `${HOW_TO_CHECK} ${HOW_TO_MOUNT}`,
+      }
+    }
   }
-  let disks: DiskState | undefined = disksIn(assessment.incident)(broker).pending.at(-1)?.disks ?? 'intact'
-  if (question !== 'mount') {
-    const choices = ANSWERS[question]
-    const answer = await ask('state', `Type one of: ${Object.keys(choices).join(', ')}`, HOW_TO_CHECK, choices)
-    disks = DISK_STATES.find((state) => state === answer?.[0])
-  }
-  if (disks === undefined) return null
-  // A broker that starts truncates before its log can be read, so an intact disk is worth reading too.
-  const mayBeRead = question === 'mount' || disks === 'readable' || (disks === 'intact' && question !== 'returned')
-  const emptied = `Paths of the emptied directories on broker ${broker}, with commas (empty: all):`
-  const paths = mayBeRead
-    ? await ask('mounts', `${here} (empty: none):`, mountAdvice(broker, disks))
-    : question === 'down' && disks === 'emptied'
-      ? await ask('emptiedDirs', emptied, 'Spell each as in log.dirs.')
-      : []
+}
+
+/** @throws InputFileError if the reply has paths that its state has no use for */
+export function statementOf({ action, assessment, subject }: Question, { disks: given, paths }: Reply): Statement {
+  const { broker, question, logDir } = action
+  const known = question === 'mount' ? disksIn(assessment.incident)(broker).pending.at(-1)?.disks : undefined
+  const disks = given ?? known ?? 'intact'
+  const takesPaths =
+    given === null || (question === 'down' ? disks !== 'gone' : question === 'directory' && disks !== 'emptied')
+  if (paths.length > 0 && !takesPaths) throw new InputFileError(`${subject}: "${disks}" takes no path; leave it out`)
   const failed = logDir === null || question === 'mount' ? [] : [logDir]
-  return paths && { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }
+  return { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }
 }
 
-/** A typed line as the answer to a question. Null: it is none of the choices. */
-export function typedAnswer({ about, choices }: Question, line: string): string[] | null {
-  if (about === 'state') return Object.hasOwn(choices, line.trim()) ? [line.trim()] : null
-  return line
-    .split(',')
-    .map((path) => path.trim())
-    .filter((path) => path !== '')
-}
-
-/** Why and how to make a broker's disk readable on this machine. */
-function mountAdvice(broker: number, disks: DiskState): string {
-  const how = 'mount or copy the disk here, read-only'
-  const instead = 'If you cannot, stop here and run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
-  return disks === 'intact'
-    ? `If you can, ${how}. Then nothing on it is cut unsaved when broker ${broker} starts. ${instead}`
-    : `Keep broker ${broker} stopped, and ${how}. ${instead}`
+/** A typed state and typed paths as a reply. Null: the state is none of the choices. */
+export function typedReply({ choices }: Question, state: string, paths: string): Reply | null {
+  const disks = DISK_STATES.find((known) => known === state && Object.hasOwn(choices, known)) ?? null
+  if (disks === null && Object.keys(choices).length > 0) return null
+  return { disks, paths: paths.split(',').flatMap((path) => path.trim() || []) }
 }
 
 /** What the copy needs, and where the broker keeps its logs. */

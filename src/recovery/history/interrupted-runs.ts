@@ -13,7 +13,7 @@ export interface InterruptedRun {
   readonly planId: string | null
   /** So many partitions it had begun to elect. */
   readonly partitions: number
-  /** Where the records that it cut were saved before; null: nowhere. */
+  /** Where the records that it truncated were saved before; null: nowhere. */
   readonly salvage: string | null
   /** Path of the journal. */
   readonly journal: string

@@ -93,7 +93,7 @@ async function stage(dir: string, name: string): Promise<void> {
     exchange(first, second)
   } catch (error) {
     const problem = `The file system of ${dir} cannot exchange two folders atomically (${errorCode(error)}).`
-    throw new RefusedError('step', `${problem} Save the records and produce them again instead.`)
+    throw new RefusedError('step', `${problem} Save the records and replay them instead.`)
   }
 }
 

@@ -15,9 +15,9 @@ const TEXTS = {
   committedElsewhere: (offsets: string) =>
     `the committed records at ${offsets} are included: another folder holds them, and their COMMIT marker is known now`,
   wronglyAborted: (offsets: string) =>
-    `the committed records at ${offsets} are included: an election cut their COMMIT marker, and Kafka then aborted them`,
+    `the committed records at ${offsets} are included: an election truncated their COMMIT marker, and Kafka then aborted them`,
   wronglyCommitted: (offsets: string) =>
-    `consumers see the aborted records at ${offsets}: an election cut their ABORT marker. Correct them in the application`,
+    `consumers see the aborted records at ${offsets}: an election truncated their ABORT marker. Correct them in the application`,
   partialCommit: (offsets: string) =>
     `the transaction that was committed at ${offsets} may lack records: its beginning was not found whole. Check it in the application`,
   unknownOutcome: (offsets: string) =>

@@ -20,7 +20,7 @@ export interface RoutedHistory extends PartitionHistory {
 export class PartlyCutError extends NeedsChangeError {
   constructor() {
     super(
-      'elections have cut some of what was produced, and kept later records: the rest cannot follow in its order; produce this partition to another topic with --to',
+      'elections have truncated some of what was replayed, and kept later records: the rest cannot follow in its order; produce this partition to another topic with --to',
     )
   }
 }
@@ -54,7 +54,7 @@ export async function* missingRecords(
 function obstacleOf({ limits }: PartitionHistory, { leader }: TargetState, choice: RecordChoice): string | null {
   // The producer's next marker can still commit or abort these records, so a copy could become a duplicate.
   if (leader.hanging.spans.length > 0) {
-    return `the transaction at ${rangesText(leader.hanging.spans)} was committed, but an election cut its COMMIT marker, so it is still open. Abort it with kafka-transactions.sh, then run the same command again to produce its records with the others`
+    return `the transaction at ${rangesText(leader.hanging.spans)} was committed, but an election truncated its COMMIT marker, so it is still open. Abort it with kafka-transactions.sh, then run the same command again to produce its records with the others`
   }
   if (choice.keyAgeUnknown > 0) {
     return `another salvage folder has written the keys of ${counted(choice.keyAgeUnknown, 'record')}, and only that folder shows which values are newer. Name both folders in one command, or produce to another topic with --to`

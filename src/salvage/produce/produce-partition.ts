@@ -185,12 +185,12 @@ export class PartitionProducer {
     if (cut.length > 0) {
       if (cut[0] !== this.sent.at(-cut.length) && history.limits?.isCompacted !== true) throw new PartlyCutError()
       throw new ProduceError(
-        `${count(this.cutRecords)} of ${counted(recordsIn(this.sent), 'record')} that were stored are gone: another election has cut them meanwhile`,
+        `${count(this.cutRecords)} of ${counted(recordsIn(this.sent), 'record')} that were stored are gone: another election has truncated them meanwhile`,
       )
     }
     const last = lastPlaceIn(before.log)
     if (last !== null && last.offset >= log.logStartOffset && !holds(log, last)) {
-      throw new ProduceError('another election has cut the log during this run')
+      throw new ProduceError('another election has truncated the log during this run')
     }
     for (const { text } of finding('overwritten', during.overwritten)) throw new NeedsChangeError(text)
     return log

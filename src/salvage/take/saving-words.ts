@@ -18,11 +18,11 @@ export function cutText({ offsets, brokers }: Pick<ExpectedSalvage, 'offsets' | 
  * @param howToSave what saves them, where they are not
  */
 export function willBeCutText(expected: ExpectedSalvage, folder: string | null, howToSave: string): string {
-  if (folder === null) return `${cutText(expected)} will be cut and NOT saved first: ${howToSave}`
+  if (folder === null) return `${cutText(expected)} will be truncated and NOT saved first: ${howToSave}`
   const { offsets, notSaved } = expected
-  if (notSaved === null) return `${cutText(expected)} will be cut: saved first to ${folder}`
-  if (notSaved.offsets >= offsets) return `${cutText(expected)} will be cut and NOT saved`
-  return `${cutText(expected)} will be cut: ${count(offsets - notSaved.offsets)} saved first to ${folder}, ${count(notSaved.offsets)} NOT saved`
+  if (notSaved === null) return `${cutText(expected)} will be truncated: saved first to ${folder}`
+  if (notSaved.offsets >= offsets) return `${cutText(expected)} will be truncated and NOT saved`
+  return `${cutText(expected)} will be truncated: ${count(offsets - notSaved.offsets)} saved first to ${folder}, ${count(notSaved.offsets)} NOT saved`
 }
 
 /**
@@ -46,7 +46,7 @@ export function onlyOnDisksLines(partitions: readonly PlannedPartition[]): strin
   const brokers = partitions.flatMap((planned) => onlyOnDisks(planned).map(({ broker }) => broker))
   if (brokers.length === 0) return []
   const offsets = partitions.reduce((sum, planned) => sum + offsetsOnlyOnDisks(planned), 0)
-  return [`${offsetsText(offsets)} that will be cut ${offsets === 1 ? 'is' : 'are'} ${onlyOnDisksText(brokers)}`]
+  return [`${offsetsText(offsets)} that will be truncated ${offsets === 1 ? 'is' : 'are'} ${onlyOnDisksText(brokers)}`]
 }
 
 /** "only on the disk of broker 1, and NOT saved here. Keep the disk, and follow the recovery steps." */

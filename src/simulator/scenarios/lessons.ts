@@ -41,7 +41,7 @@ export const longestIsNotBest: NamedScenario = {
 /** Two leaders wrote without each other: whichever is elected, the other's records are cut. */
 export const saveFirst: NamedScenario = {
   clusterId: 'SIMULATED-save-first',
-  teaches: 'logs that diverged: what an election cuts is saved first, and produced again',
+  teaches: 'logs that diverged: what an election truncates is saved first, and replayed',
   brokers: [broker(1), broker(2), broker(3)],
   topics: [
     {
@@ -97,7 +97,8 @@ const emptiedLedger = offline(
 
 export const emptiedLeader: NamedScenario = {
   clusterId: 'SIMULATED-emptied-leader',
-  teaches: 'a replaced disk on the last leader: any touch makes its empty log the leader; stop broker 1 first',
+  teaches:
+    'a replaced disk on the last leader: anything that triggers an election makes its empty log the leader; stop broker 1 first',
   brokers: [broker(1), broker(2), broker(3), broker(4, { state: 'down' })],
   topics: [
     {

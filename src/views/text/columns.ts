@@ -13,7 +13,7 @@ export interface Column {
   readonly drop?: number
 }
 
-/** A name that is cut to less says nothing. */
+/** A name that is truncated to less says nothing. */
 const MIN_CUT_WIDTH = 12
 /** Columns are left out rather than names cut below this. */
 const NAME_WIDTH = 24

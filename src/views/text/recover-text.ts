@@ -107,7 +107,7 @@ function declareLines(
     return [
       ...say(`Stopped: this step needs your answer. ${copyAdvice(step, assessment)} Give --log-dir for each:`),
       ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'], width),
-      ...say('Or make no copy, and have the records produced again:'),
+      ...say('Or make no copy, and have the records replayed:'),
       ...runLines(connection, ['recover', '--step', step.id, '--skip'], width),
     ]
   }

@@ -36,7 +36,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const width = screenWidth(options.columns)
   const facts =
     status === null
-      ? labelled('Brokers', 'none answers; these steps come from the incident record', LABEL_WIDTH, width)
+      ? labelled('Brokers', 'none answers; these steps come from the incident state', LABEL_WIDTH, width)
       : factLines(status, assessment, width)
   const top = [...headingOf(assessment.view.snapshot, options, width), ...lossLines(assessment, width), ...facts]
   if (assessment.steps.length === 0)

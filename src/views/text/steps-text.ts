@@ -105,7 +105,8 @@ export function hostAdvice(
   if (action.kind === 'start') {
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
     const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
-    return `${accept.includes('repairDisk') ? first : ''} ${where}`.trim()
+    const otherwise = action.changed.length === 0 ? 'Leave its disks as they are.' : ''
+    return `${accept.includes('repairDisk') ? first : otherwise} ${where}`.trim()
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''

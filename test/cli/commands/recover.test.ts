@@ -149,7 +149,7 @@ test('a write is not sent if the cluster changes after its preview', async () =>
       }
       return kind === 'save' ? 'yes' : 'no'
     },
-    ask: async ({ step }) => (step.broker === 3 ? ['gone'] : null),
+    ask: async ([question]) => (question?.step.broker === 3 ? [{ disks: 'gone', paths: [] }] : null),
   })
   expect(said).toContain('The cluster has changed since the preview, and nothing was sent.')
   expect(night.writes).toEqual([])

@@ -204,7 +204,7 @@ describe('a plan in the console', () => {
     const text = await confirm(console)
     const path = console.orders[0]?.salvageFolder
     expect(path).toMatch(/^\/nowhere\/salvages\/\d{8}T\d{6}-/)
-    expect(text).toContain(`20 offsets on broker 1 will be cut: saved first to ${path}`)
+    expect(text).toContain(`20 offsets on broker 1 will be truncated: saved first to ${path}`)
   })
 
   it('saves nothing once S has switched it off, also not for the next plan, and says so', async () => {
@@ -213,7 +213,7 @@ describe('a plan in the console', () => {
     await console.press('h')
     await console.press('p')
     await settled()
-    expect(await confirm(console)).toContain('20 offsets on broker 1 will be cut and NOT saved first')
+    expect(await confirm(console)).toContain('20 offsets on broker 1 will be truncated and NOT saved first')
     expect(console.orders[0]?.salvageFolder).toBeNull()
   })
 

@@ -95,7 +95,15 @@ describe('the first screen of the default night', () => {
   })
 
   it('shows a running step with its progress', () => {
-    const stepRun = { title: 'Stop broker 6.', state: 'running', text: 'Halfway.', lines: [], share: 0.5 } as const
+    const stepRun = {
+      title: 'Stop broker 6.',
+      phase: 'contain',
+      isAuto: false,
+      state: 'running',
+      text: 'Halfway.',
+      lines: [],
+      share: 0.5,
+    } as const
     expect(shown({ ...data, stepRun }, 100, 30)).toMatch(/RUNNING: Stop broker 6.* Halfway\. Done █{20}░{20} 50 %/)
   })
 })

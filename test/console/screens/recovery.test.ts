@@ -198,7 +198,7 @@ describe('the keys of a step', () => {
   it('a refusal leaves the screen when it stops being true', async () => {
     const console = new NightConsole(emptied())
     await console.press('A')
-    expect(console.ui.notice?.text).toBe('The incident record has not been read yet')
+    expect(console.ui.notice?.text).toBe('The incident state has not been read yet')
     await console.press('0\r')
     expect(console.ui.notice?.text).toMatch(/^The steps are not current/)
     await read(console)

@@ -7,8 +7,10 @@ const line = (cut: readonly number[]) => emptyLeaderLine({ ...leader, cut }, { h
 
 it('the alarm about an emptied leader names the followers that cut their logs, and has them stopped, too', () => {
   expect(line([])).toContain('NOW stop broker 1 and whatever restarts it ')
-  expect(line([2])).toContain('Broker 2 has cut its logs already. NOW stop brokers 1 and 2 and whatever restarts them ')
-  expect(line([2, 3])).toContain('Brokers 2 and 3 have cut their logs already. NOW stop brokers 1, 2 and 3 ')
+  expect(line([2])).toContain(
+    'Broker 2 has truncated its logs already. NOW stop brokers 1 and 2 and whatever restarts them ',
+  )
+  expect(line([2, 3])).toContain('Brokers 2 and 3 have truncated their logs already. NOW stop brokers 1, 2 and 3 ')
 })
 
 it('after a wipe, status and repair stop no broker for files that may not exist', () => {

@@ -85,7 +85,7 @@ describe('a leader whose log has nothing from before, while a replica is away', 
     expect(found([led(0, {})], [{ broker: 2, logDir: '/d' }])).toEqual(EMPTIED)
   })
 
-  it('is so with others in sync, too: they have cut their logs to its own', () => {
+  it('is so with others in sync, too: they have truncated their logs to its own', () => {
     expect(found([led(0, { isr: [1, 2] })])).toEqual(CUT)
     // Stopping all that are in sync costs more than stopping one: records anywhere on its disks are a doubt.
     expect(found([led(0, { isr: [1, 2] })], [at('/other')])).toEqual(DOUBT)

@@ -230,7 +230,7 @@ it('names every share group of an offline partition, then those that the electio
   ])
   expect(impactLines(after, false, TOOLS).slice(1, 4)).toEqual([
     expect.stringMatching(/^Share groups: 3 of 4 may SKIP new records/),
-    expect.stringMatching(/^ {2}ahead: orders-0 is cut to 900; the group is at 905 and skips 5 new offsets\./),
+    expect.stringMatching(/^ {2}ahead: orders-0 is truncated to 900; the group is at 905 and skips 5 new offsets\./),
     `    ${RESET}`,
   ])
 })

@@ -125,7 +125,7 @@ function alarmKey({ code, broker }: Alarm): string {
 
 function changeOf(was: Inspected, now: Inspected, unread: ReadonlySet<number>, change: Change): ChangedPartition[] {
   const { broker } = change
-  // What an unread log holds on the copy is an assumption: it proves nothing, and what is cut to it is not known to be lost.
+  // What an unread log holds on the copy is an assumption: it proves nothing, and what is truncated to it is not known to be lost.
   const ledByUnread = unread.has(was.leader) || unread.has(now.leader)
   const counted = ({ logs }: Inspected) => [...logs].flatMap(([id, log]) => (unread.has(id) ? [] : [log]))
   const atLeast = ledByUnread ? 0 : lostRecords(counted(was), counted(now))

@@ -1,0 +1,280 @@
+import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { hasRole, INTERNAL_TOPICS, lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
+import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { isEmptyLog } from '../../kafka/replication/rank.js'
+import { NONE } from '../../lib/shared-lists.js'
+import type { Assessment } from '../assessment.js'
+import { committedRanges } from './cost.js'
+import { lostByFollowing } from './findings.js'
+import { after } from './forecast.js'
+import { type Partition, type Replica, replicaOn } from './partition.js'
+import { STEP_CODES, type Step, type StepCode } from './step.js'
+import { describing, sceneOf, type World } from './world.js'
+
+/** Offsets that leave the log. Unread replicas may add to each. */
+interface Amounts {
+  readonly truncated: number
+  /** Of `truncated`. */
+  readonly committed: number
+  /** Of `truncated`: a salvage holds them now. */
+  readonly savedAlready: number
+  /** Of `truncated`: a step of this path saves them. */
+  readonly savedBySteps: number
+  /** The rest of `truncated`. */
+  readonly lost: number
+}
+
+/** What one step does to one partition. */
+export interface PartitionEffect extends TopicPartition, Amounts {
+  readonly step: Step
+  /** The leader that it gets. Null: it has one, or the best replica is known only once it has been read. */
+  readonly leader: number | null
+  /** Whether it comes online. */
+  readonly recovers: boolean
+  /** The brokers whose logs are unread or gone, so that more may be truncated. */
+  readonly unknownOn: readonly number[]
+  /** It begins again without its records, and they are not all saved. */
+  readonly isLostEntirely: boolean
+}
+
+export interface Totals extends Amounts {
+  /** The number of partitions that come online, and of those that are truncated. */
+  readonly recovers: number
+  readonly truncatedIn: number
+  readonly lostEntirely: readonly TopicPartition[]
+  readonly unknown: readonly TopicPartition[]
+  readonly unknownOn: readonly number[]
+}
+
+export interface ForecastStep {
+  readonly step: Step
+  /** The worst first. */
+  readonly effects: readonly PartitionEffect[]
+  readonly totals: Totals
+  /** The step's codes, and those that its effects will need once the logs can be planned with. */
+  readonly risks: readonly StepCode[]
+  /** The offsets that a `produce` step replays. Empty for other steps. */
+  readonly replays: readonly (TopicPartition & { readonly offsets: number })[]
+}
+
+/** The whole path, with what each step truncates, saves and loses. */
+export interface DryRun {
+  readonly assessment: Assessment
+  readonly steps: readonly ForecastStep[]
+  readonly totals: Totals
+}
+
+/** What is known of a partition's offsets along the path. */
+interface Ledger {
+  readonly savedAlready: readonly LostRange[]
+  readonly replayed: readonly LostRange[]
+  savedBySteps: readonly LostRange[]
+  /** Before this path. */
+  readonly cut: readonly LostRange[]
+  /** By the steps so far: a replica that returns later loses the same offsets, and they count once. */
+  counted: readonly LostRange[]
+}
+
+/** Pure. Plays the steps on the forecast again, and yields after each. `last`: the later ones are left out. */
+export function* dryRunning(assessment: Assessment, last?: Step): Generator<void, DryRun> {
+  const { view, incident, choices } = assessment
+  const ledgers = new Ledgers(assessment)
+  const steps: ForecastStep[] = []
+  let world = yield* describing(sceneOf(view, incident, choices))
+  for (const step of assessment.steps) {
+    const next = after(world, step)
+    const effects = changesOf(step, world, next).map((change) =>
+      effectOf(step, change, ledgers.of(change.before.state)),
+    )
+    effects.sort(worstFirst)
+    const totals = totalsOf(effects)
+    const isImplied = (code: StepCode): boolean => code === 'committedLoss' && totals.committed > 0
+    const risks = STEP_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
+    steps.push({ step, effects, totals, risks, replays: step.kind === 'produce' ? ledgers.replays() : NONE })
+    if (step.id === last?.id) break
+    world = next
+    yield
+  }
+  return { assessment, steps, totals: totalsOf(steps.flatMap(({ effects }) => effects)) }
+}
+
+class Ledgers {
+  readonly #all = new PartitionMap<Ledger>()
+  readonly #partitions: TopicPartition[] = []
+
+  constructor({ view, incident, steps }: Assessment) {
+    for (const watched of incident.progress.partitions) {
+      const saved = watched.saved.flatMap(({ folder, ranges }) => (view.missingFolders.has(folder) ? [] : ranges))
+      this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut })
+    }
+    for (const { action } of steps) {
+      for (const records of action.kind === 'save' ? action.records : []) {
+        const ledger = this.of(records)
+        ledger.savedBySteps = ledger.savedBySteps.concat(...records.replicas.map(({ ranges }) => ranges))
+      }
+    }
+  }
+
+  of(partition: TopicPartition): Ledger {
+    return this.#all.get(partition) ?? this.#add(partition, { savedAlready: NONE, replayed: NONE, cut: NONE })
+  }
+
+  replays(): ForecastStep['replays'] {
+    return this.#partitions.flatMap(({ topic, partition }) => {
+      const { cut, counted, savedAlready, savedBySteps, replayed } = this.of({ topic, partition })
+      const atHand = commonRanges(cut.concat(counted), savedAlready.concat(savedBySteps))
+      const offsets = INTERNAL_TOPICS.has(topic) ? 0 : distinctOffsets(withoutRanges(atHand, replayed))
+      return offsets === 0 ? [] : [{ topic, partition, offsets }]
+    })
+  }
+
+  #add(partition: TopicPartition, known: Pick<Ledger, 'savedAlready' | 'replayed' | 'cut'>): Ledger {
+    const ledger = { ...known, savedBySteps: NONE, counted: NONE }
+    this.#all.set(partition, ledger)
+    this.#partitions.push(partition)
+    return ledger
+  }
+}
+
+/** What a step does to a partition, before it is set against what is saved. */
+interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownOn'> {
+  readonly before: Partition
+  readonly truncated: readonly LostRange[]
+  /** The leader's log is empty, although the partition had records or may have had. */
+  readonly beginsAgain: boolean
+}
+
+function changesOf({ action, partitions }: Step, world: World, next: World): Change[] {
+  const named = new PartitionMap<number>()
+  for (const [index, partition] of partitions.entries()) named.set(partition, index)
+  const changes = world.cases.map((before, place): Change | null => {
+    const index = named.get(before.state)
+    const kept = { before, leader: null, recovers: false, truncated: NONE, unknownOn: NONE, beginsAgain: false }
+    const leader = next.cases[place]?.state.leader
+    switch (action.kind) {
+      case 'elect':
+        if (index === undefined || typeof leader !== 'number') return null
+        return takeover(before, replicaOn(before.replicas, action.leaders[index]?.leader ?? null))
+      case 'start': {
+        const started = replicaOn(before.replicas, action.broker)
+        if (started?.access !== 'away' || typeof leader !== 'number') return null
+        if (before.state.leader === null) return takeover(before, replicaOn(before.replicas, leader))
+        const truncated = lostByFollowing(before, started)
+        const unknownOn = started.isOwed ? [started.broker] : NONE
+        return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
+      }
+      case 'recreate': {
+        if (index === undefined) return null
+        const truncated = before.replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
+        const unknownOn = before.replicas.flatMap(({ broker, isExact }) => (isExact ? [] : [broker]))
+        const [first = null] = action.moves[index]?.to ?? []
+        return { before, leader: first, recovers: true, truncated, unknownOn, beginsAgain: true }
+      }
+      case 'copy': {
+        const log = index === undefined ? undefined : action.logs[index]
+        return log === undefined ? null : { ...kept, truncated: missingFrom(log.source, rangesOf(log.displaced)) }
+      }
+      case 'giveUp':
+        return index === undefined ? null : { ...kept, unknownOn: [action.broker] }
+      default:
+        return null
+    }
+  })
+  return changes.filter((change) => change !== null)
+}
+
+/** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
+function takeover(before: Partition, leader: Replica | null): Change {
+  const { state, replicas } = before
+  const log = leader?.log ?? null
+  const losses = replicas.flatMap(({ held }) =>
+    log === null || held === null || held === log ? [] : lossOf(log, held),
+  )
+  const last = lastLeader(state)
+  const hasCommitted = leader !== null && hasRole(leader.broker, state) && !leader.isSuspect
+  // A leader with all committed records can lack only what the last leader took without acknowledging it.
+  const isRival = ({ broker }: Replica): boolean =>
+    !hasCommitted || (last === null ? hasRole(broker, state) : broker === last)
+  const isUnread = (replica: Replica): boolean =>
+    replica.held === null ||
+    replica.mayHaveGrown ||
+    replica.fate === 'unsure' ||
+    (replica.source === 'disk' ? !replica.isExact : replica.isSuspect && replica.broker === last)
+  const isWhole = (replica: Replica): boolean =>
+    replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.stop === 'clean')
+  const isUnknown = (replica: Replica): boolean =>
+    replica === leader
+      ? !isWhole(replica) && (replica.isSuspect || (replica.log === null && replicas.length > 1))
+      : (isRival(replica) && isUnread(replica)) ||
+        losses.some(({ broker, offsets }) => broker === replica.broker && offsets === null)
+  const truncated = losses.flatMap(({ ranges }) => ranges)
+  return {
+    before,
+    leader: leader?.broker ?? null,
+    recovers: true,
+    truncated,
+    unknownOn: replicas.filter(isUnknown).map(({ broker }) => broker),
+    beginsAgain: log !== null && isEmptyLog(log) && (truncated.length > 0 || leader?.isSuspect === true),
+  }
+}
+
+function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
+  const { before, leader, recovers, unknownOn } = change
+  const { state, replicas } = before
+  const truncated = withoutRanges(mergeRanges(change.truncated), ledger.counted)
+  ledger.counted = ledger.counted.concat(truncated)
+  const unsaved = withoutRanges(truncated, ledger.savedAlready)
+  const all = distinctOffsets(truncated)
+  const open = distinctOffsets(unsaved)
+  const lost = distinctOffsets(withoutRanges(unsaved, ledger.savedBySteps))
+  return {
+    topic: state.topic,
+    partition: state.partition,
+    step,
+    leader,
+    recovers,
+    truncated: all,
+    committed: all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas))),
+    savedAlready: all - open,
+    savedBySteps: open - lost,
+    lost,
+    unknownOn,
+    isLostEntirely: change.beginsAgain && (all === 0 || lost > 0),
+  }
+}
+
+export function worstFirst(a: PartitionEffect, b: PartitionEffect): number {
+  return (
+    Number(b.isLostEntirely) - Number(a.isLostEntirely) ||
+    b.lost - a.lost ||
+    b.truncated - a.truncated ||
+    Number(b.unknownOn.length > 0) - Number(a.unknownOn.length > 0)
+  )
+}
+
+function totalsOf(effects: readonly PartitionEffect[]): Totals {
+  const sum = (key: keyof Amounts): number => effects.reduce((total, effect) => total + effect[key], 0)
+  const partitions = (has: (effect: PartitionEffect) => boolean): TopicPartition[] => {
+    const seen = new PartitionMap<true>()
+    return effects.filter((effect) => {
+      if (!has(effect) || seen.get(effect) !== undefined) return false
+      seen.set(effect, true)
+      return true
+    })
+  }
+  const isUnknown = ({ unknownOn, isLostEntirely }: PartitionEffect): boolean => unknownOn.length > 0 && !isLostEntirely
+  return {
+    truncated: sum('truncated'),
+    committed: sum('committed'),
+    savedAlready: sum('savedAlready'),
+    savedBySteps: sum('savedBySteps'),
+    lost: sum('lost'),
+    recovers: partitions(({ recovers }) => recovers).length,
+    truncatedIn: partitions(({ truncated }) => truncated > 0).length,
+    lostEntirely: partitions(({ isLostEntirely }) => isLostEntirely),
+    unknown: partitions(isUnknown),
+    unknownOn: [...new Set(effects.filter(isUnknown).flatMap(({ unknownOn }) => unknownOn))].sort((a, b) => a - b),
+  }
+}

@@ -1,0 +1,61 @@
+import type { StepSummary } from '../../incident/record.js'
+import type { Advice, Step } from './step.js'
+
+/** The parts of every recovery. Steps come and go as answers arrive; the phases stay. */
+export const PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
+export type Phase = (typeof PHASES)[number]
+
+const PHASE_OF_KIND: Readonly<Record<Step['kind'], Phase>> = {
+  fixRecord: 'contain',
+  restoreQuorum: 'contain',
+  disableUnclean: 'contain',
+  acknowledgeWiped: 'contain',
+  restoreAssignments: 'contain',
+  stop: 'contain',
+  declare: 'ask',
+  inspect: 'ask',
+  save: 'save',
+  giveUp: 'save',
+  copy: 'restore',
+  elect: 'restore',
+  start: 'restore',
+  recreate: 'restore',
+  reassign: 'restore',
+  chooseLeader: 'restore',
+  wait: 'restore',
+  restoreUnclean: 'restore',
+  produce: 'replay',
+}
+
+/** It goes by what the record keeps of a step, so a step stays in its phase once it is done. */
+export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
+  // A stop for a repair protects no partition, and one for a copy has an id of its own.
+  if (kind === 'stop' && (partitions.length === 0 || id.startsWith('stopForCopy'))) return 'restore'
+  if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
+  const phases: Readonly<Record<string, Phase>> = PHASE_OF_KIND
+  return phases[kind] ?? 'restore'
+}
+
+export interface PhaseSteps {
+  readonly phase: Phase
+  /** current: it has the next step. none: this recovery has no step in it. */
+  readonly state: 'done' | 'current' | 'later' | 'none'
+  readonly done: readonly StepSummary[]
+  readonly left: readonly Step[]
+}
+
+/** All five phases, in their order. */
+export function phasesOf({ done, steps }: Advice): PhaseSteps[] {
+  return PHASES.map((phase) => {
+    const own = <One extends StepSummary>(all: readonly One[]): One[] => all.filter((step) => phaseOf(step) === phase)
+    const [finished, left] = [own(done), own(steps)]
+    const state = left.length > 0 ? (left[0] === steps[0] ? 'current' : 'later') : finished.length > 0 ? 'done' : 'none'
+    return { phase, state, done: finished, left }
+  })
+}
+
+/** The questions and readings of disks that nothing but saves and protective steps precedes. Later ones rest on a forecast. */
+export function openInquiries({ steps }: Advice): Step[] {
+  const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')
+  return steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => kind === 'declare' || kind === 'inspect')
+}

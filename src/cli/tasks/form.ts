@@ -1,0 +1,54 @@
+import { capitalized } from '../../lib/text/wording.js'
+import type { Question, Reply } from '../../recovery/drive/operator.js'
+import { typedReply } from '../../recovery/drive/statement.js'
+import { type Document, facts, sentences } from '../../views/document.js'
+import { documentText } from '../../views/render.js'
+import { screenWidth } from '../../views/text/steps-text.js'
+import { ask } from '../process/confirm.js'
+import type { CommandContext } from '../process/context.js'
+
+/** Lists the questions once, and takes a line for each. "all intact" answers the rest too. Null: an empty state. */
+export async function askForm(context: CommandContext, questions: readonly Question[]): Promise<Reply[] | null> {
+  const { output } = context
+  const page = { width: screenWidth(output.stderrColumns), all: true }
+  const show = (document: Document): void => documentText(document, page).forEach(output.note)
+  show(formView(questions))
+  const replies: Reply[] = []
+  let forAll: string | null = null
+  for (const question of questions) {
+    const hasStates = Object.keys(question.choices).length > 0
+    let reply: Reply | null = forAll === null || !hasStates ? null : typedReply(question, forAll, '')
+    while (reply === null) {
+      const line: string = (await ask(context, `${question.subject}: `)).trim()
+      if (line === '' && hasStates) return null
+      const [, all, state = '', paths = ''] = /^(all +)?(\S*)(.*)$/.exec(line) ?? []
+      reply = line === '?' ? null : hasStates ? typedReply(question, state, paths) : typedReply(question, '', line)
+      if (reply !== null && hasStates && all !== undefined) forAll = state
+      const states = `Answer ${Object.keys(question.choices).join(', ')} or ?.`
+      if (reply === null) show(sentences([line === '?' ? question.advice : states]))
+    }
+    replies.push(reply)
+  }
+  return replies
+}
+
+/** Questions of one kind share their explanation. */
+function formView(questions: readonly Question[]): Document {
+  const kinds = [...new Set(questions.map(({ action }) => action.question))]
+  const explained = kinds.flatMap((kind): Document => {
+    const same = questions.filter(({ action }) => action.question === kind)
+    const [first] = same
+    if (first === undefined) return []
+    const { choices, paths, advice } = first
+    const asked = same.flatMap(({ step, refused }) => [`${step.title} ${step.reason}`, refused?.problem ?? null])
+    if (Object.keys(choices).length === 0) return sentences([...asked, advice, `Paths, with commas: ${paths}.`])
+    return [
+      ...sentences(asked),
+      ...facts(...Object.entries(choices).map(([state, meaning]) => [`  ${state}`, meaning] as const)),
+      ...sentences([paths && `  Paths may follow the state, with commas: ${paths}.`]),
+    ]
+  })
+  const hasSeveral = questions.filter(({ choices }) => Object.keys(choices).length > 0).length > 1
+  const help = [hasSeveral && '"all intact" answers every question', '? says how to find the answer']
+  return [...explained, { sentence: `${capitalized(help.filter(Boolean).join('; '))}.` }]
+}

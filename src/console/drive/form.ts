@@ -1,0 +1,51 @@
+import type { Question, Reply } from '../../recovery/drive/operator.js'
+import { typedReply } from '../../recovery/drive/statement.js'
+import { sentences } from '../../views/document.js'
+import type { ConsoleControl } from '../app/screen.js'
+import type { ConsoleData } from '../model/console-data.js'
+import type { DemoHands } from '../model/services.js'
+import type { Field } from '../state/form.js'
+
+const IN_DEMO = 'The demo has filled in the true answers. It also mounts every disk that can be read.'
+
+/** All questions on one screen. Null: it was cancelled. In a demo the replies have no paths yet. */
+export async function askForm(
+  control: ConsoleControl<ConsoleData>,
+  questions: readonly Question[],
+  demo: DemoHands | null,
+): Promise<Reply[] | null> {
+  const fields = questions.flatMap((question, index) => fieldsOf(question, index, demo))
+  const problems = questions.map(({ refused }) => refused?.problem ?? null)
+  const intro = demo === null ? 'The answers decide the steps. They change nothing in the cluster.' : IN_DEMO
+  const body = [...sentences(problems, 'danger'), ...sentences([intro])]
+  const answers = fields.length === 0 ? {} : await control.form({ title: 'What became of the disks?', body, fields })
+  if (answers === null) return null
+  return questions.flatMap(
+    (question, index) => typedReply(question, answers[`state ${index}`] ?? '', answers[`paths ${index}`] ?? '') ?? [],
+  )
+}
+
+function fieldsOf(question: Question, index: number, demo: DemoHands | null): Field[] {
+  const { step, subject, choices, paths, advice, refused } = question
+  const hasStates = Object.keys(choices).length > 0
+  const state: Field = {
+    id: `state ${index}`,
+    label: subject,
+    help: [...sentences([step.reason]), ...sentences([advice], 'muted')],
+    choices,
+    // On a real cluster it is empty, so that Enter alone declares no state.
+    initial: refused?.reply.disks ?? demo?.stateOf(question) ?? '',
+    isRequired: true,
+  }
+  const where: Field = {
+    id: `paths ${index}`,
+    label: hasStates ? '  paths' : subject,
+    help: [
+      ...sentences([hasStates ? null : step.reason, `Optional, with commas: ${paths}.`]),
+      ...sentences([advice], 'muted'),
+    ],
+    initial: refused?.reply.paths.join() ?? '',
+    isRequired: false,
+  }
+  return [...(hasStates ? [state] : []), ...(paths === null || demo !== null ? [] : [where])]
+}

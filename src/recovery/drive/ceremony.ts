@@ -1,0 +1,59 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { isRisky } from '../../assessment/steps/approval.js'
+import { dryRunning, type ForecastStep } from '../../assessment/steps/dry-run.js'
+import { isFetch } from '../../assessment/steps/inspect-rules.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { counted } from '../../lib/text/wording.js'
+import { awaitedCommand, type HostAccess, hostCommandOf } from './host-command.js'
+import type { PathPreview, Preview } from './operator.js'
+import { writesToCluster } from './perform.js'
+
+/** Whether the step happens on a broker's host, and not in this program. */
+export function isOnHost({ action, args, kind }: Step): boolean {
+  return isFetch(action) || (args === null && kind !== 'declare' && kind !== 'wait')
+}
+
+/** Whether a demo can do the step on its simulated hosts. */
+export function isPlayable({ kind }: Step): boolean {
+  return kind === 'stop' || kind === 'start' || kind === 'restoreQuorum'
+}
+
+/** `step`: one of the assessment's. */
+export async function forecastOf(assessment: Assessment, step: Step): Promise<ForecastStep> {
+  const { steps } = await runInSlices(dryRunning(assessment, step), sharedSlices)
+  const forecast = steps.at(-1)
+  if (forecast?.step.id !== step.id) throw new TypeError(`step ${step.id} is not of this assessment`)
+  return forecast
+}
+
+/** The whole path, as it would be run with this access to the hosts. Yields where a caller can pause. */
+export function* previewingPath(
+  assessment: Assessment,
+  access: HostAccess,
+  isDemo: boolean,
+): Generator<void, PathPreview> {
+  const onHosts = assessment.steps.filter(isOnHost).map((step) => {
+    const command = hostCommandOf(step, assessment, access)
+    const by = isDemo && isPlayable(step) ? 'demo' : command === null || typeof command === 'string' ? 'hand' : command
+    return [step.id, by] as const
+  })
+  return { dryRun: yield* dryRunning(assessment), onHosts: new Map(onHosts) }
+}
+
+/** What the operator types to confirm a previewed step on the cluster of this name. Null: it has no risk. */
+export function phraseOf({ step, assessment, forecast, replay, command }: Preview, clusterName: string): string | null {
+  const { kind, partitions, accept } = step
+  const isRepeated = command !== null && awaitedCommand(step, assessment) !== null
+  // Only the preview of a replay shows whether anything is left to send: producers may have sent the records again.
+  if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
+  if (kind === 'stop' || kind === 'start')
+    return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
+  if (!writesToCluster(step)) return `accept ${counted(accept.length, 'risk')}`
+  return `${kind === 'produce' ? 'replay' : kind} ${partitions.length} ${clusterName}`
+}
+
+/** The same for a whole dry run. */
+export function phraseOfPath({ dryRun }: PathPreview, clusterName: string): string | null {
+  return dryRun.steps.some(isRisky) ? `recover ${clusterName}` : null
+}

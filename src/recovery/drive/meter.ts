@@ -1,0 +1,73 @@
+import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../election/apply/progress.js'
+import { bytesText } from '../../lib/text/bytes.js'
+import { count, counted, durationText } from '../../lib/text/wording.js'
+import { amountSaved, NO_SALVAGE, remainingSalvageMs, salvageAfter, shareSaved } from '../../salvage/progress.js'
+import type { DriveEvent } from './operator.js'
+
+/** How far the work of a step is. */
+export interface Measured {
+  /** 0 to 1. Null: the total is unknown. */
+  readonly share: number | null
+  /** "176 MiB of about 293 MiB, 31 MiB/s". */
+  readonly amount: string
+  /** Null: it is too early to say, or the total is unknown. */
+  readonly remainingMs: number | null
+}
+
+/** A rate from less time than this says little. ms */
+const SETTLED_MS = 1_000
+
+/** Makes a share, a rate and the time left of the events of one step. */
+export class Meter {
+  #salvage = NO_SALVAGE
+  #election = NOT_STARTED
+  #elected = 0
+  #toElect = 0
+
+  /** `elapsedMs`: since the work began. Null: the event says nothing about progress. */
+  after(event: DriveEvent, elapsedMs: number): Measured | null {
+    switch (event.type) {
+      case 'count':
+        return measuredCount(event, elapsedMs)
+      case 'salvage': {
+        const saved = salvageAfter(this.#salvage, event.event)
+        this.#salvage = saved
+        return {
+          share: saved.totalBytes === null ? null : shareSaved(saved),
+          amount: amountSaved(saved, elapsedMs),
+          remainingMs: remainingSalvageMs(saved, elapsedMs),
+        }
+      }
+      case 'election': {
+        if (event.event.type === 'started') this.#toElect = event.event.total
+        if (event.event.type === 'outcome') this.#elected += 1
+        this.#election = progressAfter(this.#election, event.event)
+        const { amount } = measuredCount({ done: this.#elected, total: this.#toElect, unit: 'partition' }, elapsedMs)
+        const left = remainingMs(this.#election, elapsedMs, false)
+        return { share: shareDone(this.#election, false), amount, remainingMs: left }
+      }
+      default:
+        return null
+    }
+  }
+}
+
+export function measuredCount(
+  { done, total, unit }: Omit<DriveEvent & { readonly type: 'count' }, 'type'>,
+  elapsedMs: number,
+): Measured {
+  const share = total === 0 ? 1 : Math.min(1, done / total)
+  const isSettled = elapsedMs >= SETTLED_MS && done > 0
+  const text = unit === 'byte' ? bytesText : count
+  const rate = isSettled ? `, ${text(Math.round((done * 1_000) / elapsedMs))}/s` : ''
+  return {
+    share,
+    amount: `${text(done)} of ${unit === 'byte' ? bytesText(total) : counted(total, unit)}${rate}`,
+    remainingMs: isSettled ? (elapsedMs * (1 - share)) / share : null,
+  }
+}
+
+/** "176 MiB of about 293 MiB, 31 MiB/s, 4 s left". */
+export function measuredText({ amount, remainingMs: left }: Measured): string {
+  return left === null ? amount : `${amount}, ${durationText(Math.max(1_000, left))} left`
+}

@@ -1,0 +1,175 @@
+import { type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/steps/dry-run.js'
+import { type Phase, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
+import { STEP_CODES } from '../assessment/steps/step.js'
+import { partitionsText } from '../assessment/steps/text.js'
+import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
+import { commandText } from '../lib/text/command-text.js'
+import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
+import type { PathPreview } from '../recovery/drive/operator.js'
+import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import type { Column } from './layout/columns.js'
+import { span } from './layout/line.js'
+import { riskSentences, riskText } from './risks.js'
+
+/**
+ * What is to be confirmed. The console keeps the summary on screen above the details; a terminal prints it last, next
+ * to the prompt.
+ */
+export interface Confirmable {
+  readonly summary: Document
+  readonly details: Document
+}
+
+/** The whole path. `isExplained`: with the reason of each step, and the leader of each partition. */
+export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true): Confirmable {
+  const { steps, totals, assessment } = dryRun
+  const numbers = new Map(steps.map(({ step }, index) => [step, String(assessment.done.length + index + 1)]))
+  const stepFacts = (forecast: ForecastStep): Fact[] => {
+    const { step } = forecast
+    const by = onHosts.get(step.id)
+    const how =
+      by === undefined || by === 'demo'
+        ? null
+        : by === 'hand'
+          ? 'You do this by hand.'
+          : `Runs: ${commandText(by.argv)}`
+    const notes = [isExplained ? step.reason : null, how].filter((note) => note !== null)
+    const figures = figuresText(forecast)
+    return [
+      [numbers.get(step) ?? '', step.title, step.isUrgent ? 'danger' : 'title'],
+      ...notes.map((note): Fact => ['', note]),
+      ...(figures === null ? [] : [['', figures, forecast.totals.lost > 0 ? 'danger' : 'warning'] as const]),
+    ]
+  }
+  const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
+  const stepColumn: Column<PartitionEffect> = {
+    title: 'STEP',
+    align: 'right',
+    cell: ({ step }) => numbers.get(step) ?? '',
+  }
+  const risks = STEP_CODES.filter((code) => steps.some((forecast) => forecast.risks.includes(code))).map((code) => {
+    const at = steps.flatMap(({ step, risks: own }) => (own.includes(code) ? (numbers.get(step) ?? []) : []))
+    return `${at.length === 1 ? 'Step' : 'Steps'} ${at.join(', ')}: ${riskText(code)}`
+  })
+  const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
+  const isCutShort = steps.at(-1)?.step.kind === 'restoreQuorum'
+  return {
+    summary: [
+      ...facts(['Recovers', counted(totals.recovers, 'partition')], ...totalFacts(totals)),
+      ...riskSentences(risks),
+      ...sentences(
+        [
+          isOpen ? 'This assumes that undeclared disks are intact, and none of them is mounted.' : null,
+          isCutShort ? 'The later steps and their losses are unknown until the controllers have a quorum.' : null,
+        ],
+        'unknown',
+      ),
+    ],
+    details: [
+      ...section('Steps', facts(...steps.flatMap(stepFacts))),
+      ...section('Leaders, worst first', isExplained ? table([stepColumn, ...EFFECT_COLUMNS], effects) : []),
+    ],
+  }
+}
+
+/** "Recovers 9; truncates 1,083: 1,000 saved, 83 LOST; unknown in 2 partitions." Null: the step has no figures. */
+function figuresText({ totals, replays }: ForecastStep): string | null {
+  const { recovers, truncated, lost, unknown, lostEntirely } = totals
+  const replayed = replays.reduce((sum, { offsets }) => sum + offsets, 0)
+  if (replayed > 0) return `Replays up to ${counted(replayed, 'record')} of ${partitionsText(replays)}.`
+  if (recovers + truncated + unknown.length === 0) return null
+  const saved = lost === 0 ? 'all saved' : `${count(truncated - lost)} saved, ${count(lost)} LOST`
+  const parts = [
+    recovers > 0 && `recovers ${counted(recovers, 'partition')}`,
+    lostEntirely.length > 0 && `LOSES ALL of ${partitionsText(lostEntirely)}`,
+    truncated > 0 && `truncates ${offsetsText(truncated)}, ${saved}`,
+    truncated + unknown.length + lostEntirely.length === 0 && 'truncates nothing',
+    unknown.length > 0 && `loss unknown in ${partitionsText(unknown)}`,
+  ]
+  return `${capitalized(parts.filter(Boolean).join('; '))}.`
+}
+
+/** Total losses come first. `savedLater`: how the steps save what is not saved yet. */
+export function totalFacts(totals: Totals, savedLater = 'by the steps'): (Fact | null)[] {
+  const { truncated, truncatedIn, committed, savedAlready, savedBySteps, lost, lostEntirely, unknown, unknownOn } =
+    totals
+  const isOpen = unknown.length + lostEntirely.length > 0
+  const ofThese = committed === 0 ? '' : `; ${committed === truncated ? 'all' : count(committed)} committed`
+  const amount = `${isOpen ? 'at least ' : ''}${offsetsText(truncated)} in ${counted(truncatedIn, 'partition')}${ofThese}`
+  const saved = [
+    savedAlready > 0 && `${savedAlready === truncated ? 'all' : count(savedAlready)} already`,
+    savedBySteps > 0 && `${savedBySteps === truncated ? 'all' : count(savedBySteps)} ${savedLater}`,
+  ].filter(Boolean)
+  return [
+    lostEntirely.length === 0 ? null : ['LOSES ALL', `records of ${someNames(lostEntirely)}`, 'danger'],
+    truncated === 0 ? ['Truncates', isOpen ? 'nothing in the logs that were read' : 'nothing'] : ['Truncates', amount],
+    saved.length === 0 ? null : ['Saved', saved.join('; ')],
+    lost === 0 ? null : ['LOST', `${offsetsText(lost)}, which no step saves`, 'danger'],
+    unknown.length === 0
+      ? null
+      : [
+          'Unknown',
+          `${partitionsText(unknown)} may lose more: what ${brokerList(unknownOn)} held was not read`,
+          'unknown',
+        ],
+  ]
+}
+
+/** One row for what a step does to a partition. */
+export const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
+  { title: 'PARTITION', cut: 'middle', cell: partitionName },
+  {
+    title: 'LEADER',
+    align: 'right',
+    cell: ({ leader, recovers }) => (leader === null ? (recovers ? 'best' : 'stays') : String(leader)),
+  },
+  {
+    title: 'TRUNCATED',
+    align: 'right',
+    cell: ({ truncated, isLostEntirely, unknownOn }) => {
+      if (isLostEntirely) return span('danger', 'ALL')
+      if (unknownOn.length === 0) return count(truncated)
+      return span('unknown', truncated === 0 ? 'unknown' : `${count(truncated)} + ?`)
+    },
+  },
+  { title: 'COMMITTED', align: 'right', drop: 1, cell: (effect) => part(effect.committed, effect) },
+  { title: 'SAVED', align: 'right', cell: (effect) => part(effect.truncated - effect.lost, effect) },
+  {
+    title: 'LOST',
+    align: 'right',
+    cell: (effect) => (effect.lost > 0 ? span('danger', count(effect.lost)) : part(0, effect)),
+  },
+]
+
+function part(offsets: number, { truncated }: PartitionEffect): string {
+  return truncated === 0 ? '-' : offsets === truncated ? 'all' : count(offsets)
+}
+
+export function phaseName(phase: Phase): string {
+  return capitalized(phase)
+}
+
+/** "[Restore] Start broker 2 without changing a disk." */
+export function phasedTitle(step: Parameters<typeof phaseOf>[0]): string {
+  return `[${phaseName(phaseOf(step))}] ${step.title}`
+}
+
+/** What the steps of each kind are counted as. */
+const NOUNS: Readonly<Record<string, readonly [one: string, many: string]>> = {
+  declare: ['question', 'questions'],
+  inspect: ['disk reading', 'disk readings'],
+  save: ['save', 'saves'],
+  elect: ['election', 'elections'],
+  start: ['start', 'starts'],
+  stop: ['stop', 'stops'],
+  copy: ['copy', 'copies'],
+}
+
+/** What is left of a phase, or else what was done in it: the title of one step, or "2 elections, 3 starts". */
+export function phaseSummary({ left, done }: PhaseSteps): string {
+  const steps = (left.length > 0 ? left : done).filter(({ kind }, _, all) => kind !== 'wait' || all.length === 1)
+  if (steps.length < 2) return steps[0]?.title.replace(/\.$/, '') ?? (left.length > 0 ? 'waiting' : 'nothing to do')
+  const kinds = groupBy(steps, ({ kind }) => NOUNS[kind])
+  return [...kinds].map(([nouns, same]) => counted(same.length, ...(nouns ?? ['other step', 'other steps']))).join(', ')
+}

@@ -1,0 +1,146 @@
+import type { Assessment } from '../assessment/assessment.js'
+import type { CopiedLog, Move, Step } from '../assessment/steps/step.js'
+import { alternativeText } from '../assessment/steps/text.js'
+import { costOfStopping } from '../incident/detectors/stopping-cost.js'
+import { disksIn } from '../incident/disks.js'
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { bytesText } from '../lib/text/bytes.js'
+import { brokerList, count, counted } from '../lib/text/wording.js'
+import type { Preview } from '../recovery/drive/operator.js'
+import { skipCost } from '../recovery/drive/perform.js'
+import { type Document, facts, section, sentences, table } from './document.js'
+import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
+import type { Column } from './layout/columns.js'
+import { riskSentences, riskText } from './risks.js'
+import { plannedText } from './text/produce-text.js'
+import { nodeAdvice } from './text/steps-text.js'
+
+/** What a step changes, and each of its risks. `all`: lists of names are whole. */
+export function stepView(preview: Preview, all: boolean): Confirmable {
+  const { step, assessment, forecast, replay, copying } = preview
+  const { totals, effects } = forecast
+  const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
+  const [planned = null, ...notes] = replay === undefined ? [] : plannedText(replay, { all })
+  return {
+    summary: [
+      ...(hasTotals ? facts(...totalFacts(totals, savedLaterText(step, assessment))) : []),
+      ...riskSentences(step.accept.map((code) => riskText(code))),
+      ...sentences([
+        planned,
+        ...notes,
+        ...changeTexts(step, assessment),
+        ...copying,
+        keepingText(step, assessment),
+        step.kind === 'save' && step.isOptional ? skipCost(step) : null,
+      ]),
+    ],
+    details: [...changeTable(step), ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : [])],
+  }
+}
+
+/** A write that truncates records reads as their loss, unless the steps that save them are named. */
+function savedLaterText(step: Step, { steps, done }: Assessment): string {
+  const later = steps.flatMap(({ action, partitions }, index) =>
+    action.kind === 'save' && action.disk !== null && overlap(step, partitions)
+      ? [{ number: done.length + index + 1, broker: action.disk.broker }]
+      : [],
+  )
+  if (later.length === 0) return 'by a later step'
+  const disks = brokerList([...new Set(later.map(({ broker }) => broker))])
+  return `in ${later.length === 1 ? 'step' : 'steps'} ${later.map(({ number }) => number).join(', ')}, from the disk of ${disks}`
+}
+
+function overlap(step: Step, partitions: readonly TopicPartition[]): boolean {
+  const names = new Set(step.partitions.map(partitionName))
+  return partitions.some((partition) => names.has(partitionName(partition)))
+}
+
+/** How to keep what this step, or one that follows from it, gives up. Null: it gives up no disk. */
+function keepingText(step: Step, { steps, incident }: Assessment): string | null {
+  const isMeant = (other: Step): boolean =>
+    other.kind === 'giveUp' && (other.id === step.id || (step.kind === 'elect' && overlap(step, other.partitions)))
+  const broker = steps.find(isMeant)?.broker ?? null
+  if (broker === null) return null
+  const state = disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact'
+  if (state !== 'readable' && state !== 'intact') return null
+  const later = step.kind === 'elect' ? `A later step gives up what only the disk of broker ${broker} holds. ` : ''
+  return `${later}To keep that instead, stop here, mount the disk, and run declare --broker ${broker} --disks ${state} --log-dir PATH.`
+}
+
+function changeTexts({ action }: Step, assessment: Assessment): (string | null)[] {
+  const { view } = assessment
+  switch (action.kind) {
+    case 'elect':
+      return [alternativeText(action)]
+    case 'recreate':
+    case 'reassign':
+      return action.moves.some((move) => view.moveTargets.has(partitionName(move)))
+        ? ['Their pending reassignments are replaced.']
+        : []
+    case 'stop':
+      return [action.cause === 'copy' ? stopCostText(action.broker, assessment) : null, ...nodeAdvice(action, view)]
+    case 'copy':
+      return [`Replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
+    case 'disableUnclean':
+      return ['Sets unclean.leader.election.enable=false on these topics. A later step restores it.']
+    default:
+      return []
+  }
+}
+
+const PARTITION: Column<TopicPartition> = { title: 'PARTITION', cut: 'middle', cell: partitionName }
+
+const MOVE_COLUMNS: readonly Column<Move>[] = [
+  PARTITION,
+  { title: 'REPLICAS NOW', cell: ({ from }) => from.join() },
+  { title: 'NEW REPLICAS', cell: ({ to }) => to.join() },
+]
+
+const COPY_COLUMNS: readonly Column<CopiedLog>[] = [
+  PARTITION,
+  { title: 'ENDS NOW', align: 'right', cell: ({ displaced }) => count(displaced.logEndOffset) },
+  { title: 'ENDS AFTER', align: 'right', cell: ({ source }) => count(source.logEndOffset) },
+  {
+    title: 'SIZE',
+    align: 'right',
+    cell: ({ source }) => (source.sizeBytes === null ? '?' : bytesText(source.sizeBytes)),
+  },
+]
+
+function changeTable({ action, partitions }: Step): Document {
+  switch (action.kind) {
+    case 'recreate':
+    case 'reassign':
+      return table(MOVE_COLUMNS, action.moves)
+    case 'copy':
+      return table(COPY_COLUMNS, action.logs)
+    case 'disableUnclean':
+      return table([{ title: 'TOPIC', cut: 'middle', cell: String }], action.topics)
+    case 'restoreUnclean':
+      return table(
+        [
+          { title: 'TOPIC', cut: 'middle', cell: ({ topic }) => topic },
+          {
+            title: 'unclean.leader.election.enable',
+            cell: ({ before }) => (before === null ? 'override removed' : `${before}`),
+          },
+        ],
+        action.settings,
+      )
+    case 'restoreAssignments':
+    case 'giveUp':
+    case 'acknowledgeWiped':
+      return partitions.length > 2 ? section('Partitions', table([PARTITION], partitions)) : []
+    default:
+      return []
+  }
+}
+
+/** What the other partitions of a running broker lose while it is stopped. */
+function stopCostText(broker: number, { view: { snapshot } }: Assessment): string {
+  const { partitions, topicConfigs } = snapshot
+  const { offline, underMinIsr, minIsrUnknown } = costOfStopping(new Set([broker]), partitions, topicConfigs)
+  const moved = partitions.filter(({ leader }) => leader === broker).length - offline
+  const rejecting = `${minIsrUnknown ? 'at least ' : ''}${count(underMinIsr)} more will be under min ISR`
+  return `${offline === 0 ? 'No other partition goes offline. ' : ''}${counted(moved, 'partition')} will change leader, and ${rejecting}.`
+}
