@@ -10,8 +10,9 @@ import type { Run } from '../process/context.js'
 
 const RECOVER_HELP = `
 On a terminal, recover asks the open questions in one form, shows the dry run,
-takes one confirmation and runs the steps (Auto). It stops and asks again if a
-step exceeds what you approved, or needs work by hand.
+takes one confirmation and runs the steps (Auto). An urgent stop comes before
+the form. It asks again if a step exceeds what you approved, or needs work by
+hand.
 
 Each write is checked against a fresh reading and journalled. After Ctrl-C or a
 lost connection, run the same command again. For single steps, use --step with

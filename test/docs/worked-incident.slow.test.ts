@@ -1,0 +1,75 @@
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { startControl } from '../../src/simulator/control/control-server.js'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { startSimulator } from '../../src/simulator/simulator.js'
+import { bin } from '../cli/run-main.js'
+import { startProgram } from '../terminal/harness/screen-program.js'
+import { installIn, root } from './documents.js'
+import { fenced } from './reference/markdown.js'
+
+// Types the page's commands into a terminal of 80 columns, and compares what they print. `npm run references` renews it.
+
+const PAGE = join(root, 'docs/worked-incident.md')
+
+/** An `sh` block, and the region with its output if the page shows it. The marker may list `{"prompt": "answer"}`. */
+const BLOCK = /^(```sh\n([^`]+)```\n)(?:(\n<!-- printed(?: (\{.*\}))? -->\n)[\s\S]*?^<!-- end -->$)?/gm
+const SIMULATE = /^kafka-recovery simulate --scenario (\S+) --port (\d+) --control-port (\d+)$/m
+
+/** As long as the test's own folder, so that lines wrap at the same words. */
+const SHOWN_HOME = '/tmp/tmp.Hq3xZk81Lw'
+
+/** Runs a script to its end, answers its prompts in order, and returns what stays on the terminal. */
+async function typed(script: string, answers: Record<string, string>, env: Record<string, string>): Promise<string> {
+  const terminal = startProgram('bash', ['-ec', script], { columns: 80, rows: 300, env })
+  onTestFinished(() => terminal.dispose())
+  for (const [prompt, answer] of Object.entries(answers)) {
+    await terminal.waitFor(prompt)
+    terminal.send(`${answer}\r`)
+  }
+  const { code } = await terminal.exited
+  expect(code, `${script}\n${terminal.text().trimEnd()}`).toBe(0)
+  return terminal.text().trim()
+}
+
+/** Replaces what differs between two runs: times, durations, generated names, the user and the host. */
+function steady(text: string): string {
+  return text
+    .replace(/\d{4}-\d\d-\d\d/g, '2026-03-14')
+    .replace(/\b\d\d:\d\d:\d\d\b/g, '03:12:00')
+    .replace(/\d{8}T\d{6}Z(-\w+)?/g, '20260314T031200Z')
+    .replace(/(?<=after\s)[\d.]+(?=\ss\b)/g, '5')
+    .replace(/Election \w{8} by\s+\S+\s+on\s+\S+:\s+(\d+)\s+/g, 'Election 86bc9ca9 by you on laptop: $1 ')
+}
+
+it('the worked incident prints what its page shows', async () => {
+  const page = await readFile(PAGE, 'utf8')
+  const [, scenario = '', port, controlPort] = SIMULATE.exec(page) ?? []
+  // Free ports stand in for those of the page, which may be taken on this machine.
+  const simulator = await startSimulator(await loadNamedScenario(scenario))
+  onTestFinished(() => simulator.stop())
+  const control = await startControl(simulator, 0)
+  onTestFinished(() => control.close())
+  const home = await mkdtemp('/tmp/tmp.docs')
+  onTestFinished(() => rm(home, { recursive: true, force: true }))
+  const standIns = [
+    ...simulator.bootstrapServers.split(',').map((own, index) => [`127.0.0.1:${Number(port) + index}`, own] as const),
+    [`127.0.0.1:${controlPort}`, control.address] as const,
+    [SHOWN_HOME, home] as const,
+  ]
+  const env = { PATH: `${installIn(home, bin)}:${process.env.PATH}`, KAFKA_RECOVERY_HOME: home }
+
+  let renewed = page
+  for (const [whole, block, script = '', marker, answers = '{}'] of page.matchAll(BLOCK)) {
+    if (SIMULATE.test(script)) continue
+    const own = standIns.reduce((text, [shown, real]) => text.replaceAll(shown, real), script)
+    const output = await typed(own.replace(/^export KAFKA_RECOVERY_HOME=.*$/m, ''), JSON.parse(answers), env)
+    const shown = standIns.reduce((text, [shown, real]) => text.replaceAll(real, shown), steady(output))
+    if (marker === undefined) continue
+    renewed = renewed.replace(whole, () => `${block}${marker}\n${fenced('text', shown)}\n\n<!-- end -->`)
+  }
+
+  expect([...simulator.inspect().partitions()].filter(({ leader }) => leader === -1)).toEqual([])
+  await expect(renewed, 'the page is out of date: run "npm run references"').toMatchFileSnapshot(PAGE)
+})
