@@ -32,5 +32,10 @@ export function installIn(folder: string, bin: (program: string) => string): str
 /** The commands that documents show, in their order: lines of ```sh blocks. */
 export function commandsOf(document: string): string[] {
   const blocks = readFileSync(join(root, document), 'utf8').matchAll(/^```sh\n([\s\S]*?)^```/gm)
-  return [...blocks].flatMap(([, block = '']) => block.split('\n').map((line) => line.replace(/\s+#.*/, '').trim()))
+  return [...blocks].flatMap(([, block = '']) =>
+    block
+      .replace(/\\\n */g, '')
+      .split('\n')
+      .map((line) => line.replace(/\s+#.*/, '').trim()),
+  )
 }
