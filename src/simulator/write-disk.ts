@@ -32,6 +32,9 @@ export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: s
     ? `version=0\nbroker.id=${id}`
     : `version=1\nnode.id=${id}\ndirectory.id=${broker.directoryId(logDir)}`
   await writeFile(join(into, 'meta.properties'), `${identity}\ncluster.id=${cluster.clusterId}\n`)
+  if (broker.state.current === 'down' && broker.stoppedCleanly && broker.isOnline(logDir)) {
+    await writeFile(join(into, '.kafka_cleanshutdown'), JSON.stringify({ version: 0, brokerEpoch: broker.brokerEpoch }))
+  }
   const offsets = (offsetOf: (log: ReplicaLog) => number): string =>
     checkpoint(replicas.map(({ partition, log }) => [partition.topic.name, partition.index, offsetOf(log)]))
   await writeFile(

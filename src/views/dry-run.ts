@@ -4,7 +4,6 @@ import { STEP_CODES } from '../assessment/steps/step.js'
 import { partitionsText } from '../assessment/steps/text.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
-import { commandText } from '../lib/text/command-text.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
 import type { PathPreview } from '../recovery/drive/operator.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
@@ -25,22 +24,19 @@ export interface Confirmable {
 export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true): Confirmable {
   const { steps, totals, assessment } = dryRun
   const numbers = new Map(steps.map(({ step }, index) => [step, String(assessment.done.length + index + 1)]))
-  const stepFacts = (forecast: ForecastStep): Fact[] => {
+  const width = String(assessment.done.length + steps.length).length
+  const stepBlocks = (forecast: ForecastStep): Document => {
     const { step } = forecast
-    const by = onHosts.get(step.id)
-    const how =
-      by === undefined || by === 'demo'
-        ? null
-        : by === 'hand'
-          ? 'You do this by hand.'
-          : `Runs: ${commandText(by.argv)}`
-    const notes = [isExplained ? step.reason : null, how].filter((note) => note !== null)
+    const by = onHosts.get(step.id) ?? 'demo'
+    const how = by === 'demo' ? null : by === 'hand' ? 'You do this by hand.' : 'Your profile runs:'
     const figures = figuresText(forecast)
-    return [
-      [numbers.get(step) ?? '', step.title, step.isUrgent ? 'danger' : 'title'],
-      ...notes.map((note): Fact => ['', note]),
-      ...(figures === null ? [] : [['', figures, forecast.totals.lost > 0 ? 'danger' : 'warning'] as const]),
-    ]
+    const lines = facts(
+      [(numbers.get(step) ?? '').padEnd(width), step.title, step.isUrgent ? 'danger' : 'title'],
+      isExplained ? ['', step.reason] : null,
+      figures === null ? null : ['', figures, forecast.totals.lost > 0 ? 'danger' : 'warning'],
+      how === null ? null : ['', how],
+    )
+    return typeof by === 'string' ? lines : [...lines, { command: by.argv }]
   }
   const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
   const stepColumn: Column<PartitionEffect> = {
@@ -67,7 +63,7 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true)
       ),
     ],
     details: [
-      ...section('Steps', facts(...steps.flatMap(stepFacts))),
+      ...section('Steps', steps.flatMap(stepBlocks)),
       ...section('Leaders, worst first', isExplained ? table([stepColumn, ...EFFECT_COLUMNS], effects) : []),
     ],
   }
@@ -92,14 +88,13 @@ function figuresText({ totals, replays }: ForecastStep): string | null {
 
 /** Total losses come first. `savedLater`: how the steps save what is not saved yet. */
 export function totalFacts(totals: Totals, savedLater = 'by the steps'): (Fact | null)[] {
-  const { truncated, truncatedIn, committed, savedAlready, savedBySteps, lost, lostEntirely, unknown, unknownOn } =
-    totals
+  const { truncated, truncatedIn, committed, savedAlready, savedBySteps, lost, lostEntirely, unknown } = totals
   const isOpen = unknown.length + lostEntirely.length > 0
   const ofThese = committed === 0 ? '' : `; ${committed === truncated ? 'all' : count(committed)} committed`
   const amount = `${isOpen ? 'at least ' : ''}${offsetsText(truncated)} in ${counted(truncatedIn, 'partition')}${ofThese}`
   const saved = [
-    savedAlready > 0 && `${savedAlready === truncated ? 'all' : count(savedAlready)} already`,
-    savedBySteps > 0 && `${savedBySteps === truncated ? 'all' : count(savedBySteps)} ${savedLater}`,
+    savedAlready > 0 && (savedAlready === truncated ? 'all of them' : `${count(savedAlready)} already`),
+    savedBySteps > 0 && `${savedBySteps === truncated ? 'all of them,' : count(savedBySteps)} ${savedLater}`,
   ].filter(Boolean)
   return [
     lostEntirely.length === 0 ? null : ['LOSES ALL', `records of ${someNames(lostEntirely)}`, 'danger'],
@@ -108,12 +103,17 @@ export function totalFacts(totals: Totals, savedLater = 'by the steps'): (Fact |
     lost === 0 ? null : ['LOST', `${offsetsText(lost)}, which no step saves`, 'danger'],
     unknown.length === 0
       ? null
-      : [
-          'Unknown',
-          `${partitionsText(unknown)} may lose more: what ${brokerList(unknownOn)} held was not read`,
-          'unknown',
-        ],
+      : ['Unknown', `${partitionsText(unknown)} may lose more: ${unknownCause(totals)}`, 'unknown'],
   ]
+}
+
+function unknownCause({ unknownOn, lostOn }: Totals): string {
+  const unread = unknownOn.filter((broker) => !lostOn.includes(broker))
+  const causes = [
+    lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
+    unread.length > 0 && `the logs of ${brokerList(unread)} are not read`,
+  ]
+  return causes.filter(Boolean).join(', and ')
 }
 
 /** One row for what a step does to a partition. */

@@ -12,7 +12,7 @@ import { type Document, facts, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
 import type { Column } from './layout/columns.js'
 import { riskSentences, riskText } from './risks.js'
-import { plannedText } from './text/produce-text.js'
+import { replayPreview } from './text/produce-text.js'
 import { nodeAdvice } from './text/steps-text.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
@@ -20,14 +20,12 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
   const { step, assessment, forecast, replay, copying } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
-  const [planned = null, ...notes] = replay === undefined ? [] : plannedText(replay, { all })
   return {
     summary: [
       ...(hasTotals ? facts(...totalFacts(totals, savedLaterText(step, assessment))) : []),
       ...riskSentences(step.accept.map((code) => riskText(code))),
+      ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
-        planned,
-        ...notes,
         ...changeTexts(step, assessment),
         ...copying,
         keepingText(step, assessment),

@@ -6,8 +6,8 @@ import type { Step } from '../../src/assessment/steps/step.js'
 import { demoOperator } from '../../src/cli/tasks/demo-operator.js'
 import { driveSession } from '../../src/cli/tasks/driving.js'
 import { withOperator } from '../../src/cli/tasks/operator.js'
-import { withSession } from '../../src/cli/tasks/session.js'
-import { Driver } from '../../src/recovery/drive/driver.js'
+import { type Session, type SessionRead, withSession } from '../../src/cli/tasks/session.js'
+import { Driver, type Turn } from '../../src/recovery/drive/driver.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
@@ -29,6 +29,8 @@ export interface Played {
   run(...args: readonly string[]): Promise<Result>
   /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
   walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
+  /** The same by Auto. `profile`: connects by this saved profile. */
+  auto(operator?: Partial<Operator>, profile?: string): Promise<{ readonly turn: Turn; readonly said: string }>
 }
 
 export async function played(given: object, ...connection: readonly string[]): Promise<Played> {
@@ -66,6 +68,21 @@ export async function played(given: object, ...connection: readonly string[]): P
     salvageIndex: join(folder, 'index'),
     reports: join(folder, 'reports'),
   }
+  function driving<T>(
+    operator: Partial<Operator>,
+    work: (driver: Driver<SessionRead>, session: Session, said: readonly string[]) => Promise<T>,
+    profile?: string,
+  ): Promise<T> {
+    const said: string[] = []
+    const context = contextOf('kafka-recovery', false, said, said)
+    const limits = { timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: 0, folders }
+    return withSession(context, profile === undefined ? options : { profile }, (session) =>
+      withOperator(context, { yes: true }, (printing) => {
+        const playing = { ...demoOperator({ simulator, scenario, folder }, printing), ...operator }
+        return work(new Driver(driveSession(session, limits), playing), session, said)
+      }),
+    )
+  }
   return {
     simulator,
     folder,
@@ -73,23 +90,24 @@ export async function played(given: object, ...connection: readonly string[]): P
     writes,
     beforeEachRequest: (happen) => void hooks.push(happen),
     run: (...args) => runInProcess(['kafka-recovery', ...args, ...server]),
-    walk(before = async () => true, operator = {}) {
-      const said: string[] = []
-      const context = contextOf('kafka-recovery', false, said, said)
-      const limits = { timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: 0, folders }
-      return withSession(context, options, (session) =>
-        withOperator(context, { yes: true }, async (printing) => {
-          const playing = { ...demoOperator({ simulator, scenario, folder }, printing), ...operator }
-          const driver = new Driver(driveSession(session, limits), playing)
-          for (;;) {
-            const reading = await session.read()
-            const [step] = reading.assessment.steps
-            const goesOn = step !== undefined && (await before(step)) && (await driver.take(step, reading)) === 'next'
-            if (!goesOn) return said.join('\n')
-          }
+    walk: (before = async () => true, operator = {}) =>
+      driving(operator, async (driver, session, said) => {
+        for (;;) {
+          const reading = await session.read()
+          const [step] = reading.assessment.steps
+          const goesOn = step !== undefined && (await before(step)) && (await driver.take(step, reading)) === 'next'
+          if (!goesOn) return said.join('\n')
+        }
+      }),
+    auto: (operator = {}, profile) =>
+      driving(
+        operator,
+        async (driver, session, said) => ({
+          turn: (await driver.auto(await session.read())).turn,
+          said: said.join('\n'),
         }),
-      )
-    },
+        profile,
+      ),
   }
 }
 

@@ -35,6 +35,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly recovers: boolean
   /** The brokers whose logs are unread or gone, so that more may be truncated. */
   readonly unknownOn: readonly number[]
+  /** Those of them whose data is lost, so that no reading can settle it. */
+  readonly lostOn: readonly number[]
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
 }
@@ -46,6 +48,7 @@ export interface Totals extends Amounts {
   readonly lostEntirely: readonly TopicPartition[]
   readonly unknown: readonly TopicPartition[]
   readonly unknownOn: readonly number[]
+  readonly lostOn: readonly number[]
 }
 
 export interface ForecastStep {
@@ -193,7 +196,11 @@ function takeover(before: Partition, leader: Replica | null): Change {
     log === null || held === null || held === log ? [] : lossOf(log, held),
   )
   const last = lastLeader(state)
-  const hasCommitted = leader !== null && hasRole(leader.broker, state) && !leader.isSuspect
+  // A broker that was killed may have lost records that it had not flushed, whatever its role.
+  const isFlushed = leader?.access === 'live' || leader?.stop === 'clean'
+  const isEligible =
+    leader !== null && (state.isr.includes(leader.broker) || state.elr?.includes(leader.broker) === true)
+  const hasCommitted = isEligible && isFlushed && !leader.isSuspect
   // A leader with all committed records can lack only what the last leader took without acknowledging it.
   const isRival = ({ broker }: Replica): boolean =>
     !hasCommitted || (last === null ? hasRole(broker, state) : broker === last)
@@ -241,8 +248,13 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     savedBySteps: open - lost,
     lost,
     unknownOn,
+    lostOn: unknownOn.filter((broker) => isEmptied(replicaOn(replicas, broker))),
     isLostEntirely: change.beginsAgain && (all === 0 || lost > 0),
   }
+}
+
+function isEmptied(replica: Replica | null): boolean {
+  return replica !== null && (replica.fate === 'lost' || (replica.fate === 'kept' && replica.isRefilled))
 }
 
 export function worstFirst(a: PartitionEffect, b: PartitionEffect): number {
@@ -265,6 +277,8 @@ function totalsOf(effects: readonly PartitionEffect[]): Totals {
     })
   }
   const isUnknown = ({ unknownOn, isLostEntirely }: PartitionEffect): boolean => unknownOn.length > 0 && !isLostEntirely
+  const brokers = (key: 'unknownOn' | 'lostOn'): number[] =>
+    [...new Set(effects.filter(isUnknown).flatMap((effect) => effect[key]))].sort((a, b) => a - b)
   return {
     truncated: sum('truncated'),
     committed: sum('committed'),
@@ -275,6 +289,7 @@ function totalsOf(effects: readonly PartitionEffect[]): Totals {
     truncatedIn: partitions(({ truncated }) => truncated > 0).length,
     lostEntirely: partitions(({ isLostEntirely }) => isLostEntirely),
     unknown: partitions(isUnknown),
-    unknownOn: [...new Set(effects.filter(isUnknown).flatMap(({ unknownOn }) => unknownOn))].sort((a, b) => a - b),
+    unknownOn: brokers('unknownOn'),
+    lostOn: brokers('lostOn'),
   }
 }

@@ -10,7 +10,7 @@ import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
 import { indexOf, truncatedUnder } from './findings.js'
 import { candidateOf } from './outlook.js'
-import { lacks, type Partition, type Replica } from './partition.js'
+import { lacks, mayHold, type Partition, type Replica } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore } from './save-rules.js'
 import { type Draft, type Move, STEP_CODES, type StepCode } from './step.js'
@@ -113,7 +113,7 @@ function electDraft(world: World, decided: readonly Partition[]): Draft {
     action: {
       kind: 'elect',
       leaders,
-      missing: { gone: unavailable(cases, false), returning: unavailable(cases, true) },
+      missing: missingOf(cases),
       ...(choices.length === 0 ? {} : { choices }),
       ...(world.choicesProblem === null ? {} : { choicesProblem: world.choicesProblem }),
       ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(cases) }),
@@ -123,13 +123,16 @@ function electDraft(world: World, decided: readonly Partition[]): Draft {
   }
 }
 
-function unavailable(cases: readonly Partition[], willReturn: boolean): number[] {
-  const brokers = new Set<number>()
+function missingOf(cases: readonly Partition[]): Record<'gone' | 'emptied' | 'returning', number[]> {
+  const missing = { gone: new Set<number>(), emptied: new Set<number>(), returning: new Set<number>() }
   for (const { replicas } of cases) {
-    for (const { broker, access, returns } of replicas)
-      if (access === 'away' && returns === willReturn) brokers.add(broker)
+    for (const replica of replicas) {
+      const fate = !replica.returns ? 'gone' : !mayHold(replica) && replica.isRefilled ? 'emptied' : 'returning'
+      if (replica.access === 'away') missing[fate].add(replica.broker)
+    }
   }
-  return [...brokers].sort((a, b) => a - b)
+  const sorted = (brokers: ReadonlySet<number>): number[] => [...brokers].sort((a, b) => a - b)
+  return { gone: sorted(missing.gone), emptied: sorted(missing.emptied), returning: sorted(missing.returning) }
 }
 
 /** Whether nothing that a partition held will come back: only new, empty replicas can serve it. */

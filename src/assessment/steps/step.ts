@@ -154,8 +154,8 @@ export type Action =
       readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
       /** Leaders that were chosen by hand. `change`: why the choice is not followed; null: it is. Absent: none. */
       readonly choices?: readonly (TopicPartition & { readonly broker: number; readonly change: string | null })[]
-      /** The unavailable brokers with a replica of these partitions: those that will not return, and the others. */
-      readonly missing?: { readonly gone: readonly number[]; readonly returning: readonly number[] }
+      /** The unavailable brokers with a replica of these partitions: by what comes back of it. */
+      readonly missing?: Readonly<Record<'gone' | 'emptied' | 'returning', readonly number[]>>
       /** Why the saved choices could not be read. */
       readonly choicesProblem?: string
       /**

@@ -120,15 +120,23 @@ function electWords(action: ActionOf<'elect'>, leader: string, names: string): W
   return { title: `Elect ${elected} for ${names}.`, reason: reasons.filter(Boolean).join(' ') }
 }
 
-function electReason({ alternative, missing = { gone: [], returning: [] } }: ActionOf<'elect'>): string {
-  const { gone, returning } = missing
-  const others = brokerList((alternative?.brokers ?? returning).toSorted((a, b) => a - b))
-  if (alternative != null && isCheaper(FREE, alternative.extra, 'tailMoved')) {
-    return `More records would be truncated if ${others} started first.`
+function electReason({ alternative, missing }: ActionOf<'elect'>): string {
+  const { gone = [], emptied = [], returning = [] } = missing ?? {}
+  const causes = [
+    gone.length > 0 && `${brokerList(gone)} ${gone.length === 1 ? 'is' : 'are'} gone`,
+    emptied.length > 0 && `${brokerList(emptied)} ${emptied.length === 1 ? 'has an emptied log' : 'have emptied logs'}`,
+  ].filter(Boolean)
+  const cause = capitalized(causes.join(' and '))
+  if (returning.length === 0) {
+    return cause === ''
+      ? 'Every replica is running, but Kafka does not know which one has all committed records.'
+      : `${cause}, so waiting will not help.`
   }
-  if (alternative != null || returning.length > 0) return `Waiting for ${others} would keep no more records.`
-  if (gone.length === 0) return 'Every replica is running, but Kafka does not know which one has all committed records.'
-  return `${capitalized(brokerList(gone))} ${gone.length === 1 ? 'is' : 'are'} gone, so waiting will not help.`
+  const waiting =
+    alternative != null && isCheaper(FREE, alternative.extra, 'tailMoved')
+      ? `More records would be truncated if ${brokerList(alternative.brokers.toSorted((a, b) => a - b))} started first.`
+      : `Waiting for ${brokerList(returning)} would keep no more records.`
+  return cause === '' ? waiting : `${cause}. ${waiting}`
 }
 
 /** What the best alternative to an election would cost. Null: there is none. */

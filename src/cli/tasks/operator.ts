@@ -92,7 +92,8 @@ async function decide(
     const lines = confirmableLines(dryRunView(request, !isCompact), output, all)
     say(output, '', ...labelled('', heading, 0, screenWidth(output.columns)), ...lines)
     await output.flushed()
-    return isAsked ? typed(context, request.phrase, 'run all of this', 'steps') : yes ? 'yes' : 'no'
+    if (isAsked) output.note('Enter stops here. With "steps" you confirm or skip each step by itself.')
+    return isAsked ? typed(context, request.phrase, 'run it', 'steps') : yes ? 'yes' : 'no'
   }
   if (request.kind !== 'step') return 'no'
   await output.flushed()
@@ -103,7 +104,7 @@ async function decide(
   return typed(context, phrase, 'go on', step.isOptional ? 'skip' : null)
 }
 
-const OTHER_ANSWERS = { skip: ', or "skip"', steps: ', or "steps" to confirm each step' }
+const OTHER_ANSWERS = { skip: ', or "skip"', steps: ', or "steps"' }
 
 /** `phrase` null: there is no risk, and "y" is enough. */
 async function typed(

@@ -42,7 +42,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
   const next = nextStepLines(assessment, options.connection, options.columns)
-  const title = 'THE WAY BACK (status --all has every reason and partition)'
+  const title = 'STEPS (recover --dry-run has every reason, leader and loss)'
   const head = [...top, '', title]
   // One row is left for the prompt.
   const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
@@ -60,7 +60,10 @@ export function headingOf(
   { name, readOnly }: Pick<ScreenOptions, 'name' | 'readOnly'>,
   width: number,
 ): string[] {
-  const marks = [...(simulated ? ['SIMULATED'] : []), ...(readOnly ? ['READ-ONLY'] : [])]
+  const marks = [
+    ...(simulated && !clusterId.startsWith('SIMULATED') ? ['SIMULATED'] : []),
+    ...(readOnly ? ['READ-ONLY'] : []),
+  ]
   return labelled('', [...(name === null ? [] : [name]), clusterId, ...marks, utcText(readAt)].join('  '), 0, width)
 }
 
