@@ -1,37 +1,28 @@
+import type { Sentence } from '../views/layout/sentence.js'
 import type { ConsoleControl } from './app/screen.js'
 import type { EndSignal } from './engine/terminal/process-events.js'
 import type { ConsoleData } from './model/console-data.js'
-import { isSaving } from './model/run-progress.js'
 import type { Runs } from './model/services.js'
 
 type Control = ConsoleControl<ConsoleData>
 
 /** What is done with what is in progress before the console may be left. */
 function waitedFor({ run, stepRun }: ConsoleData): string {
-  if (stepRun?.state === 'running') return 'the step is stopped cleanly, and recorded'
-  if (run !== null && isSaving(run)) return 'the salvage is stopped, and nothing is elected'
-  return 'the running batch is finished and its assignments are restored'
+  if (stepRun?.state === 'running' && run === null) return 'the step is stopped cleanly, and recorded'
+  return 'no new batch starts; a running one is finished and its assignments are restored'
 }
 
 /** Why ctrl-z is refused while something is in progress. */
-export function suspendRefusal({ run, stepRun }: ConsoleData): string {
+export function suspendRefusal({ stepRun }: ConsoleData): string {
   if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it, then ctrl-z works'
-  if (run !== null && isSaving(run)) return 'a salvage is running: ctrl-c stops it, then ctrl-z works'
   return 'a batch is running: ctrl-c stops the recovery after it, then ctrl-z works'
 }
 
-function quitQuestion(data: ConsoleData): { readonly label: string; readonly body: readonly string[] } {
-  const { run } = data
-  const then = waitedFor(data)
-  if (data.stepRun?.state === 'running') {
-    return { label: 'A step is running. Stop it, then quit? y/n', body: [`If you quit, ${then}.`] }
-  }
-  if (run !== null && isSaving(run)) {
-    return { label: 'Records are being saved. Stop saving, then quit? y/n', body: [`If you quit, ${then}.`] }
-  }
+function quitQuestion(data: ConsoleData): { readonly label: string; readonly body: readonly Sentence[] } {
+  const isStep = data.stepRun?.state === 'running'
   return {
-    label: 'A recovery is running. Quit after this batch? y/n',
-    body: [`If you quit, no new batch starts, ${then}.`],
+    label: isStep ? 'A step is running. Stop it, then quit? y/n' : 'A recovery is running. Quit after this batch? y/n',
+    body: [{ sentence: `If you quit, ${waitedFor(data)}.` }],
   }
 }
 
@@ -77,7 +68,6 @@ export function createLeaving(underWay: Runs): Leaving {
 }
 
 function withStopping(data: ConsoleData, stopping: string): ConsoleData {
-  const { run, stepRun } = data
-  if (stepRun?.state === 'running') return { ...data, stepRun: { ...stepRun, text: `${stopping}.` } }
-  return run === null ? data : { ...data, run: { ...run, stopping } }
+  const { stepRun } = data
+  return stepRun?.state === 'running' ? { ...data, stepRun: { ...stepRun, text: `${stopping}.` } } : data
 }

@@ -19,8 +19,8 @@ async function planned() {
 describe('elect on a terminal', () => {
   test('shows what would be done, and goes on after the exact words', async () => {
     const { args, simulator } = await planned()
-    const { exit, screen } = await electTyping(args, 'elect 1 SIMULATED-three-lags\r')
-    expect(screen).toMatch(/DESIGNATED LEADER.*audit-0.*to go on: /s)
+    const { exit, screen } = await electTyping(args, 'elect 1 partition\r')
+    expect(screen).toMatch(/LEADER.*audit-0.*Truncates.*Type "elect 1 partition" to /s)
     expect(exit).toBe(0)
     expect(simulator.inspect().partition('audit', 0)).toMatchObject({ leader: 1, replicas: [4, 3, 2, 1] })
   })
@@ -30,7 +30,7 @@ describe('elect on a terminal', () => {
     const server = ['--bootstrap-server', simulator.bootstrapServers]
     expect((await recovery('profiles', 'add', 'blank', ...server, '--label', ' prod ')).exit).toBe(0)
     const args = ['--plan', folder.path('plan.json'), ...ACCEPT_LOSS, '--profile', 'blank']
-    expect((await electTyping(args, 'elect 1 prod \r')).exit).toBe(0)
+    expect((await electTyping(args, 'elect 1 partition on prod \r')).exit).toBe(0)
   })
 
   test('an alarm that begins while the question stands refuses: nothing is sent', async () => {
@@ -61,7 +61,7 @@ describe('elect on a terminal', () => {
     })
     const { exit, screen } = await electTyping(
       ['--leader', 'orders-0=2', ...ACCEPT_LOSS, ...server],
-      'elect 1 SIMULATED-meanwhile\r',
+      'elect 1 partition\r',
       async () => {
         await simulator.apply({ replaceLogDir: { broker: 3, path: '/d' } })
         await simulator.apply({ brokerUp: 3 })
@@ -77,8 +77,8 @@ describe('elect on a terminal', () => {
   test.each([
     ['yes\r', 4],
     ['\r', 4],
-    ['elect 2 SIMULATED-three-lags\r', 4],
-    ['elect 1 SIMULATED-other\r', 4],
+    ['elect 2 partitions\r', 4],
+    ['elect 1 SIMULATED-three-lags\r', 4],
     // ctrl-c; ctrl-d
     ['\u0003', 130],
     ['\u0004', 4],
@@ -89,7 +89,7 @@ describe('elect on a terminal', () => {
     // What was typed, and what had to be.
     if (code === 4)
       expect(screen.replace(/\s+/g, ' ')).toMatch(
-        /the text was ".*", and had to be "elect 1 SIMULATED-three-lags"; nothing was sent/,
+        /the text was ".*", and had to be "elect 1 partition"; nothing was sent/,
       )
     expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
   })

@@ -9,8 +9,8 @@ const simulated = simulators()
 test('elect on a terminal: a count that is not the one asked for cancels, and nothing is written', async () => {
   const { server, requests } = await simulated('three-lags')
   const args = ['--leader', 'audit-0=1', ...ACCEPT_LOSS, ...server]
-  const { exit, screen } = await electTyping(args, 'elect 2 SIMULATED-three-lags\r')
+  const { exit, screen } = await electTyping(args, 'elect 2 partitions\r')
   expect(exit).toBe(4)
-  expect(screen.replace(/\s+/g, ' ')).toContain('had to be "elect 1 SIMULATED-three-lags"; nothing was sent')
+  expect(screen.replace(/\s+/g, ' ')).toContain('had to be "elect 1 partition"; nothing was sent')
   expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
 })

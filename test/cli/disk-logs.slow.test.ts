@@ -108,7 +108,7 @@ test('elect --salvage saves what brokers serve, and the steps then save the rest
   expect(outcome[0].loss).toMatchObject({ predicted: 25, measured: 25 })
   expect(salvage.partitions[0]).toMatchObject({ lost: 25, saved: 5, notRead: [], onDisks: [1], incomplete: null })
   const report = (await recovery('history', 'show', 'last')).stdout
-  expect(report).toMatch(/Lost, measured +25 offsets/)
+  expect(report).toMatch(/Truncated +25 offsets, as predicted/)
   expect(report).toContain('read from its disk; loses 20 offsets')
   const totals = async () => documentOf(await recovery('incident', 'show', '--json')).totals
   expect(await totals()).toMatchObject({ cut: 25, saved: 5, unknown: 0 })
@@ -147,7 +147,7 @@ test('a damaged log gives a lower bound', async () => {
     appendFileSync(segment, Buffer.alloc(4096, 0xff))
   })
   expect((await losses())[1]).toEqual([null, 0])
-  expect((await run('plan', ALL)).stdout).toContain('? is what broker 1 may have held: the log on disk is damaged')
+  expect((await run('plan', ALL)).stdout).toContain('may lose more (?): on broker 1, the log on disk is damaged')
 })
 
 test('a later declaration, or a damaged record, brings the question mark back and stops nothing', async () => {

@@ -17,7 +17,7 @@ export async function electTyping(
   let answered = false
   terminal.onData((data) => {
     screen += data
-    if (!answered && screen.includes('to go on: ')) {
+    if (!answered && /Type "elect .*: /.test(screen)) {
       answered = true
       void meanwhile().then(() => terminal.write(answer))
     }

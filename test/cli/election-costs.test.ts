@@ -68,9 +68,7 @@ it('shows a lost only copy as ALL in the plan, the confirmation, the report and 
   )
   expect(elected.exit, elected.stderr).toBe(0)
   expect(elected.stdout).toContain('the plan cuts ALL records of 2 partitions')
-  expect(elected.stdout).toContain(
-    'Loss unknown: broker 1 could not be read and may have had newer records of lagging-0.',
-  )
+  expect(elected.stdout).toContain('1 partition may have lost more (?): broker 1 was not read')
 
   const stored = await readFile(reportPathOf(elected), 'utf8')
   const report = JSON.parse(stored)

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { riskText } from '../../src/views/risks.js'
 import { documentOf, ownFolder, recovery, simulators, unclean } from './harness.js'
 import { rackWithoutPower } from './night.js'
 
@@ -25,42 +26,31 @@ describe('1,200 of 1,800 partitions offline', () => {
     expect(all.stdout.match(/^(orders|payments\.transactions\.settled|clickstream|audit)-\d+ /gm)).toHaveLength(1_200)
   })
 
-  test('plan: topics, the worst, warnings in groups, the totals last; each by name on stderr', async () => {
+  test('plan: totals, risks, the worst, topics and warnings in groups; each by name on stderr', async () => {
     const { server } = await simulated(rackWithoutPower())
     const { stdout, stderr, exit } = await recovery('plan', '--all-offline-partitions', ...server)
     expect(exit).toBe(1)
     expect(linesOf(stdout).length).toBeLessThanOrEqual(60)
     expect(stdout).toMatch(/^warning loss: \d+ partitions/m)
     expect(stderr).toMatch(/^audit-0: noCandidate: .* are down\. Next: follow the steps of kafka-recovery status$/m)
-    // Below the totals: what needs a decision, in groups that cover all that is to elect, and what comes next.
     const lines = linesOf(stdout)
-    const decision = lines.indexOf(
-      '1,150 partitions are skipped unless you accept these risks. The election will ask; in a script, use --accept committedLoss,betterMissing',
-    )
-    const wanted = lines.slice(
-      decision + 1,
-      lines.findIndex((line) => line.startsWith('DO NOW')),
-    )
-    const partitionsOf = (code: string) =>
-      wanted.flatMap((line) => new RegExp(`^  ${code}: (\\d+) partitions`).exec(line)?.slice(1) ?? []).map(Number)
-    expect(partitionsOf('betterMissing').reduce((sum, count) => sum + count, 0)).toBe(1_150)
-    expect(partitionsOf('committedLoss')).toHaveLength(1)
-    expect(wanted).toHaveLength(partitionsOf('betterMissing').length + 1)
-    expect(stdout).toMatch(/ recover[\s\\]+--bootstrap-server[\s\\\d.:,]+$/)
-    const totals = lines.slice(decision - 4, decision)
-    expect(totals[0]).toMatch(
+    expect(lines[1]).toMatch(
       /: 1,150 partitions planned, 50 waiting for a broker, 0 awaiting your decision, 0 with a leader already$/,
     )
-    expect(totals[1]).toMatch(
-      /^to elect: 1,150 \(.*\), lost at least [\d,]+ \+ \?, of it committed at least [\d,]+ \+ \?$/,
+    expect(lines[2]).toMatch(/^Truncates +at least [\d,]+ offsets in [\d,]+ partitions; [\d,]+ committed$/)
+    expect(stdout).toContain('The recovery steps would not elect these now.')
+    expect(lines).toContain(`! ${riskText('betterMissing', 1_150)}`)
+    expect(lines).toContain(
+      '1,150 partitions are skipped unless you accept the risks at the prompt, or with --accept committedLoss,betterMissing',
     )
-    expect(totals[2]).toBe('The recovery steps would not elect these now.')
+    expect(stdout).toMatch(/^! Committed.*^Worst first$.*^By topic$.*^Reasons$/ms)
+    expect(stdout).toMatch(/ recover[\s\\]+--bootstrap-server[\s\\\d.:,]+$/)
     // A script finds each of them.
     expect(stderr.match(/^audit-\d+: noCandidate: /gm)).toHaveLength(50)
 
     const all = await recovery('plan', '--all-offline-partitions', '--all', ...server)
     expect(all.stdout.match(/^\S+-\d+ +\d+ +(reorder|unclean) /gm)).toHaveLength(1_150)
-    expect(all.stdout.match(/^ {2}\S+: betterMissing: /gm)).toHaveLength(1_150)
+    expect(all.stdout.match(/^\S+: warning betterMissing: /gm)).toHaveLength(1_150)
   })
 
   test('replicas: some of every topic, then a line for each; JSON has all', async () => {
@@ -88,14 +78,12 @@ describe('1,200 of 1,800 partitions offline', () => {
       ...server,
     )
     expect(linesOf(stdout).length).toBeLessThanOrEqual(30)
-    const last = linesOf(stdout.slice(stdout.indexOf('Lost by ')))
-    expect(last[0]).toMatch(
-      /^Lost by 1,150 elections: [\d,]+ \+ \? offsets, as predicted\. At least [1-9][\d,]* had been committed\.$/,
-    )
-    expect(last[1]).toMatch(/^Loss unknown: brokers 1, 2 and 3 could not be read/)
-    expect(last[2]).toMatch(/^1,150 elected, 50 skipped in /)
+    const lines = linesOf(stdout)
+    expect(lines[0]).toMatch(/^Truncated +[\d,]+ \+ \? offsets, as predicted$/)
+    expect(lines[1]).toMatch(/^Committed +at least [1-9][\d,]* of them$/)
+    expect(lines[2]).toMatch(/^Unknown +1,150 partitions may have lost more \(\?\): brokers 1, 2 and 3 were not read/)
     // No broker starts before it is known what became of the disks that no one has read.
-    expect(last[3]).toMatch(/^DO NOW +Declare the state of the disks of broker 1\./)
+    expect(stdout).toMatch(/^1,150 elected, 50 skipped in .*\nDO NOW +.*broker 1/m)
     expect(stderr.match(/^audit-\d+: skipped: no replica can be elected/gm)).toHaveLength(50)
   })
 

@@ -52,15 +52,15 @@ test('a piped plan is elected with --yes, and without a terminal not otherwise',
 })
 
 test.each([
-  [ELECT, 'elect 1 SIMULATED-three-lags', 0],
+  [ELECT, 'elect 1 partition', 0],
   [ELECT, 'no', 4],
-  [`k elect --plan - ${ACCEPT_LOSS.join(' ')}`, 'elect 1 SIMULATED-three-lags', 0],
+  [`k elect --plan - ${ACCEPT_LOSS.join(' ')}`, 'elect 1 partition', 0],
 ])('on a terminal, %s asks there; the answer "%s" exits %i', async (text, answer, exit) => {
   const { server, requests } = await simulated('three-lags')
   const terminal = spawn('bash', script(text, server), { cols: 120, rows: 40 })
   const replies = new Map([
     ['Ctrl-D', '{"partitions":[{"topic":"audit","partition":0,"designatedLeader":1}]}\r\x04'],
-    ['to go on: ', `${answer}\r`],
+    ['Type "', `${answer}\r`],
   ])
   let screen = ''
   terminal.onData((data) => {
@@ -68,7 +68,7 @@ test.each([
     for (const [cue, reply] of replies) if (screen.includes(cue) && replies.delete(cue)) terminal.write(reply)
   })
   const exitCode = await new Promise((resolve) => terminal.onExit((ended) => resolve(ended.exitCode)))
-  expect(screen).toContain('to go on: ')
+  expect(screen).toContain('Type "')
   expect(exitCode, screen).toBe(exit)
   expect(requests.includes('ElectLeaders')).toBe(exit === 0)
 })

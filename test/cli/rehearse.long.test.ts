@@ -24,7 +24,7 @@ it('elect --rehearse reports an election, sends nothing that writes, and leaves 
 
   const text = await recovery('elect', '--plan', file, '--rehearse', ...server)
   const lines = text.stdout.trim().split('\n')
-  expect([lines[0], lines.at(-1)]).toEqual([expect.stringMatching(/^REHEARSAL/), expect.stringMatching(/^REHEARSAL/)])
+  expect([lines[0], lines.at(-1)]).toEqual([expect.stringMatching(/^DRY RUN/), expect.stringMatching(/^DRY RUN/)])
 
   const then = ['--then', 'stop 2', '--then', 'start 2 empty']
   const further = documentOf(await recovery('elect', '--plan', file, '--rehearse', ...then, ...server, '--json'))

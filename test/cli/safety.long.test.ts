@@ -173,7 +173,7 @@ describe('a leader chosen by hand', () => {
 })
 
 describe('nothing is elected unseen', () => {
-  const shown = /^to elect: 1 \(reorder 1\), lost at least 80 \+ \?/m
+  const shown = /^Truncates +at least 80 offsets in 1 partition/m
 
   test('--automated-recovery, and elect --yes, say on stderr what and what it loses before they begin', async () => {
     const first = await simulated('longer-log-older-epoch')

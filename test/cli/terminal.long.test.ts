@@ -3,6 +3,7 @@ import { spawn } from '@lydell/node-pty'
 import xterm from '@xterm/headless'
 import { describe, expect, inject, test } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { riskText } from '../../src/views/risks.js'
 import { ACCEPT_ALL, ACCEPT_LOSS, ownFolder, recovery, simulators, WRITES } from './harness.js'
 import { emptiedLeader, rackWithoutPower } from './night.js'
 
@@ -69,8 +70,7 @@ describe('plan and elect on night-shift', () => {
     'Kafka would make broker 6 leader',
     'broker 6 would lead it',
   ]
-  const skippingAll = () =>
-    answering({ '"accept committedLoss 1" to go on': '\r', '"accept betterMissing 7" to go on': '\r' })
+  const cancelling = () => answering({ 'at risk: ': '\r', ' risks: ': '\r' })
 
   test.each(['plan', 'elect --dry-run', 'elect --yes', 'elect'])(
     '%s gives each reason once, on a terminal and in a pipe',
@@ -80,7 +80,7 @@ describe('plan and elect on night-shift', () => {
       const file = folder.path(`once-${command}${flags.join('')}.json`)
       await recovery('plan', '--all-offline-partitions', '--output', file, ...server)
       const args = [command, ...(command === 'plan' ? ['--all-offline-partitions'] : ['--plan', file]), ...flags]
-      const texts = [(await onTerminal([...args, ...server], skippingAll())).lines.join(' ')]
+      const texts = [(await onTerminal([...args, ...server], cancelling())).lines.join(' ')]
       // Without a terminal, elect refuses to ask.
       if (command === 'plan' || flags.length > 0) {
         const { stdout, stderr } = await recovery(...args, ...server)
@@ -163,65 +163,52 @@ describe('elect on a terminal', () => {
     await recovery('plan', '--all-offline-partitions', '--output', file, ...server)
     const { lines, exit } = await onTerminal(
       ['elect', '--plan', file, ...ACCEPT_LOSS, ...server],
-      answering({ 'to go on: ': 'elect 1150 SIMULATED-rack\r' }),
+      answering({ ' risks: ': 'elect 1150 partitions\r' }),
     )
     expect(exit).toBe(1)
-    const question = lines.findIndex((line) => line.startsWith('Type "elect 1150 SIMULATED-rack" to go on'))
-    const above = lines.slice(question - 8, question).join(' ')
-    expect(above).toMatch(/1,150 +partitions +planned/)
-    expect(above).toMatch(/lost at least [\d,]+ \+ \?/)
+    const question = lines.findIndex((line) => line.startsWith('Type "elect 1150 partitions" to accept these 2 risks'))
+    const above = lines
+      .slice(question - 14, question)
+      .join(' ')
+      .replace(/ +/g, ' ')
+    expect(above).toMatch(/Elect 1,150 partitions on SIMULATED-rack/)
+    expect(above).toMatch(/Truncates at least [\d,]+ offsets in .* committed/)
     expect(above).toContain('The recovery steps would not elect these now.')
-    expect(above.replace(/ +/g, ' ')).toMatch(
-      /offsets on .* will be truncated and NOT saved first: --salvage DIR saves them/,
-    )
+    expect(above).toMatch(/NOT saved .* offsets on .*: --salvage DIR saves them.* ! Committed records are truncated/)
     // Groups where a script gets each by name, and the sum last.
     expect(lines.join('\n')).not.toMatch(/^audit-\d+: skipped/m)
     expect(lines.join('\n')).toMatch(/\n1,150 elected, 50 skipped in .* s\nDO NOW /)
   })
 
-  test('each thing that a choice by hand overrides is acknowledged by itself; another answer ends it', async () => {
+  test('one phrase accepts all that a choice by hand overrides; another answer ends it', async () => {
     const { server, requests } = await simulated(emptiedLeader())
     const args = ['elect', '--leader', 'other-1=3', ...server]
-    const given = await onTerminal(
-      args,
-      answering({
-        '"accept committedLoss 1" to go on': 'accept committedLoss 1\r',
-        '"accept contested 1" to go on': 'accept contested 1\r',
-        '"accept betterMissing 1" to go on': 'yes\r',
-      }),
-    )
+    const given = await onTerminal(args, answering({ 'to accept these 3 risks: ': 'yes\r' }))
     expect(given.exit).toBe(4)
-    expect(given.lines.join('\n').replace(/\n +/g, ' ')).toContain(
-      'the text was "yes", and had to be "accept betterMissing 1"; nothing was sent',
-    )
-    const leftOut = await onTerminal(
-      args,
-      answering({
-        '"accept committedLoss 1" to go on': 'accept committedLoss 1\r',
-        '"accept contested 1" to go on': '\r',
-      }),
-    )
-    expect(leftOut.exit).toBe(1)
-    expect(leftOut.written).toMatch(/other-1: contested: chosen by hand, overrides contested.*contested 1\s+1 skipped/s)
+    const text = given.lines.join(' ').replace(/ +/g, ' ')
+    for (const code of ['committedLoss', 'contested', 'betterMissing'] as const)
+      expect(text).toContain(riskText(code, 1))
+    expect(text).toContain('the text was "yes", and had to be "elect 1 partition"; nothing was sent')
     expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
-
-    const all = await onTerminal(
-      args,
-      answering({
-        '"accept committedLoss 1" to go on': 'accept committedLoss 1\r',
-        '"accept contested 1" to go on': 'accept contested 1\r',
-        '"accept betterMissing 1" to go on': 'accept betterMissing 1\r',
-        '"elect 1 SIMULATED-emptied" to go on: ': 'elect 1 SIMULATED-emptied\r',
-      }),
-    )
+    const all = await onTerminal(args, answering({ 'to accept these 3 risks: ': 'elect 1 partition\r' }))
     expect(all.exit).toBe(0)
+  })
+
+  test('skip leaves out the partitions of the risks that --accept lacks, and asks about the rest', async () => {
+    const { server } = await simulated(emptiedLeader())
+    const leaders = ['--leader', 'other-1=3', '--leader', 'other-0=2']
+    const { exit, lines } = await onTerminal(
+      ['elect', ...leaders, '--accept', 'betterMissing,committedLoss', ...server],
+      answering({ 'to leave out 1 partition at risk: ': 'skip\r', 'Type "elect 1 partition"': 'elect 1 partition\r' }),
+    )
+    expect([exit, lines.join('\n')]).toEqual([1, expect.stringMatching(/^other-0 +elected.*^1 elected, 1 skipped/ms)])
   })
 
   test('ctrl-c at the question says that nothing was sent', async () => {
     const { server, requests } = await simulated('three-lags')
     const { exit, lines } = await onTerminal(
       ['elect', '--leader', 'audit-0=1', ...server],
-      answering({ 'to go on': '\u0003' }),
+      answering({ 'Type "elect': '\u0003' }),
     )
     expect(exit).toBe(130)
     expect(lines).toContainEqual(
@@ -238,7 +225,7 @@ describe('elect on a terminal', () => {
     await recovery('plan', '--all-offline-partitions', '--output', file, ...server)
     const { exit, written, lines } = await onTerminal(
       ['elect', '--plan', file, ...ACCEPT_LOSS, ...server],
-      answering({ 'to go on: ': 'elect 1150 SIMULATED-rack\r', ': elect  #': '\u0003' }),
+      answering({ ' risks: ': 'elect 1150 partitions\r', ': elect  #': '\u0003' }),
     )
     expect(exit).toBe(130)
     expect(lines.join('\n')).toMatch(

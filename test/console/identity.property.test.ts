@@ -261,7 +261,7 @@ class Operator {
       if (!text.startsWith('elect ')) continue
       const order = console.orders.at(before)
       if (order === undefined) break
-      expect(text).toBe(`elect ${standing.size} night`)
+      expect(text).toBe(`elect ${standing.size} partition${standing.size === 1 ? '' : 's'}`)
       expect(new Map(order.plan.partitions.map((one) => [partitionName(one), one.designatedLeader]))).toEqual(standing)
       this.elections += 1
     }

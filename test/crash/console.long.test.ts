@@ -32,7 +32,7 @@ async function begin(night: SimulatedConsoles): Promise<ScreenProgram> {
   await screen.waitFor('13 to elect')
   screen.send('a')
   await acknowledge(screen, 'elect 13')
-  screen.send(`elect 13 ${placeOf(night)}\r`)
+  screen.send(`elect 13 partitions\r`)
   return screen
 }
 
@@ -114,7 +114,7 @@ describe.each(Object.keys(MIDDLES))('killed at %s', (middle) => {
       await next.waitFor(`Type: restore ${number}`)
       next.send(`restore ${number} ${placeOf(night)}\r`)
     }
-    await next.waitFor(`Restore: ${number} restored`)
+    await next.waitFor(new RegExp(`${number} assignments? restored`))
     expectAsBefore(night, before)
     expect(toldByJournals(home.journals).left).toEqual(new Set())
     await next.waitFor((lines) => !lines.join('\n').includes('may have left'))

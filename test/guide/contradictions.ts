@@ -10,7 +10,7 @@ import { isPending } from '../../src/incident/detectors/declarations.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../src/kafka/replication/planning-context.js'
 import { summaryOf } from '../../src/recovery/watch/outage.js'
-import { planSummary } from '../../src/views/text/plan-text.js'
+import { notNowText } from '../../src/views/plan.js'
 
 /** What one view says of an offline partition. It says nothing of what is left out. */
 interface Claim {
@@ -97,7 +97,7 @@ function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim
   const json = planToJson(plan)
   const warnings = plan.partitions.flatMap((planned) => planned.warnings.map(({ text }) => text)).join('; ')
   const promising = /brokers? ([\d, and]+) cannot be elected now and (?:probably )?holds? more/g
-  const isElectedNow = plan.partitions.length > 0 && !/steps would not elect/.test(planSummary(plan).join('\n'))
+  const isElectedNow = plan.partitions.length > 0 && notNowText(plan.partitions) === null
   return [
     own,
     { view: 'the group', verdict: VERDICT_OF_GROUP[summary.group] },

@@ -4,10 +4,13 @@ import { describe, expect, it } from 'vitest'
 import { disksLeftUnread } from '../../src/incident/detectors/unread-disks.js'
 import { keepRun } from '../../src/recovery/history/kept-run.js'
 import { earlierRuns, findRun, readRun } from '../../src/recovery/history/list-runs.js'
-import { runParts, runTitle } from '../../src/views/run-parts.js'
+import { documentMarkdown } from '../../src/views/render.js'
+import { keptReportView } from '../../src/views/report.js'
 import { elected, reportsFolder, SAVED } from './elected.js'
 
 const folder = reportsFolder()
+
+const markdown = (...given: Parameters<typeof keptReportView>) => documentMarkdown(keptReportView(...given)).join('\n')
 
 async function kept(name: string, planId: string, endedAt: string): Promise<string> {
   const ended = await elected()
@@ -37,42 +40,41 @@ describe('the report of an election', () => {
 
   it('says why each leader was chosen, what each log held, and what was lost and saved', async () => {
     const run = await readRun(await kept('parts', 'plan', '2026-12-17T02:00:00.000Z'))
-    const parts = new Map(runParts(run, []).map(({ title, rows }) => [title, rows]))
-    expect(parts.get('Partitions')).toEqual([
-      ['t-0', 'elected', '3', '0 + ?', '0 + ?', '18', 'Rank: 3 before 2: its log goes further, in the same epoch.'],
-      ['t-1', 'skipped', '-', '-', '-', '-', expect.stringContaining('no replica can be elected')],
-    ])
-    expect(parts.get('Logs that were compared')).toEqual([
-      ['t-0', '1', '?', '?', '?', 'ELR', expect.stringMatching(/^not read: /)],
-      ['t-0', '2', '0', '90', '4', '-', 'loses 0 offsets'],
-      ['t-0', '3', '0', '100', '4', '-', 'designated leader'],
-      ['t-1', '1', '?', '?', '?', 'ELR', expect.stringMatching(/^not read: /)],
-    ])
+    const text = markdown(run, [])
+    expect(text).toContain('| t-0 | elected | 3 | 0 + ? | 0 + ? | 18 |\n| t-1 | skipped | - | - | - | - |')
+    expect(text).toContain('t-1: skipped: no replica can be elected')
+    expect(text).toContain('t-0: leader: Rank: 3 before 2: its log goes further, in the same epoch.')
+    expect(text).toContain('| t-0 | 1 | ? | ? | ? | ELR | not read: ')
+    expect(text).toContain(
+      '| t-0 | 2 | 0 | 90 | 4 | - | loses 0 offsets |\n| t-0 | 3 | 0 | 100 | 4 | - | designated leader |',
+    )
+    expect(text).toContain('| t-1 | 1 | ? | ? | ? | ELR | not read: ')
   })
 })
 
 it('gives neither a loss nor a reason for a leader that was there before the election', async () => {
   const run = await elected((cluster) => cluster.brokerUp(1))
-  const rows = new Map(runParts({ ...run, by: null, endedAt: new Date(0) }, []).map(({ title, rows }) => [title, rows]))
-  expect(rows.get('Partitions')).toEqual([
-    ['t-0', 'already had a leader', '1', '-', '-', '18', '-'],
-    ['t-1', 'already had a leader', '1', '-', '-', '-', '-'],
-  ])
-  for (const row of rows.get('Logs that were compared') ?? []) expect(row.at(-1)).not.toMatch(/designated|loses/)
+  const text = markdown({ ...run, by: null, endedAt: new Date(0) }, [])
+  expect(text).toContain(
+    '| t-0 | already had a leader | 1 | - | - | 18 |\n| t-1 | already had a leader | 1 | - | - | - |',
+  )
+  expect(text).not.toMatch(/designated|loses|Why these leaders/)
 })
 
 it('explains ?, and names the disks to save and the commands for what was saved', async () => {
   const run = { ...(await elected()), by: null, endedAt: new Date(0) }
-  const unread = disksLeftUnread(run.plan.partitions, '/reports/r.json', () => false)
-  const parts = new Map(runParts(run, unread).map(({ title, rows }) => [title, rows]))
-  expect(parts.get(runTitle(run))).toContainEqual(['Unknown', '? is what broker 1 may hold: not read'])
-  expect(parts.get('What can be done now')).toEqual([
-    [
-      'Before broker 1 starts again, mount its disk and save what only it holds: starting deletes it.',
-      'kafka-recovery salvage take --log-dir MOUNTED_DIR --report /reports/r.json --output NEW_DIR',
-    ],
-    ['Look at the records that were saved.', 'kafka-recovery salvage show /saved'],
-    ['Produce them again (it asks first).', 'kafka-recovery salvage produce /saved --bootstrap-server SERVERS'],
+  const text = markdown(
+    run,
+    disksLeftUnread(run.plan.partitions, '/reports/r.json', () => false),
+  )
+  expect(text).toContain('| Unknown | 1 partition may have lost more (?): broker 1 was not read |')
+  expect(text).toContain(
+    'Before broker 1 starts again, mount its disk and save what only it holds: starting deletes it.',
+  )
+  expect(text.match(/(?<=^ {4}kafka-recovery ).*/gm)).toEqual([
+    'salvage take --log-dir MOUNTED_DIR --report /reports/r.json --output NEW_DIR',
+    'salvage show /saved',
+    'salvage produce /saved --bootstrap-server SERVERS',
   ])
 })
 

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { marked, type Token } from 'marked'
 import { expect, it } from 'vitest'
 import { terminalText } from '../../src/lib/text/terminal-text.js'
-import { markdownText } from '../../src/views/render.js'
-import { runMarkdown } from '../../src/views/run-parts.js'
+import { facts } from '../../src/views/document.js'
+import { documentMarkdown, markdownText } from '../../src/views/render.js'
 
 /** What a reader sees of a cell, if all of it is plain text; else the kinds of tokens in it. */
 function shown(tokens: readonly Token[]): string {
@@ -29,7 +29,7 @@ it('shows every text from a cluster as it is: no table, link, picture or HTML be
   const text = fc.array(dangerous, { minLength: 1, maxLength: 8 }).map((parts) => `x${parts.join('')}x`)
   fc.assert(
     fc.property(text, text, (first, second) => {
-      const markdown = runMarkdown([{ title: 't', heads: ['a', 'b'], rows: [[first, second]] }])
+      const markdown = documentMarkdown(facts([first, second]))
       expect(cellsOf(markdown).map(seen)).toEqual([first, second].map((one) => terminalText(one)))
     }),
   )

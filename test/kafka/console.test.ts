@@ -48,7 +48,6 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
     env: { KAFKA_RECOVERY_HOME: home },
   })
   screen = opened
-  const place = kafka.clusterId
 
   // 1 is in ELR and away: to wait for it is better, and that is what the first screen says.
   await opened.waitFor('3 OFFLINE of 3', LIMIT)
@@ -86,14 +85,14 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
     await opened.waitFor(`broker 2 leads, ${method}`)
   }
   opened.send('a')
-  await acknowledge(opened, `elect 3 ${place}`)
-  opened.send(`elect 3 ${place}`)
-  await opened.waitFor(`> elect 3 ${place}`)
+  await acknowledge(opened, `elect 3 partitions`)
+  opened.send(`elect 3 partitions`)
+  await opened.waitFor(`> elect 3 partitions`)
   expect(await state()).toEqual(before)
 
   opened.send('\r')
   await opened.waitFor('3 elected', LIMIT)
-  await opened.waitFor('Loss unknown: broker')
+  await opened.waitFor('may have lost more (?): broker')
   const after = await state()
   expect(after.map((views) => views.map(({ replicas, leader }) => [replicas, leader]))).toEqual(
     TOPICS.map(({ assignment }) => assignment.map((replicas) => [replicas, 2])),

@@ -6,7 +6,7 @@ import type { ChangeResult } from '../../src/recovery/rehearsal/what-if/apply-ch
 import { parseChange } from '../../src/recovery/rehearsal/what-if/change.js'
 import { checkScenario, type Scenario } from '../../src/simulator/scenario.js'
 import { failedDirectory } from '../../src/simulator/scenarios/lessons.js'
-import { changeLines } from '../../src/views/text/rehearsal-text.js'
+import { changeView } from '../../src/views/rehearsal.js'
 import { planRecovery } from '../read-status.js'
 
 const open: (() => Promise<void>)[] = []
@@ -95,6 +95,8 @@ const shown = (changed: ChangeResult | undefined) =>
     lost.atLeast,
   ])
 
+const KEYS = { stop: 'x', startKilled: 'K' }
+
 describe('what if, on the copy', () => {
   it('a broker stops: followers lead, partitions without one are offline, and no record is lost', async () => {
     const [stopped] = await whatIf('stop 1')
@@ -143,13 +145,13 @@ describe('what if, on the copy', () => {
     expect(failed?.partitions.filter(({ onlyCopyDeleted }) => onlyCopyDeleted)).toMatchObject([
       { topic: 'notes', lost: { known: null, all: true } },
     ])
-    expect(changeLines(failed!, false).join('\n')).toContain('notes-0: its only copy is deleted')
+    expect(JSON.stringify(changeView(failed!, false, KEYS))).toContain('notes-0: its only copy is deleted')
   })
 
   it('a start of a running broker is refused, and never shown as harmless', async () => {
     const [killed] = await whatIf('start 2 killed')
-    expect(changeLines(killed!, false)).toEqual([
-      'THEN start 2 killed: not possible, broker 2 is up already: stop it first (--then "stop 2")',
+    expect(changeView(killed!, false, KEYS)).toEqual([
+      { heading: 'THEN start 2 killed: not possible, broker 2 is up already: stop it first (x)' },
     ])
   })
 })

@@ -5,14 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
 import { planA, upToConfirmation } from './harness/plan-a.js'
-import {
-  acknowledge,
-  moveTo,
-  placeOf,
-  type SimulatedConsoles,
-  simulatedConsoles,
-  unboxed,
-} from './harness/simulated-console.js'
+import { acknowledge, moveTo, type SimulatedConsoles, simulatedConsoles, unboxed } from './harness/simulated-console.js'
 
 // Proves, in a real pty against a simulated cluster: a plan is a dry run until its text is typed, and what was typed is what happens.
 
@@ -54,14 +47,17 @@ describe('the whole job', () => {
       await screen.waitFor('8 to elect')
       // The requests are there once the brokers have said who takes them: until then the last line is that this is being asked.
       // They may come between the key and the look at the screen: then what was the last line is so no more.
+      screen.send('v')
       const last = () => {
         screen.send('G')
         return screen.text()
       }
       await expect.poll(last, { interval: 200 }).toContain('(restore): timeout')
+      screen.send('h')
+      await screen.waitFor('8 to elect')
       screen.send('a')
-      await screen.waitFor('Type: accept ')
-      const text = `elect 8 ${placeOf(started)}`
+      await screen.waitFor('! Committed records are truncated')
+      const text = `elect 8 partitions`
       await acknowledge(screen, text)
       screen.send(text)
       await screen.waitFor(`> ${text}`)
@@ -73,14 +69,14 @@ describe('the whole job', () => {
       screen.send('read 3\r')
       await screen.waitFor('8 elected')
       await screen.waitFor('saved 1,833')
-      await screen.waitFor('measured 1,833 + ?')
+      await screen.waitFor('1,833 + ? offsets, as predicted')
       expect(started.assignments()).toEqual(before)
       expect(started.leaderOf('orders', 0)).toBe(4)
       // The others see it too, at once.
-      await screen.waitFor('[1]Partitions 8')
+      await screen.waitFor('8 OFFLINE')
       // What only their disks hold is deleted when they start: the end of the report says so, and names the steps.
-      screen.send('/Only its disk\r')
-      await screen.waitFor('Only its disk may hold records of')
+      screen.send('/Before broker\r')
+      await screen.waitFor(/Before brokers? .* starts? again/)
 
       const [report = ''] = readdirSync(join(started.home, 'reports'))
       expect(statSync(join(started.home, 'reports', report)).mode & 0o777).toBe(0o600)
@@ -109,8 +105,8 @@ describe('a rehearsal', () => {
       readdirSync(started.home, { recursive: true }).filter((name) => !String(name).startsWith('seen'))
     const filesBefore = files()
     screen.send('t')
-    await screen.waitFor('13 partitions as the plan predicts')
-    await screen.waitFor('REHEARSAL: ')
+    await screen.waitFor('13 partitions: leader, loss and assignment are as the plan predicts')
+    await screen.waitFor('DRY RUN on a simulated copy')
     screen.send('\x1b')
     await screen.waitFor('13 to elect')
     expect(started.writes()).toEqual([])
@@ -137,10 +133,9 @@ describe('the confirmation', () => {
     screen.send('accept contested 1\r')
     await screen.waitFor('1 to elect')
     screen.send('a')
-    // Acknowledged already: what is asked for is what else it loses, and the last word.
-    await acknowledge(screen, `elect 1 ${placeOf(started)}`)
-    await screen.waitFor(`Type: elect 1 ${placeOf(started)}`)
-    screen.send(`elect 1 ${placeOf(started)}\r`)
+    await acknowledge(screen, `elect 1 partition`)
+    await screen.waitFor(`Type: elect 1 partition`)
+    screen.send(`elect 1 partition\r`)
     await screen.waitFor('1 elected')
     expect(started.leaderOf('payments', 0)).toBe(2)
   })
@@ -192,7 +187,7 @@ describe('a plan', () => {
     await second.waitFor('13 to elect')
     second.send('a')
     await acknowledge(second, 'elect 13')
-    second.send(`elect 13 ${placeOf(started)}\r`)
+    second.send(`elect 13 partitions\r`)
     await second.waitFor('13 elected')
     const [report = ''] = readdirSync(join(started.home, 'reports'))
     expect(JSON.parse(readFileSync(join(started.home, 'reports', report), 'utf8')).plan.planId).toBe(planId)

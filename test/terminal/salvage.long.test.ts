@@ -7,7 +7,7 @@ import { recordsOf } from '../../src/kafka/records/read-records.js'
 import type { Scenario } from '../../src/simulator/scenario/scenario-schema.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { connectTo } from '../cli/harness.js'
-import { acknowledge, placeOf, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
+import { acknowledge, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // Proves, in a real pty against a simulated cluster: records that diverged are looked at, saved, elected over, produced again and read.
 
@@ -56,11 +56,11 @@ describe('a night on which records diverged', () => {
     screen.send('1')
     await screen.waitFor(/ A .* 2\b/)
     screen.send('a')
-    await screen.waitFor('saved first (S): 601 offsets')
+    await screen.waitFor(/Saves +601 offsets/)
     screen.send('a')
-    const text = `elect 2 ${placeOf(started)}`
+    const text = `elect 2 partitions`
     await acknowledge(screen, text)
-    await screen.waitFor('601 offsets on broker 1 will be truncated')
+    await screen.waitFor('601 offsets on broker 1 first')
     expect(started.writes()).toEqual([])
     screen.send(`${text}\r`)
     await screen.waitFor('2 elected')
@@ -98,10 +98,10 @@ describe('a night on which records diverged', () => {
     screen.send('a')
     await screen.waitFor('2 to elect')
     screen.send('a')
-    const text = `elect 2 ${placeOf(started)}`
+    const text = `elect 2 partitions`
     await acknowledge(screen, text)
     screen.send(`${text}\r`)
-    await screen.waitFor('SAVING the records')
+    await screen.waitFor('RUNNING: Elect leaders')
     screen.send('\x03')
     await screen.waitFor('Nothing was elected: stopped')
     screen.send('q')
@@ -114,8 +114,8 @@ describe('a night on which records diverged', () => {
     reader.send('a')
     await reader.waitFor('2 to elect')
     reader.send('w')
-    await reader.waitFor('Type y to save these records')
-    reader.send('y\r')
+    await reader.waitFor('Save these records?')
+    reader.send('y')
     await reader.waitFor('Saved, nothing elected: the plan cuts 601 offsets, saved 601')
     expect(started.writes()).toEqual([])
     expect(started.leaderOf('orders', 0)).toBe(-1)

@@ -216,9 +216,13 @@ export function acceptText(code: AcknowledgedCode, partitions: number): string {
   return `accept ${code} ${partitions}`
 }
 
-/** What has to be typed to elect: how many, and where. `place`: see confirmedName. */
-export function electText(partitions: number, place: string): string {
-  return `elect ${partitions} ${place}`
+/** A longer name of a cluster is shown above the question, and not typed. */
+const SHORT_NAME = 16
+
+/** What has to be typed to elect: "elect 178 partitions", and "on prod" for a cluster that is saved under a short name. */
+export function electText(partitions: number, savedAs: string | null): string {
+  const place = savedAs === null || savedAs.length > SHORT_NAME ? '' : ` on ${savedAs}`
+  return `elect ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}${place}`
 }
 
 /** What a confirmation calls the cluster: the name that it is saved under, else its id. `check` prints both. */

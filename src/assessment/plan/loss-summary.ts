@@ -38,16 +38,6 @@ export function totalLossLines(partitions: readonly PlannedPartition[]): string[
   return [`ALL records of ${namesOf(lost)} are lost: the new leader's log is EMPTY.${keep}`]
 }
 
-/** Says why a loss is unknown where no lost offset was counted. Empty: none of these losses is unknown. */
-export function uncountedLossLines(partitions: readonly PlannedPartition[]): string[] {
-  const unknown = partitions.filter(({ loss }) => loss.known === null && !loss.all)
-  if (unknown.length === 0) return []
-  const holders = unseenHolders(unknown)
-  return holders.length === 0
-    ? [`Loss unknown: records of ${namesOf(unknown)} have no leader epochs and cannot be compared.`]
-    : [`Loss unknown: ${brokerList(holders)} could not be read and may have had newer records of ${namesOf(unknown)}.`]
-}
-
 function namesOf(partitions: readonly PlannedPartition[]): string {
   const names = partitions.slice(0, NAMED_PARTITIONS).map(partitionName).join(', ')
   const more = partitions.length - NAMED_PARTITIONS

@@ -175,7 +175,6 @@ async function dryRun(
       ...ageLines(file, planned),
       ...planText(plan, { width: output.columns, all }, terms),
       ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
-      ...termsText(terms, all),
       ...staleText(stale, plan.partitions.length, { width: output.columns, all }),
       ...requestsText(requests, { all, acknowledged: isAcknowledged(terms) }),
       ...closingLines(assessment, connected.connection, output.columns),

@@ -79,7 +79,6 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
         clusterHeading(snapshot, connected.name, connected.readOnly),
         ...planText(plan, { width: output.columns, all }, terms),
         ...(consumers === null ? [] : impactLines(consumers.impact, all, connected.tools)),
-        ...termsText(terms, all),
         ...(requests === null ? [] : requestsText(requests, { all, acknowledged: isAcknowledged(terms) })),
         ...closingLines(assessment, connected.connection, output.columns),
         ...steps.flatMap((step) => nextLines(connected.connection, step, output.columns)),

@@ -1,7 +1,6 @@
 import { confirmedName } from '../../assessment/plan/election-policy.js'
-import { restoredByToolText } from '../../election/apply/restore-guard.js'
 import type { FoundJournal } from '../../election/journal/found.js'
-import { planRestore, type RestorePreview } from '../../election/restore/plan-restore.js'
+import { planRestore } from '../../election/restore/plan-restore.js'
 import {
   RESTORE_DEFAULTS,
   type RestoreOptions,
@@ -10,14 +9,13 @@ import {
 } from '../../election/restore/restore.js'
 import { restoreRefusal } from '../../election/restore/restore-refusal.js'
 import { type RestoreWait, restoreWaitText } from '../../election/restore/wait-text.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
+import type { Document } from '../../views/document.js'
+import { documentText } from '../../views/render.js'
+import { notRestoredView, restoredView, restorePreviewView } from '../../views/restore.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
-import { columns } from '../../views/text/columns.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { nextLines } from '../../views/text/command-line.js'
-import { examplesOf, listsEach, namesText } from '../../views/text/grouping.js'
-import { counted, ids, numberText } from '../../views/text/words.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
 import type { CommandHandler } from '../process/context.js'
@@ -33,6 +31,10 @@ export interface RestoreCommandOptions extends ConnectionOptions, JsonOption, Al
 export const restore: CommandHandler<RestoreCommandOptions> = (context, options) =>
   withCluster(context, options, async ({ cluster, name, readOnly, requestTimeoutMs, journals: place }) => {
     const { output, interruption } = context
+    const all = options.all === true
+    const note = (view: Document): void => {
+      for (const line of documentText(view, { width: output.stderrColumns, all })) output.note(line)
+    }
     const [journals, snapshot] = await interruption.whileReading(
       Promise.all([
         journalsToRestore(place),
@@ -53,7 +55,7 @@ export const restore: CommandHandler<RestoreCommandOptions> = (context, options)
       if (refusal !== null) throw new CliError(EXIT.refused, refusal)
       await interruption.whileReading(cluster.refuseMixedClusters())
       output.note(clusterHeading(snapshot, name, readOnly))
-      for (const line of previewText(preview, output.stderrColumns, options.all === true)) output.note(line)
+      note(restorePreviewView(preview))
       await confirm(context, `restore ${number} ${confirmedName(name, snapshot.clusterId)}`, options.yes === true)
     }
     interruption.deferTo(output.note)
@@ -66,8 +68,10 @@ export const restore: CommandHandler<RestoreCommandOptions> = (context, options)
       { ...settings, onWait: progress.waits },
     ).finally(progress.end)
     if (output.json) output.document(reportToJson(report))
-    else output.text(summaryText(report, journals.length, options.all === true))
-    for (const line of leftLines(report)) output.note(line)
+    else if (journals.length === 0)
+      output.text(['nothing to restore: no earlier run has left an assignment re-ordered'])
+    else output.text(documentText(restoredView(report, all), { width: output.columns, all }))
+    note(notRestoredView(report))
     for (const line of salvagesOf(journals, output.stderrColumns)) output.note(line)
     return report.left.length + report.unknown.length === 0 && report.complete ? EXIT.done : EXIT.failed
   })
@@ -92,25 +96,6 @@ function startProgress(output: Output): { readonly waits: (wait: RestoreWait) =>
   }
 }
 
-function previewText({ toRestore }: RestorePreview, width: number | null, all: boolean): string[] {
-  const shown = listsEach(toRestore.length, all) ? toRestore : examplesOf(toRestore)
-  const rest = toRestore.length - shown.length
-  const rows = columns(
-    [{ title: 'PARTITION', mayCut: true }, { title: 'PRESENT ORDER' }, { title: 'TO BE RESTORED' }],
-    shown.map((one) => [partitionName(one), ids(one.present), ids(one.original)]),
-    width,
-  )
-  return rest === 0 ? rows : [...rows, `and ${counted(rest, 'more assignment')} (--all lists every one)`]
-}
-
-function summaryText(report: RestoreReport, journals: number, all: boolean): string[] {
-  if (journals === 0) return ['nothing to restore: no earlier run has left an assignment re-ordered']
-  return [
-    ...(report.restored.length === 0 ? [] : [`restored: ${namesText(report.restored, all)}`]),
-    `${counted(report.restored.length, 'assignment')} restored, ${numberText(report.inPlace.length)} as before already, ${numberText(report.left.length)} left, ${numberText(report.unknown.length)} unknown${report.gone.length === 0 ? '' : `, ${numberText(report.gone.length)} of topics that were deleted`}`,
-  ]
-}
-
 /** An interrupted run has kept no report that would name them. */
 function salvagesOf(journals: readonly FoundJournal[], width: number | null): string[] {
   return journals.flatMap(({ contents }) =>
@@ -119,23 +104,12 @@ function salvagesOf(journals: readonly FoundJournal[], width: number | null): st
       : nextLines(
           {},
           {
-            why: 'look at the records that the interrupted election cut',
+            why: 'look at the records that the interrupted election truncated',
             words: ['salvage', 'show', contents.salvage],
           },
           width,
         ),
   )
-}
-
-function leftLines({ left, unknown, notes }: RestoreReport): string[] {
-  return [
-    ...left.map(
-      (one) =>
-        `${partitionName(one)}: left: ${one.reason}${one.reassignmentJson === null ? '' : `; ${restoredByToolText(one.reassignmentJson)}`}`,
-    ),
-    ...unknown.map((one) => `${partitionName(one)}: unknown: ${one.reason}; run it again`),
-    ...notes.map((note) => `warning: ${note}`),
-  ]
 }
 
 /** docs/commands.md, "restore"; what is not known where it stands is among what is left. */

@@ -104,7 +104,7 @@ async function finish(
       output.document({ plan: planToJson(plan), ...replicas, requests })
     } else {
       output.text([
-        ...planText(plan, texts),
+        ...planText(plan, texts, 'kip'),
         ...requestsText(requests, texts),
         ...closingLines(assessment, connected.connection, output.columns),
       ])
@@ -127,7 +127,7 @@ async function finish(
   if (output.json) {
     const rest = file === undefined ? replicas : { plan: planToJson(plan), ...replicas }
     output.document({ ...reportToJson(withoutElection(plan, file)), ...rest })
-  } else if (file !== undefined) output.text(planText(plan, texts))
+  } else if (file !== undefined) output.text(planText(plan, texts, 'kip'))
   // Showing is done when the cluster could be read; what it does not have is still named, and a failure.
   return file === undefined ? exitOfShowing(plan) : exitOfPlan(plan)
 }

@@ -33,7 +33,7 @@ export function refuseWithoutTerminal({ output }: CommandContext): void {
   )
 }
 
-function mismatch(answer: string, phrase: string): CliError {
+export function mismatch(answer: string, phrase: string): CliError {
   return new CliError(EXIT.refused, mismatchText(terminalText(answer), terminalText(phrase)))
 }
 

@@ -5,25 +5,28 @@ import {
   electionTerms,
   electText,
   type IsAccepted,
+  missingAcknowledgements,
   type PolicyGround,
 } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import type { Planned } from '../../assessment/plan-of.js'
 import { lostLogsOf } from '../../assessment/plan-of.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
-import { capitalized } from '../../lib/text/wording.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
+import { counted, isTyped } from '../../lib/text/wording.js'
 import type { Election } from '../../recovery/drive/election.js'
 import type { Operator } from '../../recovery/drive/operator.js'
-import { cutBrokers, cutsRecords, expectedSalvage } from '../../salvage/take/expected-salvage.js'
-import { notReadTexts, onlyOnDisksLines, willBeCutText } from '../../salvage/take/saving-words.js'
+import { cutBrokers, expectedSalvage } from '../../salvage/take/expected-salvage.js'
+import type { Document } from '../../views/document.js'
+import { electionSummary, electionTitle, risksText, unsavedView } from '../../views/election.js'
+import { leftView, planDetails, refusedView, type ShownSaving, termsView } from '../../views/plan.js'
+import { documentText } from '../../views/render.js'
 import { beforeElectionLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import type { TextLine } from '../../views/text/lines.js'
-import { planDetails, planSummary } from '../../views/text/plan-text.js'
 import { readAnywayWords } from '../../views/text/taken-text.js'
-import { askedLines, refusedLines, unacceptedLines, wantedLines } from '../../views/text/terms-text.js'
 import type { AcceptOption } from '../options/recovery.js'
-import { confirm, confirmPart } from '../process/confirm.js'
+import { ask, confirm, confirmPart, mismatch } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
 
@@ -62,8 +65,8 @@ interface DialogOptions {
 }
 
 /**
- * Answers the questions of an election on the command line, after showing on stderr what each is about. Without a
- * terminal --yes stands for the election's phrase, and --accept for those of the risks. A wrong text throws.
+ * Answers the confirmation of an election on stderr: the table first, and the totals and risks next to the prompt.
+ * Without a terminal --yes stands for the phrase, and --accept for the risks. A wrong text throws.
  */
 export function electionDialog(
   context: CommandContext,
@@ -75,52 +78,68 @@ export function electionDialog(
   const note = (lines: readonly TextLine[]): void => {
     for (const line of lines) output.note(line)
   }
+  const show = (view: Document): void => note(documentText(view, { width: output.stderrColumns, all }))
   const isAsked = !yes && output.canAsk
+  const missing = missingAcknowledgements(terms, terms.isAccepted)
   let isShown = false
   return async (request) => {
-    if (!isShown) {
-      if (isAsked) {
-        note([clusterHeading(snapshot, connected.name, connected.readOnly), ...opening])
-        note([...planDetails(whole, { width: output.stderrColumns, all }, terms), ...refusedLines(terms)])
-      }
-      note(beforeElectionLines(assessment, output.stderrColumns))
-      isShown = true
-    }
     if (request.kind === 'risk' && isAsked) {
-      note(askedLines(request.wanted, all))
+      show([...unsavedView(request.wanted, all), { sentence: 'Enter alone skips these partitions.' }])
       return (await confirmPart(context, request.phrase)) ? 'yes' : 'skip'
     }
     if (request.kind !== 'election') return 'skip'
     const { plan } = request
-    const elected = plan.partitions.length
-    // The totals stand right above the question.
-    if (isAsked || elected > 0) note(planSummary(plan))
-    if (elected > 0) note(await cutLines(context, connected, plan, saving))
-    if (!isAsked) note(yes ? unacceptedLines(terms, all) : wantedLines(terms, all))
-    if (!isAsked || elected > 0) {
-      await confirm(context, electText(elected, confirmedName(connected.name, plan.clusterId)), yes)
+    const isFirst = !isShown
+    isShown = true
+    if (isFirst && isAsked) {
+      note([clusterHeading(snapshot, connected.name, connected.readOnly), ...opening])
+      show([...planDetails(plan.partitions, terms, all), ...leftView(whole, all), ...refusedView(terms)])
+      note([''])
     }
-    return 'yes'
+    if (isFirst) note(beforeElectionLines(assessment, output.stderrColumns))
+    const cluster = confirmedName(connected.name, plan.clusterId)
+    const elected = plan.partitions.length
+    if (elected > 0) {
+      const shown = { plan, terms, cluster, saving: await savingOf(context, connected, plan, saving) }
+      show([{ heading: electionTitle(shown) }, ...electionSummary(shown)])
+    }
+    const phrase = electText(elected, connected.name)
+    if (!isAsked) {
+      // The summary has the risks of what is elected. These are the risks of what is skipped.
+      show(termsView({ ...terms, refused: [], wanted: missing }))
+      await confirm(context, phrase, yes)
+    }
+    if (!isAsked || elected === 0) return 'yes'
+    const atRisk = new Set(missing.flatMap(({ partitions }) => partitions)).size
+    const maySkip = isFirst && atRisk > 0 && atRisk < elected
+    const skip = maySkip ? `, or "skip" to leave out ${counted(atRisk, 'partition')} at risk` : ''
+    const risks = risksText({ plan, terms })
+    const answer = await ask(
+      context,
+      `Type "${terminalText(phrase)}" to ${risks === null ? 'go on' : `accept ${risks}`}${skip}: `,
+    )
+    if (isTyped(answer, phrase)) return 'yes'
+    if (maySkip && isTyped(answer, 'skip')) return 'skip'
+    throw mismatch(answer, phrase)
   }
 }
 
-/** "601 offsets on broker 1 will be cut: saved first to DIR", and which brokers are not read for it. */
-async function cutLines(
+/** Asks each broker that would be read whether a log directory of it has failed. */
+async function savingOf(
   { interruption }: CommandContext,
   { cluster }: Connected,
   { partitions }: Plan,
   saving: Election['saving'],
-): Promise<string[]> {
-  if (!cutsRecords(partitions)) return onlyOnDisksLines(partitions)
+): Promise<ShownSaving> {
   const asked = saving === null ? [] : cutBrokers(partitions).filter((broker) => !saving.readAnyway?.includes(broker))
   const answers = await interruption.whileReading(
     Promise.all(asked.map(async (broker) => [broker, await readReadingDanger(cluster, broker)] as const)),
   )
   const dangers = new Map(answers.flatMap(([broker, danger]) => (danger === null ? [] : [[broker, danger] as const])))
-  const expected = expectedSalvage(partitions, dangers)
-  return [
-    ...onlyOnDisksLines(partitions),
-    capitalized(willBeCutText(expected, saving?.folder ?? null, '--salvage DIR saves them')),
-    ...notReadTexts(expected, (brokers) => `you add ${readAnywayWords(brokers).join(' ')}`),
-  ]
+  return {
+    expected: expectedSalvage(partitions, dangers),
+    folder: saving?.folder ?? null,
+    howToSave: '--salvage DIR saves them',
+    howToRead: (brokers) => `you add ${readAnywayWords(brokers).join(' ')}`,
+  }
 }

@@ -7,8 +7,9 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { type Election, refuseElection as refuseOnGround, runElection } from '../../recovery/drive/election.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/read/read-consumer-impact.js'
 import { salvageToJson } from '../../salvage/report.js'
-import { failuresOf, reportText } from '../../views/text/report-text.js'
-import { savedBeforeText } from '../../views/text/taken-text.js'
+import { documentText } from '../../views/render.js'
+import { failuresOf, reportView } from '../../views/report.js'
+import { savedBefore } from '../../views/text/taken-text.js'
 import { withResetCommands } from '../json/consumers-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
@@ -86,10 +87,12 @@ export async function electPlan(
       ...(impact && { consumers: withResetCommands(impact, connected.tools) }),
     })
   } else {
+    // A script gets the reasons on stderr alone. What was saved follows with its commands.
+    const view = reportView({ report, plan, salvage: null }, all, output.columns === null ? [] : failures)
     output.text([
-      ...reportText(report, plan, { width: output.columns, all }, failures),
+      ...documentText(view, { width: output.columns, all }),
       ...(impact ? impactLines(impact, all, connected.tools) : []),
-      ...(salvage ? savedBeforeText(salvage, connected.connection, output.columns) : []),
+      ...documentText(salvage ? savedBefore(salvage, connected.connection) : [], { width: output.columns, all }),
       ...closing,
     ])
   }

@@ -3,9 +3,10 @@ import type { Planned } from '../../assessment/plan-of.js'
 import { exitCodeOf } from '../../election/apply/report.js'
 import { rehearse } from '../../recovery/rehearsal/rehearse.js'
 import type { Change } from '../../recovery/rehearsal/what-if/change.js'
-import { rehearsalText } from '../../views/text/rehearsal-text.js'
-import { failuresOf } from '../../views/text/report-text.js'
-import { termsText } from '../../views/text/terms-text.js'
+import { termsView } from '../../views/plan.js'
+import { changeView, ON_A_COPY, rehearsalView } from '../../views/rehearsal.js'
+import { documentText } from '../../views/render.js'
+import { failuresOf } from '../../views/report.js'
 import { rehearsalToJson } from '../json/rehearsal-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
@@ -52,7 +53,22 @@ export async function rehearseAndReport(
   const all = options.all === true
   noteReported(output, failuresOf(report), all, !output.json)
   if (output.json) output.document(rehearsalToJson(rehearsal))
-  else output.text(rehearsalText(rehearsal, plan, termsText(terms), { width: output.columns, all }))
+  else {
+    const view = [
+      { sentence: ON_A_COPY },
+      ...rehearsalView(rehearsal, plan, all, output.columns === null ? [] : failuresOf(report)),
+      ...termsView(terms),
+      ...rehearsal.changes.flatMap((result) => {
+        const { broker } = result.change
+        return changeView(result, all, {
+          stop: `--then "stop ${broker}"`,
+          startKilled: `--then "start ${broker} killed"`,
+        })
+      }),
+      { sentence: 'DRY RUN finished: nothing was elected on the real cluster.' },
+    ]
+    output.text(documentText(view, { width: output.columns, all }))
+  }
   const asPredicted = partitions.every(({ differences }) => differences.length === 0)
   return asPredicted ? exitCodeOf(report) : EXIT.failed
 }

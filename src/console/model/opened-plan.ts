@@ -1,5 +1,5 @@
 import type { Draft, DraftEntry } from '../../assessment/plan/draft.js'
-import type { AcknowledgedCode, Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import type { RequestTarget } from '../../election/apply/requests-preview.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -56,8 +56,6 @@ export interface OpenedPlan {
   readonly file: PlanFile | null
   /** Leaders that the file names; a choice in the draft stands above them. */
   readonly fileChoices: ReadonlyMap<string, DraftEntry>
-  /** By code, partitionName of those for which its acknowledgement was typed. */
-  readonly acknowledged: ReadonlyMap<AcknowledgedCode, ReadonlySet<string>>
   /** Who would take the writing requests, or why no one would; null: not asked yet. */
   readonly target: PlanTarget | { readonly problem: string } | null
   /** Null: the cluster was not read yet. */

@@ -59,11 +59,6 @@ export function shareDone({ phase, part, batch, batches, finished }: RunProgress
   return (batch - 1 + inBatch) / (lastBatch ? batch : batches)
 }
 
-/** Of so many planned partitions, those that come after the batch in progress: what a stop now leaves. */
-export function afterThisBatch({ batch, batchSize }: RunProgress, planned: number): number {
-  return batchSize === 0 ? 0 : Math.max(0, planned - Math.max(1, batch) * batchSize)
-}
-
 /** Time that is left, if it goes on as it went; null: no batch has ended yet, and phases take as long as they like. ms */
 export function remainingMs(progress: RunProgress, elapsedMs: number, lastBatch = false): number | null {
   const share = shareDone(progress, lastBatch)

@@ -1,4 +1,4 @@
-import { allInMark, allMark, totalLossLines, uncountedLossLines } from '../../assessment/plan/loss-summary.js'
+import { allInMark, allMark } from '../../assessment/plan/loss-summary.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import { byTopicPartition, partitionName } from '../../kafka/cluster/snapshot.js'
 import { lossText, type ShownLoss } from '../../lib/text/wording.js'
@@ -65,7 +65,7 @@ export function countsInWords(counts: RecoveryReport['summary'], numberText: (nu
 }
 
 /** The same as values. */
-export function countedResults(
+function countedResults(
   counts: RecoveryReport['summary'],
 ): { readonly result: OutcomeResult; readonly number: number }[] {
   return RESULTS.flatMap((result) => {
@@ -134,26 +134,4 @@ export function outcomeLossText(
 ): string {
   const offsets = loss[which]
   return offsets === null ? '-' : lossText({ known: incomplete ? null : offsets, atLeast: offsets, ...allMark(loss) })
-}
-
-/** What a report says about its loss. */
-export interface LossVerdict {
-  /** Null: nothing was elected, or the sums would only read `0 + ?`. */
-  readonly sums: LossSums | null
-  /** Sentences about partitions that lost all their records. */
-  readonly total: readonly string[]
-  /** Sentences that replace sums of `0 + ?`. */
-  readonly unknown: readonly string[]
-}
-
-export function lossVerdict({ outcome }: RecoveryReport, plan: Plan): LossVerdict {
-  const names = new Set(outcome.filter(({ result }) => result === 'elected').map(partitionName))
-  const elected = plan.partitions.filter((planned) => names.has(partitionName(planned)))
-  const sums = lossSums(outcome, incompleteIn(plan))
-  const uncounted = sums.predicted.known === null && sums.predicted.atLeast + (sums.measured?.atLeast ?? 0) === 0
-  return {
-    sums: uncounted || sums.elected === 0 ? null : sums,
-    total: totalLossLines(elected),
-    unknown: uncounted ? uncountedLossLines(elected) : [],
-  }
 }

@@ -174,18 +174,27 @@ export function answeredLogs(
 /** Why a log on a disk gives only a lower bound, one clause. */
 export const NOT_WHOLE = 'the log on disk is damaged or was emptied'
 
+/** The brokers because of which a loss is not `known`, by cause and ascending. None: records have no leader epochs. */
+export function unknownLossCauses(
+  evidences: readonly PartitionEvidence[],
+): Readonly<Record<'unread' | 'damaged' | 'emptied', number[]>> {
+  const brokers = (of: (evidence: PartitionEvidence) => number | number[]) =>
+    [...new Set(evidences.flatMap(of))].sort((a, b) => a - b)
+  return {
+    unread: brokers(({ replicas }) =>
+      replicas.flatMap((replica) => (knownLog(replica) === undefined ? replica.broker : [])),
+    ),
+    damaged: brokers((evidence) => diskLogsOf(evidence).flatMap(({ log, isWhole }) => (isWhole ? [] : log.broker))),
+    emptied: brokers((evidence) => emptiedLastLeader(evidence) ?? []),
+  }
+}
+
 /** What the `?` stands for in the losses of partitions that are not `known`, one clause. */
 export function unknownLossText(evidences: readonly PartitionEvidence[]): string {
-  const unread = evidences.flatMap(({ replicas }) =>
-    replicas.filter((replica) => knownLog(replica) === undefined).map(({ broker }) => broker),
-  )
-  const damaged = evidences.flatMap(diskLogsOf).flatMap(({ log, isWhole }) => (isWhole ? [] : log.broker))
-  const emptied = [...new Set(evidences.flatMap((evidence) => emptiedLastLeader(evidence) ?? []))].sort((a, b) => a - b)
+  const { unread, damaged, emptied } = unknownLossCauses(evidences)
   const parts = [
     ...(unread.length === 0 ? [] : [unreadText(unread)]),
-    ...(damaged.length === 0
-      ? []
-      : [`? is what ${brokerList([...new Set(damaged)].sort((a, b) => a - b))} may have held: ${NOT_WHOLE}`]),
+    ...(damaged.length === 0 ? [] : [`? is what ${brokerList(damaged)} may have held: ${NOT_WHOLE}`]),
     ...(emptied.length === 0 ? [] : [`? is what ${brokerList(emptied)} held before its log was emptied`]),
   ]
   return parts.length === 0 ? '? is what cannot be compared: records without epochs' : parts.join('; ')

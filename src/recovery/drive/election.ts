@@ -11,7 +11,7 @@ import {
   salvageTerms,
 } from '../../assessment/plan/election-policy.js'
 import { type ElectionRefusal, electionRefusal } from '../../assessment/plan/election-refusal.js'
-import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { Plan } from '../../assessment/plan/plan.js'
 import { runPlan } from '../../election/apply/apply-plan.js'
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import type { ApplyOptions } from '../../election/apply/ports.js'
@@ -24,6 +24,7 @@ import {
 } from '../../election/journal/found.js'
 import { applyNotingDisks, keepUnreadDisks } from '../../election/note-election.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
+import { record } from '../../incident/incident-stores.js'
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
@@ -54,7 +55,7 @@ export interface ElectionGround {
   readonly whileDown?: number | undefined
 }
 
-/** Where and how the records that an election cuts are saved. */
+/** Where and how the records that an election truncates are saved. */
 export interface Saving {
   readonly folder: string
   /** Brokers that are read although one of their log directories has failed. */
@@ -83,6 +84,8 @@ export interface Election extends ElectionGround {
   readonly timeLimitMs?: number | undefined
   /** Reads the cluster again, after a question and after saving. */
   read(): Promise<Assessment>
+  /** It is no step's election, and is listed among the done steps by itself. */
+  readonly isOwnStep?: boolean
   /** Called once nothing can refuse the election any more. */
   readonly beforeWrite?: (() => Promise<void>) | undefined
 }
@@ -107,7 +110,7 @@ export class DeclinedError extends RefusedError {}
 type Elector = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
 
 /**
- * Carries out an election for every front end: refuses, has the risks and the whole confirmed, saves what is cut,
+ * Carries out an election for every front end: refuses, has it confirmed with its risks, saves what it truncates,
  * checks again, applies, records and keeps the report. It rejects only before the first write.
  * If `unfinished` is given, nothing is awaited before the first question, so keys that follow at once find it open.
  */
@@ -116,12 +119,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
   if (election.unfinished === undefined) await refuseElection(ports, election)
   else refuse(ports, election)
   let { plan, snapshot, capabilities, timeLimitMs } = election
-  if (plan.partitions.length > 0) {
-    const isAcknowledged = missingAcknowledgements(terms, terms.isAccepted).length === 0
-    plan = isAcknowledged ? admittedPlan(plan, terms, terms.isAccepted) : await acknowledge(plan, terms, operator)
-    const answer = await operator.confirm({ kind: 'election', plan })
-    if (answer !== 'yes') throw new DeclinedError('election', 'it was not confirmed')
-  }
+  if (plan.partitions.length > 0) plan = await confirmedPlan(plan, terms, operator)
   if (operator.deliberates && plan.partitions.length > 0) {
     ;({ snapshot, capabilities } = await recheck(
       ports,
@@ -138,12 +136,39 @@ export async function runElection(ports: DrivePorts, election: Election, operato
     salvage = await saveCut(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
     operator.stop.throwIfAborted()
     plan = withSalvage(plan, salvage)
-    plan = await acknowledge(plan, { ...salvageTerms(plan), isAccepted: terms.isAccepted }, operator)
+    plan = await withUnsavedDecided(plan, terms.isAccepted, operator)
     ;({ capabilities } = await recheck(ports, { ...election, plan }, operator, 'while the salvage was taken'))
     timeLimitMs &&= Math.max(1, timeLimitMs - salvage.durationMs)
   }
   await election.beforeWrite?.()
-  return apply(ports, { ...election, plan, capabilities, timeLimitMs }, salvage, operator)
+  const elected = await apply(ports, { ...election, plan, capabilities, timeLimitMs }, salvage, operator)
+  return election.isOwnStep === true ? recordAsStep(ports, elected) : elected
+}
+
+/** Never rejects, since the election is done. */
+async function recordAsStep(ports: DrivePorts, elected: Elected): Promise<Elected> {
+  const { plan, report, endedAt: at, problems } = elected
+  const partitions = report.outcome.filter(({ result }) => result === 'elected')
+  if (partitions.length === 0) return elected
+  const many = counted(partitions.length, 'partition')
+  const step = {
+    id: `elect-plan-${plan.planId.slice(0, 8)}-${at.getTime()}`,
+    kind: 'elect',
+    title: `Elect leaders for ${many}.`,
+    reason: 'You planned this election by hand.',
+    broker: null,
+    partitions,
+  }
+  return record(ports, plan.clusterId, {
+    type: 'step',
+    step,
+    result: 'done',
+    text: `Elected leaders for ${many}, as planned by hand.`,
+    at,
+  }).then(
+    () => elected,
+    (error: unknown) => ({ ...elected, problems: [...problems, `the steps will not list it: ${errorText(error)}`] }),
+  )
 }
 
 /** Why no election may begin, by what was read already. Null: nothing forbids it. */
@@ -178,24 +203,31 @@ export async function refuseElection(
   refuse(ports, { ...ground, unfinished: unfinishedOn(found, ground.snapshot.clusterId) })
 }
 
-/** Asks once for each risk that is not accepted yet. A partition that one answer leaves out is in no further question. */
-async function acknowledge(plan: Plan, terms: Election['terms'], operator: Elector): Promise<Plan> {
-  const typed = new Set<string>()
-  const leftOut = new Set<PlannedPartition>()
-  for (const { code, partitions: missing } of missingAcknowledgements(terms, terms.isAccepted)) {
-    const partitions = missing.filter((planned) => !leftOut.has(planned))
-    if (partitions.length === 0) continue
-    const others = plan.partitions.length - terms.refused.length - leftOut.size - partitions.length
-    const phrase = acceptText(code, partitions.length)
-    const answer = await operator.confirm({ kind: 'risk', wanted: { code, partitions }, others, phrase })
-    if (answer === 'yes') typed.add(code)
-    else if (answer === 'skip') for (const planned of partitions) leftOut.add(planned)
-    else {
-      const incomplete = `the salvage of ${counted(partitions.length, 'partition')} is incomplete`
-      throw new DeclinedError('election', code === 'salvageIncomplete' ? incomplete : `${code} was not accepted`)
-    }
+/**
+ * One confirmation covers the election and all its risks. Only a person accepts a risk by it: options elect no more than
+ * they name. After `skip`, the question is about the partitions whose risks were accepted before.
+ */
+async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: Elector): Promise<Plan> {
+  const accepted = admittedPlan(whole, terms, terms.isAccepted)
+  for (const plan of operator.deliberates ? [admittedPlan(whole, terms, () => true), accepted] : [accepted]) {
+    const answer = await operator.confirm({ kind: 'election', plan })
+    if (answer === 'yes') return plan
+    if (answer === 'no') break
   }
-  return admittedPlan(plan, terms, (code, planned) => typed.has(code) || terms.isAccepted(code, planned))
+  throw new DeclinedError('election', 'it was not confirmed')
+}
+
+/** What could not be saved is known only after the confirmation, so it has a question of its own. */
+async function withUnsavedDecided(plan: Plan, isAccepted: IsAccepted, operator: Elector): Promise<Plan> {
+  const terms = salvageTerms(plan)
+  const [wanted] = missingAcknowledgements(terms, isAccepted)
+  if (wanted === undefined) return plan
+  const { length } = wanted.partitions
+  const phrase = acceptText(wanted.code, length)
+  const answer = await operator.confirm({ kind: 'risk', wanted, others: plan.partitions.length - length, phrase })
+  if (answer === 'no')
+    throw new DeclinedError('election', `the salvage of ${counted(length, 'partition')} is incomplete`)
+  return answer === 'yes' ? plan : admittedPlan(plan, terms, isAccepted)
 }
 
 /**
@@ -225,7 +257,7 @@ async function recheck(
 }
 
 /**
- * Saves what a plan cuts, and notes the folder in the incident record. It elects nothing. A stop ends it at once: what
+ * Saves what a plan truncates, and notes the folder in the incident state. It elects nothing. A stop ends it at once: what
  * was saved stays, and the same plan goes on in that folder.
  */
 export async function saveCut(
@@ -249,7 +281,7 @@ export async function saveCut(
     )
     operator.progress({ type: 'saved', report })
     await recordSalvage(ports, report.folder).catch((error: unknown) => {
-      const text = `the steps will not know of ${folder}, so produce it yourself: ${errorText(error)}`
+      const text = `the steps will not know of ${folder}, so replay it yourself: ${errorText(error)}`
       operator.progress({ type: 'warning', text })
     })
     return report
@@ -263,7 +295,7 @@ export async function saveCut(
   return answer === 'yes' ? take([...readAnyway, ...brokers]) : report
 }
 
-/** The one place that sends an election, and that tells the incident record about it. */
+/** The one place that sends an election, and that tells the incident state about it. */
 async function apply(
   { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs }: DrivePorts,
   { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: Election,

@@ -1,7 +1,7 @@
 import { offsetsOnlyOnDisks, onlyOnDisks } from '../../assessment/plan/loss-summary.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { freeName } from '../../lib/files/free-name.js'
-import { brokerList, capitalized, count, offsetsText } from '../../lib/text/wording.js'
+import { brokerList, capitalized, offsetsText } from '../../lib/text/wording.js'
 import { cutsRecords, type ExpectedSalvage } from './expected-salvage.js'
 
 /** What an operator reads before an election about the records that it cuts: the same in the console and on the command line. */
@@ -10,19 +10,6 @@ import { cutsRecords, type ExpectedSalvage } from './expected-salvage.js'
 export function cutText({ offsets, brokers }: Pick<ExpectedSalvage, 'offsets' | 'brokers'>): string {
   // Records without epochs: what Kafka cuts of them cannot be worked out.
   return brokers.length === 0 ? 'an unknown number of offsets' : `${offsetsText(offsets)} on ${brokerList(brokers)}`
-}
-
-/**
- * "4,461 offsets on broker 3 will be cut: saved first to DIR", without a full stop. Where brokers are not read: how many are saved nevertheless.
- * @param folder null: they are not saved
- * @param howToSave what saves them, where they are not
- */
-export function willBeCutText(expected: ExpectedSalvage, folder: string | null, howToSave: string): string {
-  if (folder === null) return `${cutText(expected)} will be truncated and NOT saved first: ${howToSave}`
-  const { offsets, notSaved } = expected
-  if (notSaved === null) return `${cutText(expected)} will be truncated: saved first to ${folder}`
-  if (notSaved.offsets >= offsets) return `${cutText(expected)} will be truncated and NOT saved`
-  return `${cutText(expected)} will be truncated: ${count(offsets - notSaved.offsets)} saved first to ${folder}, ${count(notSaved.offsets)} NOT saved`
 }
 
 /**

@@ -165,9 +165,9 @@ describe.each([
       meanwhile: (simulator) => simulator.apply({ brokerUp: 3 }),
     })
     expect(made.elected).toEqual(['orders-0'])
-    expect(text).toMatch(/elect 1 |to elect: 1 /)
-    expect(text).toMatch(/\b10 offsets on broker 1 will be truncated/)
-    expect(text).not.toMatch(/\b20\b|betterMissing/)
+    expect(text).toMatch(/elect 1 partition/i)
+    expect(text).toMatch(/\b10 offsets on broker 1/)
+    expect(text).not.toMatch(/\b20 offsets|betterMissing|cannot lead now/)
   })
 
   it('say that a broker with a failed log directory is not read, and what reads it', async () => {
@@ -179,7 +179,7 @@ describe.each([
       accept: ALL,
       options: { salvage: join(folder, 'saved') },
     })
-    expect(text).toContain('20 offsets on broker 1 will be truncated and NOT saved')
+    expect(text).toMatch(/NOT saved +20 offsets on broker 1/)
     expect(text).toContain('Broker 1 has a failed log directory: /e')
     expect(text).toMatch(
       /Broker 1 will not be read, unless you (add --read-failing-broker 1|allow it in the question that follows)\./,

@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
+import { ACKNOWLEDGED_CODES } from '../../../src/assessment/plan/plan.js'
 import { type ElectOptions, elect } from '../../../src/cli/commands/elect.js'
 import { RECOVERY_DEFAULTS } from '../../../src/cli/options/recovery.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
@@ -15,6 +16,10 @@ import type { WatchSources } from '../../../src/recovery/watch/watch.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { documentOf } from '../../../src/views/document.js'
+import { documentText } from '../../../src/views/render.js'
+import { riskText } from '../../../src/views/risks.js'
+import { plainText } from '../../../src/views/text/lines.js'
 import { NightConsole } from '../../console/app/night-console.js'
 import { watchOn } from '../../console/steps-on.js'
 import { planRecovery } from '../../read-status.js'
@@ -117,9 +122,12 @@ export function scriptContext(
 export async function byCommandLine(given: Given): Promise<Made & { readonly exit: number }> {
   const { simulator, file } = await prepare(given)
   let document: { outcome: { topic: string; partition: number; result: string; code: string | null }[] } | null = null
-  const context = scriptContext((value) => {
-    document = value as never
-  }, given.onShown)
+  const context = scriptContext(
+    (value) => {
+      document = value as never
+    },
+    (line) => given.onShown?.(plainText(line)),
+  )
   const accept = given.accept as never
   const connection = { bootstrapServer: simulator.bootstrapServers, plan: file, yes: true, accept }
   const options = { ...RECOVERY_DEFAULTS, maxBytesPerSecond: 0, ...connection, ...given.options }
@@ -140,8 +148,8 @@ export async function byCommandLine(given: Given): Promise<Made & { readonly exi
   }
 }
 
-/** `:open plan FILE`, then `a`: what is asked is typed if it is accepted; else the question is left, and those partitions are taken out. */
-export async function byConsole(given: Given): Promise<Made> {
+/** A console after `:open plan FILE`. */
+export async function consoleWithPlan(given: Given): Promise<NightConsole> {
   const { cluster, file } = await prepare(given)
   const watcher = watchCluster(cluster, { refreshMs: 60_000, fullReadMs: 60_000, clock: monotonicTimers })
   let last = watcher.current()
@@ -163,27 +171,28 @@ export async function byConsole(given: Given): Promise<Made> {
   })
   await console.press(`:open plan ${file}\r`)
   await until(() => console.data.plan?.now?.madeFrom != null && console.data.plan.target !== null)
+  return console
+}
+
+/** `a`: the confirmation is typed if all its risks are accepted; else it is left, and `X` takes out the first other risk. */
+export async function byConsole(given: Given): Promise<Made> {
+  const console = await consoleWithPlan(given)
   const refused: string[] = []
   const wanted = new Set<string>()
   // Each turn ends the question, or takes out what stands in the way.
   for (let turn = 0; turn < 50 && console.orders.length === 0; turn += 1) {
     await console.press('a')
-    while (console.wanted?.startsWith('accept ') === true) {
-      const [, code = ''] = console.wanted.split(' ')
-      if (!given.accept.includes(code)) break
-      await console.press(`${console.wanted}\r`)
-    }
     const question = console.wanted
-    if (question?.startsWith('elect ') === true) {
-      given.onShown?.(`${question} ${questionLines(console)}`)
+    const shown = question === null ? '' : questionLines(console)
+    const risks = ACKNOWLEDGED_CODES.filter((code) => shown.includes(riskText(code).slice(0, -1)))
+    const code = risks.find((risk) => !given.accept.includes(risk))
+    if (code !== undefined) {
+      wanted.add(code)
+      for (const keys of ['\u001b', 'X', `${risks.indexOf(code) + 1}\r`]) await console.press(keys)
+    } else if (question !== null) {
+      given.onShown?.(`${question} ${shown}`)
       await console.press(`${question}\r`)
       await until(() => console.orders.length > 0)
-    } else if (question !== null) {
-      const [, code = ''] = question.split(' ')
-      wanted.add(code)
-      const listed = questionLines(console)
-      await console.press('\u001b')
-      for (const name of namesIn(console, listed)) await takeOut(console, name)
     } else if (/ALARM/.test(console.ui.notice?.text ?? '')) {
       const before = plannedIn(console)
       await console.press(':take out what an alarm is about\r')
@@ -204,23 +213,7 @@ function plannedIn(console: NightConsole): string[] {
 function questionLines(console: NightConsole): string {
   const { overlay } = console.ui
   if (overlay?.kind !== 'question') throw new Error('nothing is asked')
-  return JSON.stringify(overlay.question.body)
-}
-
-/** The partitions that a question lists: each by its name, internal topics as "topic: 1 3". */
-function namesIn(console: NightConsole, listed: string): string[] {
-  return plannedIn(console).filter((name) => {
-    const at = name.lastIndexOf('-')
-    const [topic, partition] = [name.slice(0, at), name.slice(at + 1)]
-    return listed.includes(`${name}:`) || new RegExp(`${topic}: [\\d ]*\\b${partition}\\b`).test(listed)
-  })
-}
-
-async function takeOut(console: NightConsole, name: string): Promise<void> {
-  await console.press('g')
-  for (let step = 0; step < 200 && console.list.cursor !== name; step += 1) await console.press('j')
-  if (console.list.cursor !== name) throw new Error(`${name} is not in the plan's list`)
-  await console.press('-')
+  return documentText(documentOf(overlay.question.body), { width: null, all: true }).map(plainText).join('\n')
 }
 
 async function until(reached: () => boolean): Promise<void> {

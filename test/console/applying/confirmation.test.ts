@@ -1,27 +1,30 @@
 import { describe, expect, it } from 'vitest'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
-import { type Contents, documentOf } from '../../../src/views/document.js'
-import { glyphsFor } from '../../../src/views/layout/glyphs.js'
-import { plainText } from '../../../src/views/layout/line.js'
-import { documentLines } from '../../../src/views/render.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { count } from '../../../src/lib/text/wording.js'
+import { riskText } from '../../../src/views/risks.js'
+import { consoleWithPlan } from '../../assessment/policy/front-ends.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
+import { DrawnConsole } from '../screens/shown-scenario.js'
 
 // The last words before the text is typed: what cannot be undone stands there, however long the plan above is.
 
-const blockLines = (body: Contents, width: number) =>
-  documentLines(documentOf(body), { width, all: true, glyphs: glyphsFor({ unicode: true }) }).map((make) => make())
+/** The one question, as a terminal of this size shows it. */
+function drawn(console: NightConsole, columns = 80, rows = 24): string {
+  const screen = new DrawnConsole(console.data, { columns, rows })
+  screen.ui = console.ui
+  return screen.drawn()
+}
 
 async function confirmation(console: NightConsole): Promise<string> {
   await console.press('a')
-  while (console.wanted?.startsWith('accept ')) await console.press(`${console.wanted}\r`)
-  const { overlay } = console.ui
-  if (overlay?.kind !== 'question') throw new Error('nothing is asked')
-  return blockLines(overlay.question.body, 80).map(plainText).join(' ').replace(/ +/g, ' ')
+  expect(console.wanted).toMatch(/^elect \d+ partitions?$/)
+  return drawn(console).replace(/[\s│]+/g, ' ')
 }
 
 describe('the confirmation of an election', () => {
-  it('says who may hold more, and counts one request as one', async () => {
+  it('says that a replica may hold more, and which was not read', async () => {
     const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down' }).add(
       'orders',
       0,
@@ -34,8 +37,8 @@ describe('the confirmation of an election', () => {
     await console.press(`${console.wanted}\r`)
     await settled()
     const text = await confirmation(console)
-    expect(text).toContain('For 1 partition an unread replica probably holds more')
-    expect(text).toContain('by 1 request to')
+    expect(text).toContain(riskText('betterMissing', 1))
+    expect(text).toContain('broker 3 was not read')
     expect(text).not.toContain('Chosen by hand')
     await console.close()
   })
@@ -56,37 +59,56 @@ describe('the confirmation of an election', () => {
     expect(text).toContain('Chosen by hand: 1.')
     const committed = planned?.committedAtLeast ?? 0
     expect(committed).toBeGreaterThan(0)
-    expect(text).toContain(`COMMITTED data is lost: at least ${committed} offsets.`)
+    expect(text).toContain(`; ${committed} committed`)
     await console.close()
   })
 })
 
-describe('a question on a wide screen', () => {
-  it('uses its width: running text is wrapped where it is drawn, whatever is asked', async () => {
-    const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down' })
-      .add('orders', 0, { 1: 100, 2: 90, 3: 120 }, { elr: [3], lastKnownElr: [3] })
-      .add('__consumer_offsets', 0, { 1: 100, 2: 90, 3: 120 }, { elr: [3], lastKnownElr: [3] })
-    const console = new NightConsole(night)
-    await console.read()
-    await console.press('b')
-    await console.press(`${console.wanted}\r`)
-    await settled()
+describe('an election of many partitions', () => {
+  const scenario = {
+    clusterId: 'SIMULATED-large',
+    brokers: [1, 2, 3, 4].map((id) => ({ id, logDirs: ['/d'], state: id === 1 ? 'down' : 'up' })),
+    topics: [{ name: 't', partitionCount: 300, replicationFactor: 3, offlineShare: 0.6, seed: 1 }],
+  }
+
+  it('has one question, whose totals and risks stay on a screen of 80x24 while its table scrolls', async () => {
+    const console = await consoleWithPlan({ scenario, accept: [] })
+    const { partitions } = planToElect(console.data.plan!.now!)
+    expect(partitions.length).toBeGreaterThan(150)
+    const truncated = count(partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
+    const committed = partitions.filter(({ committedAtLeast }) => committedAtLeast > 0)
     await console.press('a')
-    const seen: string[] = []
-    for (;;) {
-      const { overlay } = console.ui
-      if (overlay?.kind !== 'question') throw new Error('nothing is asked')
-      const lines = (width: number) => blockLines(overlay.question.body, width).map(plainText)
-      // Text that was wrapped before it is drawn has as many lines however wide the screen is.
-      if (lines(60).join(' ').length > 120) expect(lines(110).length).toBeLessThan(lines(60).length)
-      for (const line of lines(60)) expect(line.length).toBeLessThanOrEqual(60)
-      seen.push(lines(110).join(' '))
-      if (console.wanted?.startsWith('accept ') !== true) break
-      await console.press(`${console.wanted}\r`)
+    const firstRow = () => /t-\d+/.exec(drawn(console))?.[0]
+    const top = firstRow()
+    await console.press('\u001b[6~')
+    expect(firstRow()).not.toBe(top)
+    const text = drawn(console).replace(/[\s│]+/g, ' ')
+    for (const shown of [
+      `Elect ${partitions.length} partitions on SIMULATED-large, and accept these 2 risks`,
+      `Truncates at least ${truncated} offsets`,
+      `; ${count(committed.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0))} committed`,
+      'Saves ',
+      'broker 1 was not read',
+      riskText('committedLoss', committed.length),
+      `Type: elect ${partitions.length} partitions`,
+    ]) {
+      expect(text).toContain(shown)
     }
-    expect(seen.length).toBeGreaterThan(1)
-    expect(seen.at(-1)).toMatch(/This elects leaders for \d partitions?/)
-    await console.close()
+    await console.press(`${console.wanted}\r`)
+    expect(console.orders.map(({ plan }) => plan.partitions.length)).toEqual([partitions.length])
+  })
+
+  it('leaves out the partitions of a risk on X, and nothing on a number that names none', async () => {
+    const console = await consoleWithPlan({ scenario, accept: [] })
+    const planned = () => planToElect(console.data.plan!.now!).partitions
+    const before = planned()
+    for (const keys of ['X', '9\r']) await console.press(keys)
+    expect(console.ui.notice?.text).toContain('Nothing was taken out')
+    for (const keys of ['X', '1\r']) await console.press(keys)
+    expect(planned().map(partitionName)).toEqual(
+      before.filter(({ committedAtLeast }) => committedAtLeast === 0).map(partitionName),
+    )
+    expect(planned().length).toBeLessThan(before.length)
   })
 })
 

@@ -59,6 +59,6 @@ describe('what is under way in the console', () => {
     night.hold = held().promise
     await console.press(`${console.wanted}\r`)
     expect(console.orders).toHaveLength(1)
-    expect([console.ui.notice?.text, console.data.run]).toEqual(['Nothing was elected: stopped', null])
+    expect([console.data.stepRun?.text, console.data.run]).toEqual(['Nothing was elected: stopped.', null])
   })
 })

@@ -1,14 +1,13 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { inShift } from '../../../src/console/drive/shift.js'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
-import { newRun } from '../../../src/console/model/run-progress.js'
 import { SAVE_FIRST, type SavingState, salvageFolderFor } from '../../../src/console/model/saving-state.js'
 import { electWords } from '../../../src/console/screens/plan/draft/elect-line.js'
 import { planOperator } from '../../../src/console/screens/plan/run/apply-plan.js'
-import { createRuns } from '../../../src/console/screens/plan/run/runs.js'
 import { systemClock } from '../../../src/lib/clock.js'
 import { systemProcesses } from '../../../src/lib/files/process-table.js'
 import { runElection } from '../../../src/recovery/drive/election.js'
+import type { DriveEvent } from '../../../src/recovery/drive/operator.js'
+import type { SalvageReport } from '../../../src/salvage/events.js'
 import { openSalvage } from '../../../src/salvage/reading/open-salvage.js'
 import { ownFolder } from '../../cli/harness.js'
 import { MemoryStorage } from '../../election/journal/memory-storage.js'
@@ -45,7 +44,7 @@ function started({ answers = [] as (string | null)[], isAlarmed = false }) {
   const asked: string[] = []
   const control = {
     data: {
-      run: newRun(plan, 'all', new Date(0), path),
+      run: { plan, salvage: { folder: path } },
       saving: SAVE_FIRST,
       watched: { snapshot: { clusterId: 'played' } },
       place: { savedAs: null, name: 'x' },
@@ -61,7 +60,7 @@ function started({ answers = [] as (string | null)[], isAlarmed = false }) {
     },
   }
   const stores = memoryPorts()
-  const runs = createRuns()
+  const abort = new AbortController()
   const snapshot = { clusterId: plan.clusterId, partitions: [], problems: [], brokers: [] }
   const capabilities = { mode: 'kraft', method: 'reorder', mayElect: true }
   const alarms = isAlarmed ? [{ code: 'emptyLeader', text: '', broker: 1, partitions: plan.partitions }] : []
@@ -85,27 +84,24 @@ function started({ answers = [] as (string | null)[], isAlarmed = false }) {
   }
   /** Resolves to the run as its election would begin: the played cluster serves records, and elects nothing. */
   const run = async () => {
-    await inShift(
-      control as never,
-      { runs, live: { electing: () => () => {}, readNow: async () => {} } } as never,
-      (shift) => {
-        shift.hold()
-        const operator = planOperator(control as never, shift)
-        const confirm: typeof operator.confirm = async (request) =>
-          request.kind === 'election' ? 'yes' : operator.confirm(request)
-        const progress: typeof operator.progress = (event) => {
-          operator.progress(event)
-          if (event.type === 'electing') throw BEGINS
-        }
-        return runElection(ports as never, election as never, { ...operator, confirm, progress }).then(
-          () => expect.unreachable('elected'),
-          (error: unknown) => (error === BEGINS ? undefined : Promise.reject(error)),
-        )
-      },
+    const seen = { plan, salvage: null as SalvageReport | null }
+    const progress = (event: DriveEvent): void => {
+      if (event.type === 'saved') seen.salvage = event.report
+      if (event.type !== 'electing') return
+      seen.plan = event.plan
+      throw BEGINS
+    }
+    const base = { deliberates: true, stop: abort.signal, confirm: async () => 'no' as const, progress }
+    const operator = planOperator(control as never, base, plan)
+    const confirm: typeof operator.confirm = async (request) =>
+      request.kind === 'election' ? 'yes' : operator.confirm(request)
+    await runElection(ports as never, election as never, { ...operator, confirm }).then(
+      () => expect.unreachable('elected'),
+      (error: unknown) => (error === BEGINS ? undefined : Promise.reject(error)),
     )
-    return control.data.run
+    return seen
   }
-  return { cluster, plan, path, asked, control, run, runs, stores }
+  return { cluster, plan, path, asked, control, run, abort, stores }
 }
 
 const BEGINS = new Error('the election begins')
@@ -115,12 +111,11 @@ describe('a run that saves first', () => {
     const { run, plan, path, stores } = started({})
     const { plan: elected, salvage } = await run()
     expect(elected.partitions).toHaveLength(plan.partitions.length)
-    expect(salvage?.report?.partitions.map((one) => [one.lost, one.saved])).toEqual([
+    expect(salvage?.partitions.map((one) => [one.lost, one.saved])).toEqual([
       [9, 9],
       [9, 9],
     ])
     expect((await openSalvage(path)).manifest.missing).toEqual([])
-    expect(salvage?.isOver).toBe(true)
     const { partitions } = await stores.progress.load(plan.clusterId)
     expect(partitions.map(({ saved }) => saved.map(({ folder }) => folder))).toEqual([[path], [path]])
   })
@@ -130,7 +125,7 @@ describe('a run that saves first', () => {
     cluster.failedDirectories.add(0)
     const { salvage } = await run()
     expect(asked).toEqual(['read 0'])
-    expect(salvage?.report?.partitions.every(({ incomplete }) => incomplete === null)).toBe(true)
+    expect(salvage?.partitions.every(({ incomplete }) => incomplete === null)).toBe(true)
   })
 
   it('elects what could not be saved only where that is accepted', async () => {
@@ -141,7 +136,7 @@ describe('a run that saves first', () => {
   })
 
   it('leaves it out where only the others are confirmed', async () => {
-    const { cluster, run } = started({ answers: [null, null, 'elect 1 played'] })
+    const { cluster, run } = started({ answers: [null, null, 'elect 1 partition'] })
     cluster.failedDirectories.add(0)
     const { plan } = await run()
     expect(plan.partitions.map(({ partition }) => partition)).toEqual([1])
@@ -162,7 +157,7 @@ describe('a run that saves first', () => {
   it('elects nothing where it was stopped, or where an election is refused by then', async () => {
     const stopped = started({})
     stopped.cluster.fault = (_broker, _wanted, answer) => {
-      stopped.runs.stop()
+      stopped.abort.abort()
       return answer()
     }
     await expect(stopped.run()).rejects.toThrow('aborted')
@@ -170,7 +165,7 @@ describe('a run that saves first', () => {
     const waiting = started({})
     waiting.cluster.failedDirectories.add(0)
     waiting.control.ask = () => {
-      waiting.runs.stop()
+      waiting.abort.abort()
       return new Promise(() => {})
     }
     await expect(waiting.run()).rejects.toThrow('aborted')
@@ -191,7 +186,6 @@ describe('a plan in the console', () => {
   }
   async function confirm(console: NightConsole): Promise<string> {
     await console.press('a')
-    while (console.wanted?.startsWith('accept ')) await console.press(`${console.wanted}\r`)
     const { overlay } = console.ui
     const body = overlay?.kind === 'question' ? JSON.stringify(overlay.question.body) : ''
     await console.press(`${console.wanted}\r`)
@@ -204,7 +198,8 @@ describe('a plan in the console', () => {
     const text = await confirm(console)
     const path = console.orders[0]?.salvageFolder
     expect(path).toMatch(/^\/nowhere\/salvages\/\d{8}T\d{6}-/)
-    expect(text).toContain(`20 offsets on broker 1 will be truncated: saved first to ${path}`)
+    expect(text).toContain('"Saves","20 offsets on broker 1')
+    expect(text).toContain(`Saves into ${path}`)
   })
 
   it('saves nothing once S has switched it off, also not for the next plan, and says so', async () => {
@@ -213,7 +208,7 @@ describe('a plan in the console', () => {
     await console.press('h')
     await console.press('p')
     await settled()
-    expect(await confirm(console)).toContain('20 offsets on broker 1 will be truncated and NOT saved first')
+    expect(await confirm(console)).toContain('"NOT saved","20 offsets on broker 1: S on the Plan screen')
     expect(console.orders[0]?.salvageFolder).toBeNull()
   })
 
@@ -234,7 +229,7 @@ describe('a plan in the console', () => {
     await console.read()
     await console.press('P')
     await settled()
-    expect(await confirm(console)).not.toContain('cut')
+    expect(await confirm(console)).not.toMatch(/save/i)
     expect(console.orders[0]?.salvageFolder).toBeNull()
   })
 })

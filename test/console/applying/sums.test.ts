@@ -2,13 +2,12 @@ import { describe, expect, it } from 'vitest'
 import { alarmLines } from '../../../src/console/console-header.js'
 import { farewellLines } from '../../../src/console/farewell.js'
 import type { FinishedRun, RunUnderWay } from '../../../src/console/model/run-progress.js'
-import { afterEvent, attempted, newRun } from '../../../src/console/model/run-progress.js'
 import { sentOfPlan, sentSoFar } from '../../../src/console/screens/plan/run/runs.js'
-import type { OutcomeResult, PartitionOutcome, RecoveryEvent } from '../../../src/election/apply/outcome.js'
+import type { OutcomeResult, PartitionOutcome } from '../../../src/election/apply/outcome.js'
 import { lossSums, reportOf } from '../../../src/election/apply/report.js'
 import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
-import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
+import { dataOf } from '../screens/shown-scenario.js'
 import { EMPTY_PLAN } from './empty-plan.js'
 
 // What is said of things sent, offline and lost is true at every moment, and sums are over the same partitions.
@@ -29,34 +28,29 @@ function outcome(partition: number, result: OutcomeResult, predicted: number | n
 
 function finishedWith(outcomes: readonly PartitionOutcome[], endedAt: Date, requests = 3): FinishedRun {
   const report = reportOf(outcomes, { durationMs: 1, requests, ordersLeft: [], openJournal: null })
-  return { plan: EMPTY_PLAN, title: 'all', report, salvage: null, endedAt, saved: null, unreadDisks: [] }
+  return { plan: EMPTY_PLAN, by: null, clusterName: null, report, salvage: null, endedAt, saved: null, unreadDisks: [] }
 }
 
 describe('what was sent', () => {
-  const idle = { run: null, restore: null, requestsSent: 0, stepsSent: 0 }
-  const electing: RunUnderWay = afterEvent(
-    newRun(EMPTY_PLAN, 'all', new Date(0)),
-    { type: 'phase', phase: 'elect', batch: 2, batches: 4 },
-    new Date(0),
-  )
+  const idle = { restore: null, requestsSent: 0, stepsSent: 0 }
+  const electing: RunUnderWay = { plan: EMPTY_PLAN, salvage: null }
 
   it('is nothing only while nothing was', () => {
     expect(sentSoFar(idle)).toBe('Nothing has been sent.')
     for (const busy of [
-      { ...idle, run: electing, requestsSent: 5 },
       { ...idle, restore: { kind: 'running', waiting: null } as const },
       { ...idle, requestsSent: 1 },
     ]) {
       expect(sentSoFar(busy)).not.toMatch(/nothing/i)
     }
-    expect(sentSoFar({ ...idle, run: electing, requestsSent: 5 })).toMatch(/^Electing now: batch 2 of 4.*5 requests/)
+    expect(sentSoFar({ ...idle, requestsSent: 5 })).toContain('5 requests')
   })
 
   it('is told of each plan alone', () => {
     const finished = finishedWith([outcome(0, 'elected', 0, 0)], new Date(0))
     expect(sentOfPlan({ run: null, finished }, 'another')).toBe('Nothing of this plan has been sent.')
     expect(sentOfPlan({ run: null, finished }, 'p')).toContain('3 requests')
-    expect(sentOfPlan({ run: electing, finished: null }, 'p')).toContain('batch 2 of 4')
+    expect(sentOfPlan({ run: electing, finished: null }, 'p')).toContain('being applied')
   })
 })
 
@@ -102,18 +96,6 @@ it('a console that has lost the connection says of when its last count is', asyn
   expect(farewellLines(data, data.now)[0]).toMatch(/partitions offline$/)
   const [line] = farewellLines({ ...data, watched: { ...watched, failure: 'no broker could be reached' } }, data.now)
   expect(line).toMatch(/partitions offline at \d\d:\d\d; the connection was lost after that$/)
-})
-
-it('a run that stops counts what it attempts alike in the header and on its screen', async () => {
-  const data = await dataOf(loadNamedScenario('night-shift'))
-  const notAttempted = { type: 'outcome', outcome: outcome(1, 'notAttempted', null, null) } as const
-  const started = { type: 'started', total: 2 } as unknown as RecoveryEvent
-  const events = [started, { type: 'outcome', outcome: outcome(0, 'elected', 0, 0) } as const, notAttempted]
-  const run = events.reduce((now, event) => afterEvent(now, event, data.now), newRun(EMPTY_PLAN, 'all', data.now))
-  expect(attempted(run)).toEqual({ done: 1, total: 1 })
-  const { text } = new DrawnConsole({ ...data, run }, { columns: 120, rows: 40 }).show('plan')
-  expect(text).toContain('ELECTING: starting, 1 of 1,')
-  expect(text).toMatch(/starting +\S+ +1 of 1 /)
 })
 
 describe('predicted and measured losses', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { awaitedBy } from '../../../src/console/screens/plan/draft/ask-whether-gone.js'
+import { riskText } from '../../../src/views/risks.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
@@ -22,7 +23,7 @@ describe('brokers to wait for', () => {
     // Confirmed for broker 3: only the partition that misses broker 2 still wants an acknowledgement.
     await console.press('gone 3\r')
     await console.press('a')
-    expect(console.wanted).toBe('accept betterMissing 1')
+    expect(JSON.stringify(console.ui.overlay)).toContain(riskText('betterMissing', 2))
     await console.close()
   })
 })

@@ -45,7 +45,6 @@ const OPENED: OpenedPlan = {
   scope: { title: '2 partitions', partitions: [at(0), at(1)] },
   file: null,
   fileChoices: new Map(),
-  acknowledged: new Map(),
   target: null,
   now: null,
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { riskText } from '../../../src/views/risks.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
@@ -8,10 +9,10 @@ const groupsOf = ({ data }: NightConsole) =>
   data.outage?.groups.filter(({ partitions }) => partitions.length > 0).map(({ id }) => id)
 
 it.each([
-  ['emptied', { 1: 0, 2: 50 }, 'A', 'elect 1 night'],
-  ['shorter', { 1: 10, 2: 50 }, 'A', 'accept betterMissing 1'],
-  ['unread', { 1: undefined, 2: 50 }, 'B', 'accept betterMissing 1'],
-] as const)('the plan of an alarm about a log that is %s', async (_, ends, group, wanted) => {
+  ['emptied', { 1: 0, 2: 50 }, 'A', false],
+  ['shorter', { 1: 10, 2: 50 }, 'A', true],
+  ['unread', { 1: undefined, 2: 50 }, 'B', true],
+] as const)('the plan of an alarm about a log that is %s', async (_, ends, group, mayHoldMore) => {
   const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, ends as Record<number, number>, {
     elr: [1],
     lastKnownElr: [1],
@@ -32,7 +33,8 @@ it.each([
   await read()
   // Only the log that was seen empty is known to hold nothing.
   await console.press('a')
-  expect(console.wanted).toBe(wanted)
+  expect(console.wanted).toBe('elect 1 partition')
+  expect(JSON.stringify(console.ui.overlay).includes(riskText('betterMissing', 1))).toBe(mayHoldMore)
   await console.press('\x1b')
   await console.press('1')
   await read()

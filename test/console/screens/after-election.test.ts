@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { afterElection } from '../../../src/console/screens/plan/after-lines.js'
+import { afterElection } from '../../../src/console/screens/plan/report-screen.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 
 const state = (topic: string, partition: number, leader: number | null, isr: readonly number[]): PartitionState => ({
@@ -29,11 +29,12 @@ it('counts followers in sync and preferred leaders of the elected partitions alo
     { topic: 'b', partition: 0 },
     { topic: 'deleted', partition: 0 },
   ]
-  expect(afterElection(elected, { partitions })).toEqual({
-    partitions: 3,
-    followers: 6,
-    inSync: 3,
-    preferred: 1,
-    missingOn: [1, 2],
-  })
+  expect(afterElection(elected, { partitions })).toEqual([
+    {
+      facts: [
+        ['Followers in sync again', '3 of 6, not yet on brokers 1 and 2', 'warning'],
+        ['Led by preferred leader', '1 of 3'],
+      ],
+    },
+  ])
 })

@@ -25,7 +25,7 @@ async function opened(reportsFolder: string, journals: ConsoleServices['journals
     },
     changeList() {},
   } as unknown as ConsoleControl<ConsoleData>
-  const frame = (columns = 100) => new DrawnConsole(data, { columns, rows: 30 }).show(...shown)
+  const frame = (columns = 100) => new DrawnConsole(data, { columns, rows: 60 }).show(...shown)
 
   await openEarlierRuns(control, { reportsFolder, journals })
   return { data, control, frame }
@@ -49,15 +49,12 @@ it('lists what was elected on this machine, and opens the report of one, also of
   await openEarlierRun(control, { memory }, run)
   const report = frame()
   // As `history show`: what is still to be saved, of this election alone.
-  expect(report.text).toContain('Not read: broker 1')
-  expect(report.text).toMatch(
-    /Only its disk may hold records of t-0\. Follow the recover command on that cluster before it\s+starts/,
-  )
+  expect(report.text).toContain('Before broker 1 starts again, mount its disk')
   expect(report.text).not.toContain('broker 7')
-  expect(report.text).toMatch(/Report: 2026-12-17 02:00:00 UTC, by \S+ on /)
+  expect(report.text).toMatch(/Election of 2026-12-17 02:00:00 UTC.*Elected by +\S+ on /s)
   expect(report.text).toMatch(/t-0 +elected +3 /)
   // Nothing that would send the records of one cluster to another one.
-  expect(report.text).not.toContain('salvage produce')
+  expect(report.text).toContain('salvage produce /saved --bootstrap-server SERVERS')
   expect(report.text).not.toContain('still offline')
 })
 
@@ -74,5 +71,5 @@ it('says that no election was made only where the journals could be read', async
   const text = async () => (await opened(folder.path('none'), journals)).frame().text
   expect(await text()).toContain('No election was made')
   journals.storage.list = () => Promise.reject(new Error('EACCES'))
-  expect(await text()).toMatch(/cannot be looked for: EACCES\s+No election could be read/)
+  expect(await text()).toMatch(/cannot be looked for: EACCES.*No election could be read/s)
 })

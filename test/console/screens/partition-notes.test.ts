@@ -2,10 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { codeWords } from '../../../src/assessment/plan/code-words.js'
 import { partitionNotes } from '../../../src/console/screens/listing/partition-cells.js'
 import { codeExplanation } from '../../../src/console/screens/plan/draft/group-words.js'
-import { planRows, rowDetails } from '../../../src/console/screens/plan/draft/plan-rows.js'
+import { planRows, rowDetails } from '../../../src/console/screens/plan/plan-rows.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { electionOf } from '../../../src/recovery/watch/selection-plan.js'
-import { plainText } from '../../../src/views/layout/line.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 
@@ -49,16 +48,10 @@ describe('what is left to the operator', () => {
     }
     expect([...codes].sort()).toEqual(['blocked', 'empty', 'noCandidate', 'unread'])
     const { plan } = data
-    const rows = planRows(plan!, plan!.now!, {
-      width: 76,
-      requestTimeoutMs: 1,
-      leaderOf: () => null,
-      internalTopics: new Set(),
-      sent: '',
-    })
+    const rows = planRows(plan!.now!, [])
     for (const row of rows) {
       if (row.kind !== 'left') continue
-      const text = rowDetails(row, 200).map(plainText).join(' ')
+      const text = JSON.stringify(rowDetails(row))
       expect(text).toContain(codeWords(row.skipped.code))
       expect(text).not.toContain('--accept')
       if (row.overrulable) expect(text).toMatch(KEY.plan)

@@ -46,9 +46,9 @@ it.each([
 ])('is marked as one at %ix%i, with what differs from the plan first', (columns, rows) => {
   const drawn = new DrawnConsole(data, { columns, rows }).show('rehearsal')
   const text = drawn.text.replace(/\s+/g, ' ')
-  expect(text).toContain('REHEARSAL: all that can be elected')
+  expect(text).toContain('all that can be elected')
   expect(text).toContain('The real cluster was only read')
-  expect(text).toContain('1 NOT as the plan predicts')
+  expect(text).toContain('NOT AS THE PLAN PREDICTS: 1 of')
   expect(text).toMatch(/the plan loses at least [\d,]+ offsets, the rehearsal/)
   for (const line of drawn.lines) expect(lineWidth(line)).toBeLessThanOrEqual(columns)
 })
@@ -81,15 +81,15 @@ it('then brokers start and stop on another copy: what becomes of the partitions,
   const services = { cluster: copy.cluster, recoveryDurationMs: 10_000 } as unknown as ConsoleServices
 
   await openWhatIf(control, services)
-  expect(frame().text).toContain('no broker of it starts')
+  expect(frame().text).toContain('No broker of the real cluster starts')
   expect(frame().bottom.join(' ')).toMatch(/e start empty {2}x stop/)
 
   await tryChange(control, { kind: 'stop', broker: 2 })
-  expect(frame().text).toMatch(/WHAT IF: stop 2[\s\S]*partitions? changed the leader/)
+  expect(frame().text).toMatch(/THEN stop 2[\s\S]*partitions? changed the leader/)
   await tryChange(control, { kind: 'stop', broker: 2 })
   expect(frame().text).toContain('Not possible: broker 2 is down already.')
   await tryChange(control, { kind: 'start', broker: 2, disk: 'empty' })
-  expect(frame().text).toMatch(/WHAT IF: start 2 empty[\s\S]*After: stop 2/)
+  expect(frame().text).toMatch(/So far: stop 2, then[\s\S]*THEN start 2 empty/)
   const narrow = new DrawnConsole(now, { columns: 60, rows: 20 }).show(screen)
   for (const line of narrow.lines) expect(lineWidth(line)).toBeLessThanOrEqual(60)
   undoChange(control)

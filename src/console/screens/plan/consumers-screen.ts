@@ -3,8 +3,8 @@ import { impactLines } from '../../../assessment/consumers/impact-lines.js'
 import { connectionTo } from '../../../kafka/cluster/tool-connection.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { readConsumers } from '../../../recovery/read/read-consumer-impact.js'
-import { sentenceLines } from '../../../views/layout/sentence.js'
-import { textScreen } from '../../app/list-screen.js'
+import { listed } from '../../../views/plan.js'
+import { documentScreen } from '../../app/list-screen.js'
 import type { ConsoleControl, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { planToElect } from '../../model/opened-plan.js'
@@ -35,14 +35,11 @@ export async function showConsumers(
 
 /** As it was read last. */
 export function consumersScreen(): Screen<ConsoleData> {
-  return textScreen<ConsoleData>({
+  return documentScreen<ConsoleData>({
     id: CONSUMERS_SCREEN,
     title: 'Consumers',
     parts: ({ data }) => [data.consumers],
-    lines: ({ data }, width) =>
-      (data.consumers?.lines ?? ['Reading consumer groups and transactions (at most 10 s)']).flatMap((line) =>
-        sentenceLines(line.trimStart(), width, 'plain', line.startsWith(' ') ? '   ' : ' '),
-      ),
-    empty: 'nothing was read',
+    document: ({ data }) => listed(data.consumers?.lines ?? []),
+    empty: 'Reading consumer groups and transactions (at most 10 s)',
   })
 }

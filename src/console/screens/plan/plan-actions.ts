@@ -4,7 +4,10 @@ import { acceptText } from '../../../assessment/plan/election-policy.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { AcceptableCode } from '../../../kafka/replication/planning-context.js'
 import { commandText } from '../../../lib/text/command-text.js'
-import type { Sentence } from '../../../views/layout/sentence.js'
+import { counted } from '../../../lib/text/wording.js'
+import { section, sentences } from '../../../views/document.js'
+import { listed } from '../../../views/plan.js'
+import { riskSentences, riskText } from '../../../views/risks.js'
 import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { copySequence } from '../../engine/terminal/sequences.js'
@@ -20,264 +23,68 @@ import { electWords } from './draft/elect-line.js'
 import { absolutePath, exportPlan } from './draft/export-plan.js'
 import { takeOverChanges } from './draft/follow.js'
 import { changePlan, PLAN_SCREEN } from './draft/open-plan.js'
-import type { PlanRow } from './draft/plan-rows.js'
-import { rehearsalAction } from './rehearsal-screen.js'
-import { termsIn, withAcknowledged } from './run/acknowledgements.js'
-import { applyPlan, nothingToElect, saveOnly } from './run/apply-plan.js'
+import type { PlanRow } from './plan-rows.js'
+import { rehearsePlan } from './rehearsal-screen.js'
+import { applyPlan, nothingToElect, saveOnly, termsIn } from './run/apply-plan.js'
 import { REPORT_SCREEN } from './run/runs.js'
 
 type Context = ActionContext<ConsoleData>
 
-/** What can be done on the Plan screen. Nothing here writes to the cluster but `apply`, and that after what it wants typed. */
-export function planActions(
-  services: ConsoleServices,
-  rowsOf: (view: Context) => Rows<PlanRow>,
-): readonly Action<Context>[] {
-  const rowAt = (context: Context): PlanRow | undefined =>
-    context.row === null ? undefined : rowsOf(context).rows.find(({ key }) => key === context.row)
-  /** Marked rows that show, else the one under the cursor. */
-  const chosen = (context: Context): PlanRow[] => {
-    const { rows } = rowsOf(context)
-    const marked = rows.filter(({ kind, key }) => kind !== 'text' && context.list.marks.has(key))
-    const here = rowAt(context)
-    return marked.length > 0 ? marked : here === undefined || here.kind === 'text' ? [] : [here]
-  }
-  const chosenPartitions = (context: Context) => {
-    const names = new Set(chosen(context).map(({ key }) => key))
-    return (context.data.plan?.scope.partitions ?? []).filter((partition) => names.has(partitionName(partition)))
-  }
-  const planned = ({ data }: Context) => {
-    if (data.run !== null) return 'a recovery is running'
-    return data.plan?.now == null ? 'nothing is planned' : true
-  }
-  const onRows = (context: Context) => {
-    const may = planned(context)
-    return may !== true ? may : chosen(context).length > 0 || 'no partition is under the cursor, nor marked'
-  }
-  const action = (rest: Omit<Action<Context>, 'scope'>): Action<Context> => ({ ...rest, scope: PLAN_SCREEN })
+/** Id of the screen with all that is known of one planned partition, or of the whole plan. */
+export const PLANNED_SCREEN = 'planned'
 
-  return [
-    action({
+/** The keys of the Plan screen. Only `apply` writes to the cluster, after its confirmation. */
+export function planActions(services: ConsoleServices, rowsOf: (view: Context) => Rows<PlanRow>): Action<Context>[] {
+  const rowAt = (context: Context) => rowsOf(context).rows.find(({ key }) => key === context.row)
+  /** Marked rows that show, else the one under the cursor. */
+  const chosen = (context: Context) => {
+    const marked = rowsOf(context).rows.flatMap(({ key }) => (context.list.marks.has(key) ? key : []))
+    return new Set(marked.length > 0 || context.row === null ? marked : [context.row])
+  }
+  const onRows = (change: typeof takeOut): Pick<Action<Context>, 'enabled' | 'run'> => ({
+    enabled: (context) =>
+      context.row !== null || chosen(context).size > 0 || 'no partition is under the cursor, nor marked',
+    run(context) {
+      const names = chosen(context)
+      const partitions =
+        context.data.plan?.scope.partitions.filter((partition) => names.has(partitionName(partition))) ?? []
+      changeDraft(context.control, (draft) => change(draft, partitions))
+    },
+  })
+  const elects = ({ data }: Context) => nothingToElect(data) ?? true
+  const actions: readonly Omit<Action<Context>, 'scope'>[] = [
+    {
       id: 'plan.apply',
       keys: ['a'],
       label: 'apply this plan',
       changes: true,
       hint: 'apply',
       hintOrder: 10,
-      enabled: (context) => {
-        const may = planned(context)
-        if (may === true && context.data.place.readOnly)
-          return 'read-only: nothing is elected; x exports the plan, w saves what it loses'
-        return may === true ? (nothingToElect(context.data) ?? true) : may
-      },
+      enabled: (context) =>
+        context.data.place.readOnly
+          ? 'read-only: nothing is elected; x exports the plan, w saves what it loses'
+          : elects(context),
       run: ({ control }) => applyPlan(control, services),
-    }),
-    ...savingActions(services, planned),
-    rehearsalAction(services, planned),
-    action({
-      id: 'plan.takeOut',
-      keys: ['-'],
-      label: 'take out',
-      hint: 'take out',
-      hintOrder: 20,
-      enabled: onRows,
-      run: (context) => changeDraft(context.control, (draft) => takeOut(draft, chosenPartitions(context))),
-    }),
-    action({
-      id: 'plan.forget',
-      keys: ['+'],
-      label: 'add back, as ranked',
-      changes: true,
-      enabled: onRows,
-      run: (context) => changeDraft(context.control, (draft) => forget(draft, chosenPartitions(context))),
-    }),
-    action({
-      id: 'plan.overrule',
-      keys: ['o'],
-      label: 'override the reason, for everything listed',
-      changes: true,
-      hint: 'override',
-      hintOrder: 50,
-      enabled: (context) => {
-        const may = planned(context)
-        if (may !== true) return may
-        const row = rowAt(context)
-        return row?.kind === 'left'
-          ? row.overrulable !== null || `${codeWords(row.skipped.code)}: cannot be overridden`
-          : rowsOf(context).rows.some((one) => one.kind === 'left') && 'move the cursor to one that needs your decision'
-      },
-      run: async (context) => {
-        const row = rowAt(context)
-        if (row?.kind === 'left' && row.overrulable !== null) await overrule(context, row.overrulable, rowsOf(context))
-      },
-    }),
-    action({
-      id: 'plan.takeOver',
-      keys: ['c'],
-      label: 'update the plan with what changed',
-      changes: true,
-      enabled: (context) => {
-        const may = planned(context)
-        if (may !== true) return may
-        return (context.data.plan?.now?.changed.size ?? 0) > 0 || 'nothing has changed'
-      },
-      run: ({ control, data }) => {
-        if (data.plan !== null) changePlan(control, data.plan.planId, takeOverChanges)
-      },
-    }),
-    action({
-      id: 'plan.takeOutAlarmed',
-      keys: [],
-      label: 'take out what an alarm is about',
-      enabled: (context) => {
-        const may = planned(context)
-        return may !== true ? may : alarmedIn(context.data).length > 0 || 'no alarm is about a partition of this plan'
-      },
-      run: ({ control, data }) => changeDraft(control, (draft) => takeOut(draft, alarmedIn(data))),
-    }),
-    action({
-      id: 'plan.details',
-      keys: ['i', 'enter'],
-      label: 'all details',
-      hint: 'details',
-      hintOrder: 40,
-      enabled: (context) => rowAt(context)?.kind !== 'text' && rowAt(context) !== undefined,
-      run: ({ control, row }) => control.open(PLANNED_SCREEN, { partition: row ?? '' }),
-    }),
-    action({
-      id: 'plan.consumers',
-      keys: ['C'],
-      label: 'effects on consumers',
-      enabled: (context) => {
-        const may = planned(context)
-        return may === true ? (nothingToElect(context.data) ?? true) : may
-      },
-      run: ({ control }) => showConsumers(control, services),
-    }),
-    action({
-      id: 'plan.export',
-      keys: ['x'],
-      label: 'export plan',
-      argument: 'FILE',
-      hint: 'export',
-      hintOrder: 60,
-      enabled: planned,
-      run: ({ control }, argument) => exportPlan(control, argument),
-    }),
-    action({
-      id: 'plan.edit',
-      keys: ['e'],
-      label: 'edit in $EDITOR',
-      changes: true,
-      hint: 'edit',
-      hintOrder: 70,
-      enabled: planned,
-      run: ({ control }) => editPlan(control, process.env),
-    }),
-    action({
-      id: 'plan.copy',
-      keys: ['y'],
-      label: 'copy the command that applies the plan',
-      enabled: (context) => {
-        const may = planned(context)
-        const { plan } = context.data
-        if (may !== true || plan === null) return may
-        if (plan.file === null) return 'the plan is not in a file yet: x exports it'
-        return isAsInFile(plan) || `the plan has changed since it was saved in ${plan.file.path}: x exports it`
-      },
-      run: ({ control, data }) => {
-        const { plan } = data
-        if (plan?.file == null || plan.now === null) return
-        const line = commandText(electWords(data, plan.file.path, planToElect(plan.now).partitions))
-        control.send(copySequence(line))
-        control.notice(`Copied: ${line}`, 'ok')
-      },
-    }),
-    action({
-      id: 'plan.report',
-      keys: ['r'],
-      label: 'show the last report',
-      enabled: ({ data }) => data.run === null && (data.finished !== null || 'no plan was applied yet'),
-      run: ({ control }) => control.open(REPORT_SCREEN),
-    }),
-  ]
-}
-
-/** Id of the screen with all that is said of one planned partition. */
-export const PLANNED_SCREEN = 'planned'
-
-function alarmedIn({ plan, steps: { assessment } }: ConsoleData) {
-  if (plan?.now == null || assessment === null) return []
-  // Also what changed since it was seen: taken over, it would be refused again.
-  return termsIn(assessment, plan, plan.now.selection.plan).refused.map(({ planned }) => planned)
-}
-
-/** Overrules one code over the listed set, after its own text was typed. */
-async function overrule({ control }: Context, code: AcceptableCode, listed: Rows<PlanRow>): Promise<void> {
-  const { plan } = control.data
-  const { assessment } = control.data.steps
-  const rows = listed.rows.flatMap((row) => (row.kind === 'left' && row.skipped.code === code ? [row.skipped] : []))
-  if (plan === null || assessment === null || rows.length === 0) return
-  const text = acceptText(code, rows.length)
-  const typed = await control.ask({
-    label: `Type: ${text}`,
-    expected: text,
-    body: [
-      {
-        sentence: `${partitionsNeedDecision(rows.length)} (${codeWords(code)}). Each gets the first by rank as its leader anyway.`,
-      },
-      ...rows.map(
-        (skipped): Sentence => ({
-          sentence: `${partitionName(skipped)}: ${skipped.reason}`,
-          token: 'warning',
-          hanging: '  ',
-        }),
-      ),
-    ],
-  })
-  if (typed === null) return
-  const evidences = rows.flatMap(({ evidence }) => (evidence === null ? [] : [evidence]))
-  let still: readonly { readonly reason: string }[] = []
-  changeDraft(control, (draft) => {
-    const accepted = acceptCode(draft, code, evidences, assessment.view.planning)
-    still = accepted.stillLeft
-    return accepted.draft
-  })
-  changePlan(control, plan.planId, (opened) => withAcknowledged(opened, code, rows))
-  if (still.length > 0) {
-    control.notice(`${partitionsNeedDecision(still.length)} for another reason: ${still[0]?.reason ?? ''}`, 'warning')
-  }
-}
-
-/** What can be said about saving what a plan loses. `planned`: whether there is a plan, or why nothing can be done. */
-function savingActions(
-  services: ConsoleServices,
-  planned: (context: Context) => true | string,
-): readonly Action<Context>[] {
-  const change = ({ control }: Context, to: Partial<SavingState>) =>
-    control.update((data) => ({ ...data, saving: { ...data.saving, ...to } }), 'now')
-  return [
+    },
     {
       id: 'plan.saveFirst',
       keys: ['S'],
       label: 'switch saving before an election on or off',
-      scope: PLAN_SCREEN,
-      enabled: planned,
       run(context) {
         const first = !context.data.saving.first
-        change(context, { first })
-        if (first) context.control.notice('Records that an election cuts are saved first.', 'ok')
-        else context.control.notice('Records that an election cuts are NOT saved, and are lost for good.', 'warning')
+        changeSaving(context, { first })
+        if (first) context.control.notice('Records that an election truncates are saved first.', 'ok')
+        else
+          context.control.notice('Records that an election truncates are NOT saved, and are lost for good.', 'warning')
       },
     },
     {
       id: 'plan.saveOnly',
       keys: ['w'],
-      label: 'save the records that the plan cuts, and elect nothing',
+      label: 'save the records that the plan truncates, and elect nothing',
+      aliases: ['save the records that the plan cuts, and elect nothing'],
       hint: ({ data }) => (data.place.readOnly ? 'save' : ''),
       hintOrder: 10,
-      scope: PLAN_SCREEN,
-      enabled: planned,
       run: ({ control }) => saveOnly(control, services),
     },
     {
@@ -285,22 +92,201 @@ function savingActions(
       keys: [],
       label: 'choose the folder for saved records',
       argument: 'FOLDER',
-      scope: PLAN_SCREEN,
-      enabled: planned,
-      async run(context, argument) {
-        const { control, data } = context
-        const given =
-          argument ??
-          (await control.ask({
-            label: 'Folder for saved records (each run makes a subfolder):',
-            initial: data.saving.folder ?? services.salvagesFolder,
-          }))
-        if (given === null || given.trim() === '') return
-        const folder = absolutePath(given)
-        // What was saved elsewhere stays there: a new folder begins with nothing.
-        change(context, { first: true, folder, open: null })
-        control.notice(`Records will be saved below ${folder}.`, 'ok')
+      run: (context, folder) => chooseFolder(context, folder, services),
+    },
+    {
+      id: 'plan.rehearse',
+      keys: ['t'],
+      label: 'dry run on a simulated copy of the cluster',
+      aliases: ['rehearse', 'rehearse on a simulated copy of the cluster'],
+      hint: 'dry run',
+      hintOrder: 15,
+      enabled: ({ data }) => data.rehearsal?.result.kind !== 'running' || 'a dry run is in progress',
+      run: ({ control }) => rehearsePlan(control, services),
+    },
+    { id: 'plan.takeOut', keys: ['-'], label: 'take out', hint: 'take out', hintOrder: 20, ...onRows(takeOut) },
+    {
+      id: 'plan.takeOutRisk',
+      keys: ['X'],
+      label: 'leave out the partitions of a risk',
+      hint: 'skip a risk',
+      hintOrder: 25,
+      run: takeOutRisk,
+    },
+    { id: 'plan.forget', keys: ['+'], label: 'add back, as ranked', changes: true, ...onRows(forget) },
+    {
+      id: 'plan.overrule',
+      keys: ['o'],
+      label: 'override the reason, for everything listed',
+      changes: true,
+      hint: 'override',
+      hintOrder: 18,
+      enabled(context) {
+        const row = rowAt(context)
+        if (row?.kind === 'left')
+          return row.overrulable !== null || `${codeWords(row.skipped.code)}: cannot be overridden`
+        return (
+          rowsOf(context).rows.some(({ kind }) => kind === 'left') && 'move the cursor to one that needs your decision'
+        )
+      },
+      async run(context) {
+        const row = rowAt(context)
+        if (row?.kind === 'left' && row.overrulable !== null) await overrule(context, row.overrulable, rowsOf(context))
       },
     },
+    {
+      id: 'plan.takeOver',
+      keys: ['c'],
+      label: 'update the plan with what changed',
+      changes: true,
+      enabled: ({ data }) => (data.plan?.now?.changed.size ?? 0) > 0 || 'nothing has changed',
+      run: ({ control, data }) => data.plan && changePlan(control, data.plan.planId, takeOverChanges),
+    },
+    { id: 'plan.takeOutAlarmed', keys: [], label: 'take out what an alarm is about', run: takeOutAlarmed },
+    {
+      id: 'plan.details',
+      keys: ['i', 'enter'],
+      label: 'all details',
+      enabled: ({ row }) => row !== null,
+      run: ({ control, row }) => control.open(PLANNED_SCREEN, { partition: row ?? '' }),
+    },
+    {
+      id: 'plan.whole',
+      keys: ['v'],
+      label: 'the whole plan, with its reasons and exact requests',
+      hint: 'whole plan',
+      hintOrder: 28,
+      run: ({ control }) => control.open(PLANNED_SCREEN),
+    },
+    {
+      id: 'plan.consumers',
+      keys: ['C'],
+      label: 'effects on consumers',
+      enabled: elects,
+      run: ({ control }) => showConsumers(control, services),
+    },
+    {
+      id: 'plan.export',
+      keys: ['x'],
+      label: 'export plan',
+      argument: 'FILE',
+      hint: 'export',
+      hintOrder: 60,
+      run: ({ control }, file) => exportPlan(control, file),
+    },
+    {
+      id: 'plan.edit',
+      keys: ['e'],
+      label: 'edit in $EDITOR',
+      changes: true,
+      hint: 'edit',
+      hintOrder: 70,
+      run: ({ control }) => editPlan(control, process.env),
+    },
+    { id: 'plan.copy', keys: ['y'], label: 'copy the command that applies the plan', run: copyCommand },
   ]
+  const planned = ({ data }: Context) =>
+    data.run !== null ? 'this plan is being applied' : data.plan?.now != null || 'nothing is planned'
+  return [
+    ...actions.map(({ enabled, ...action }) => ({
+      ...action,
+      scope: PLAN_SCREEN,
+      enabled: (context: Context) => (planned(context) === true ? (enabled?.(context) ?? true) : planned(context)),
+    })),
+    {
+      id: 'plan.report',
+      keys: ['r'],
+      label: 'show the last report',
+      scope: PLAN_SCREEN,
+      enabled: ({ data }) => data.run === null && (data.finished !== null || 'no plan was applied yet'),
+      run: ({ control }) => control.open(REPORT_SCREEN),
+    },
+  ]
+}
+
+/** Also of what has changed since it was seen: once taken over, it would have the same risks. */
+function wholeTerms({ plan, steps }: ConsoleData) {
+  return plan?.now == null ? { refused: [], wanted: [] } : termsIn(steps.assessment, plan, plan.now.selection.plan)
+}
+
+function takeOutAlarmed({ control, data }: Context): void {
+  const alarmed = wholeTerms(data).refused.map(({ planned }) => planned)
+  if (alarmed.length === 0) control.notice('No alarm is about a partition of this plan.', 'warning')
+  else changeDraft(control, (draft) => takeOut(draft, alarmed))
+}
+
+async function takeOutRisk({ control, data }: Context): Promise<void> {
+  const { wanted } = wholeTerms(data)
+  if (wanted.length === 0) return control.notice('This plan has no risk to accept.', 'muted')
+  const body = listed(wanted.map(({ code, partitions }, index) => `${index + 1} ${riskText(code, partitions.length)}`))
+  const answer = await control.ask({
+    title: 'Leave out a risk',
+    label: 'Number of the risk whose partitions are taken out:',
+    body,
+  })
+  if (answer === null) return
+  const risk = wanted.find((_, index) => String(index + 1) === answer.trim())
+  if (risk === undefined)
+    return control.notice(`Nothing was taken out: give a number from 1 to ${wanted.length}.`, 'warning')
+  changeDraft(control, (draft) => takeOut(draft, risk.partitions))
+  control.notice(`Took out ${counted(risk.partitions.length, 'partition')}. + on a row adds it back.`, 'ok')
+}
+
+/** Overrides one code for all listed partitions, after its phrase was typed. */
+async function overrule({ control, data }: Context, code: AcceptableCode, { rows }: Rows<PlanRow>): Promise<void> {
+  const { assessment } = data.steps
+  const left = rows.flatMap((row) => (row.kind === 'left' && row.skipped.code === code ? [row.skipped] : []))
+  if (assessment === null) return
+  const expected = acceptText(code, left.length)
+  const body = [
+    ...sentences([
+      `${partitionsNeedDecision(left.length)} (${codeWords(code)}). Each gets the first by rank as its leader anyway.`,
+    ]),
+    ...riskSentences([riskText(code, left.length)]),
+    ...section('Reasons', listed(left.map((skipped) => `${partitionName(skipped)}: ${skipped.reason}`))),
+  ]
+  if ((await control.ask({ label: `Type: ${expected}`, expected, body })) === null) return
+  const { draft } = control.data
+  if (draft === null) return
+  const accepted = acceptCode(
+    draft,
+    code,
+    left.flatMap(({ evidence }) => evidence ?? []),
+    assessment.view.planning,
+  )
+  changeDraft(control, () => accepted.draft)
+  const [first] = accepted.stillLeft
+  if (first === undefined) return
+  control.notice(`${partitionsNeedDecision(accepted.stillLeft.length)} for another reason: ${first.reason}`, 'warning')
+}
+
+function copyCommand({ control, data }: Context): void {
+  const { plan } = data
+  if (plan?.file == null || plan.now === null || !isAsInFile(plan)) {
+    const why = plan?.file == null ? 'is not in a file yet' : `has changed since it was saved in ${plan.file.path}`
+    control.notice(`The plan ${why}: x exports it`, 'warning')
+    return
+  }
+  const line = commandText(electWords(data, plan.file.path, planToElect(plan.now).partitions))
+  control.send(copySequence(line))
+  control.notice(`Copied: ${line}`, 'ok')
+}
+
+function changeSaving({ control }: Context, change: Partial<SavingState>): void {
+  control.update((data) => ({ ...data, saving: { ...data.saving, ...change } }), 'now')
+}
+
+async function chooseFolder(
+  context: Context,
+  named: string | null,
+  { salvagesFolder }: ConsoleServices,
+): Promise<void> {
+  const { control, data } = context
+  const label = 'Folder for saved records (each run makes a subfolder):'
+  const given = named ?? (await control.ask({ label, initial: data.saving.folder ?? salvagesFolder }))
+  if (given === null || given.trim() === '') return
+  const folder = absolutePath(given)
+  // What was saved elsewhere stays there: a new folder begins with nothing.
+  changeSaving(context, { first: true, folder, open: null })
+  control.notice(`Records will be saved below ${folder}.`, 'ok')
 }

@@ -1,16 +1,15 @@
+import { count } from '../../../lib/text/wording.js'
 import { type Change, changeText } from '../../../recovery/rehearsal/what-if/change.js'
-import { wholeNumber } from '../../../views/layout/amounts.js'
+import { type Document, sentences } from '../../../views/document.js'
 import type { Column } from '../../../views/layout/columns.js'
 import { span } from '../../../views/layout/line.js'
-import { headingLines, sentenceLines } from '../../../views/layout/sentence.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { stateOnCopy, type WhatIfState } from '../../model/rehearsal-state.js'
 import { openRow } from '../listing/open-row.js'
-import { openChanged, tryChange, WHAT_IF_SCREEN } from './run/what-if.js'
-import { stateLines, undoAction } from './what-if-parts.js'
+import { openChanged, tryChange, undoChange, WHAT_IF_SCREEN } from './run/what-if.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -24,16 +23,11 @@ interface BrokerRow {
 }
 
 const BROKER_COLUMNS: readonly Column<BrokerRow>[] = [
-  { title: 'broker', min: 6, want: 6, align: 'right', cell: ({ key }) => key },
-  {
-    title: 'on the copy',
-    min: 11,
-    want: 11,
-    cell: ({ state }) => span(state === 'up' ? 'plain' : 'offline', state === 'up' ? state : state.toUpperCase()),
-  },
-  { title: 'host', min: 8, want: 20, cut: 'middle', drop: 2, cell: ({ host }) => host },
-  { title: 'rack', min: 4, want: 10, drop: 1, cell: ({ rack }) => rack },
-  { title: 'tried', min: 20, want: 'rest', cell: ({ tried }) => tried },
+  { title: 'BROKER', align: 'right', cell: ({ key }) => key },
+  { title: 'ON THE COPY', cell: ({ state }) => (state === 'up' ? state : span('offline', state.toUpperCase())) },
+  { title: 'HOST', cut: 'middle', drop: 2, cell: ({ host }) => host },
+  { title: 'RACK', drop: 1, cell: ({ rack }) => rack },
+  { title: 'TRIED', min: 20, want: 'rest', cell: ({ tried }) => tried },
 ]
 
 /** The brokers of a copy on which the plan was applied, to start and stop them. */
@@ -49,16 +43,10 @@ export function whatIfScreen(): Screen<ConsoleData> {
       rows([whatIf, watched.snapshot], () =>
         whatIf === null ? [] : brokerRows(whatIf, watched.snapshot?.brokers ?? []),
       ),
-    columns: (shown) => (shown.length === 0 ? [] : BROKER_COLUMNS),
-    head: ({ data: { whatIf }, body: { columns } }) => [
-      ...headingLines('WHAT IF a broker starts or stops after this plan?', '', columns),
-      ...sentenceLines(
-        'On a simulated copy. The real cluster was only read: no broker of it starts or stops.',
-        columns,
-        'warning',
-      ),
-      ...(whatIf === null ? [] : stateLines(whatIf, ['So far', whatIf.results], columns)),
-    ],
+    columns: () => BROKER_COLUMNS,
+    heading: () => 'Brokers of the copy',
+    headTitle: () => 'What if a broker starts or stops after this plan?',
+    head: ({ data }) => copyState(data.whatIf),
     empty: ({ data: { whatIf }, list }) => (list.filter === '' ? readingText(whatIf) : 'no row matches the filter'),
     actions: () => [
       ...WAYS.map(changeAction),
@@ -68,10 +56,40 @@ export function whatIfScreen(): Screen<ConsoleData> {
           openChanged(control, data.whatIf?.results.length ?? 0),
         ),
         hintOrder: 50,
-        enabled: ({ data }) => hasResult(data) || 'nothing was tried yet',
+        enabled: ({ data }) => (data.whatIf?.results.length ?? 0) > 0 || 'nothing was tried yet',
       },
     ],
   })
+}
+
+/** Above both screens of the copy: that it is one, and what was done to it. */
+export function copyState(whatIf: WhatIfState | null): Document {
+  const { notElected = 0, results = [], problem = null } = whatIf ?? {}
+  const stale = `${count(notElected)} of the planned partitions were not elected on this copy: the cluster has changed since the dry run.`
+  return [
+    ...sentences(
+      ['On a simulated copy. No broker of the real cluster starts or stops.', notElected === 0 ? null : stale],
+      'warning',
+    ),
+    ...sentences([problem], 'danger'),
+    ...sentences([
+      results.length === 0 ? null : `So far: ${results.map(({ change }) => changeText(change)).join(', then ')}`,
+    ]),
+  ]
+}
+
+export function undoAction(scope: string): Action<Context> {
+  return {
+    id: `${scope}.undo`,
+    keys: ['u'],
+    label: 'undo the last change',
+    hint: 'undo',
+    hintOrder: 40,
+    scope,
+    enabled: ({ data: { whatIf } }) =>
+      (whatIf?.trying === null && whatIf.results.length > 0) || 'there is no change to undo',
+    run: ({ control }) => undoChange(control),
+  }
 }
 
 interface Way {
@@ -123,10 +141,6 @@ function changeAction({ id, key, label, hint, disk }: Way, index: number): Actio
   }
 }
 
-function hasResult({ whatIf }: ConsoleData): boolean {
-  return whatIf !== null && whatIf.results.length > 0
-}
-
 function brokerRows(
   whatIf: WhatIfState,
   known: readonly { readonly id: number; readonly host: string | null }[],
@@ -150,10 +164,10 @@ function actionWords(change: Change): string {
 }
 
 function readingText(whatIf: WhatIfState | null): string {
-  if (whatIf === null) return 'Press t on the Plan screen to rehearse a plan.'
+  if (whatIf === null) return 'Press t on the Plan screen to try a plan on a simulated copy.'
   if (whatIf.problem !== null) return 'There is no copy.'
   const { reading } = whatIf
   if (reading === null) return 'reading the whole cluster'
   const done = reading.answered + reading.failed
-  return `reading the whole cluster: ${wholeNumber(done)} of ${wholeNumber(reading.asked)} logs`
+  return `reading the whole cluster: ${count(done)} of ${count(reading.asked)} logs`
 }

@@ -4,7 +4,7 @@ import { restoreRefusal } from '../../../election/restore/restore-refusal.js'
 import { systemClock } from '../../../lib/clock.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { counted } from '../../../lib/text/wording.js'
-import { span } from '../../../views/layout/line.js'
+import { restorePreviewView } from '../../../views/restore.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { RestoreState } from '../../model/console-data.js'
 import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
@@ -48,19 +48,10 @@ export async function confirmRestore(control: Control, services: ConsoleServices
   const refusal = restoreRefusal(asked, place)
   if (refusal !== null) return control.notice(refusal, 'danger')
   if (number > 0) {
-    const text = `restore ${number} ${confirmedIn(control.data)}`
-    const typed = await control.ask({
-      label: `Type: ${text}`,
-      expected: text,
-      body: [
-        [
-          span(
-            'warning',
-            `This restores ${counted(number, 'assignment')}. ${number === 1 ? 'It' : 'Each'} is checked again first.`,
-          ),
-        ],
-      ],
-    })
+    const expected = `restore ${number} ${confirmedIn(control.data)}`
+    const sentence = `This restores ${counted(number, 'assignment')}. ${number === 1 ? 'It' : 'Each'} is checked again first.`
+    const body = [{ sentence }, ...restorePreviewView(restore.preview)]
+    const typed = await control.ask({ label: `Type: ${expected}`, expected, body })
     if (typed === null) return
   }
   const options = optionsFor(control, services)

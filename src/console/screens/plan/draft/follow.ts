@@ -7,7 +7,7 @@ import { byTopicPartition, type ClusterSnapshot, partitionName } from '../../../
 import type { PlanningContext } from '../../../../kafka/replication/planning-context.js'
 import { type Plannable, planSelection } from '../../../../recovery/watch/selection-plan.js'
 import type { ConsoleData } from '../../../model/console-data.js'
-import type { OpenedPlan, PlanFile, PlanNow, SeenPlan } from '../../../model/opened-plan.js'
+import type { OpenedPlan, PlanNow, SeenPlan } from '../../../model/opened-plan.js'
 
 /** The data with its plan brought up to date with the outage and the draft; the same object where nothing changed for it. Pure. */
 export function followPlan(data: ConsoleData): ConsoleData {
@@ -112,7 +112,7 @@ function keepChange(name: string, from: ReadonlyMap<string, string>, to: Map<str
   if (what !== undefined) to.set(name, what)
 }
 
-/** What changed is taken as seen: it is what will be elected. Acknowledgements were typed for what it was before, and have to be typed again. */
+/** What changed is taken as seen: it is what will be elected. */
 export function takeOverChanges(plan: OpenedPlan): OpenedPlan {
   const { now } = plan
   if (now === null || now.changed.size === 0) return plan
@@ -122,21 +122,12 @@ export function takeOverChanges(plan: OpenedPlan): OpenedPlan {
     const last = seen.get(name)
     if (now.changed.has(name)) seen.set(name, { choice: last?.choice, planned })
   }
-  const acknowledged = new Map(
-    [...plan.acknowledged].map(([code, names]) => [code, new Set([...names].filter((name) => !now.changed.has(name)))]),
-  )
-  return {
-    ...plan,
-    acknowledged,
-    file: withoutLeaders(plan.file, now.changed),
-    now: { ...now, seen, changed: new Map() },
+  // What the file has of these is not as planned any more, and `elect` would skip it.
+  const file = plan.file && {
+    ...plan.file,
+    leaders: new Map([...plan.file.leaders].filter(([name]) => !now.changed.has(name))),
   }
-}
-
-/** What stands there of these is not as the plan has it any more, and `elect` would skip it. */
-function withoutLeaders(file: PlanFile | null, changed: ReadonlyMap<string, string>): PlanFile | null {
-  if (file === null) return null
-  return { ...file, leaders: new Map([...file.leaders].filter(([name]) => !changed.has(name))) }
+  return { ...plan, file, now: { ...now, seen, changed: new Map() } }
 }
 
 function withFileChoices(draft: Draft, { fileChoices }: OpenedPlan): Draft {

@@ -21,7 +21,6 @@ export function openPlan(control: ConsoleControl<ConsoleData>, services: Console
     scope,
     file: null,
     fileChoices: new Map(),
-    acknowledged: new Map(),
     target: null,
     now: null,
   })

@@ -60,7 +60,6 @@ function openedFrom(
   const opened = {
     openedAt: new Date(),
     file: { path, kind: 'opened', leaders: leadersIn(file.kind === 'plain' ? file.partitions : file.plan.partitions) },
-    acknowledged: new Map(),
     target: null,
   } as const
   if (file.kind === 'plain') {

@@ -1,6 +1,4 @@
-import { codeWords } from '../../../../assessment/plan/code-words.js'
-import type { Plan, SkippedPartition } from '../../../../assessment/plan/plan.js'
-import { countUp } from '../../../../lib/groups.js'
+import type { Plan } from '../../../../assessment/plan/plan.js'
 import type { Outage } from '../../../../recovery/watch/outage.js'
 import { wholeNumber } from '../../../../views/layout/amounts.js'
 
@@ -10,16 +8,6 @@ export { lossText as lostText } from '../../../../lib/text/wording.js'
 /** "1 partition", "1,200 partitions". */
 export function partitionsText(number: number): string {
   return `${wholeNumber(number)} ${number === 1 ? 'partition' : 'partitions'}`
-}
-
-/** "contested 17, unread 6": the most frequent first. */
-export function codesText(skipped: readonly Pick<SkippedPartition, 'code'>[]): string {
-  const counts = new Map<SkippedPartition['code'], number>()
-  for (const { code } of skipped) countUp(counts, code)
-  return [...counts]
-    .sort(([a, many], [b, more]) => more - many || (a < b ? -1 : 1))
-    .map(([code, number]) => `${codeWords(code)} ${wholeNumber(number)}`)
-    .join(', ')
 }
 
 /** When all logs that the plan rests on were last seen as it has them; null: it plans nothing. */

@@ -1,5 +1,4 @@
 import { errorText } from '../../../../lib/text/error-text.js'
-import { utcText } from '../../../../lib/text/wording.js'
 import { leftUnread } from '../../../../recovery/history/left-unread.js'
 import { type EarlierRun, readRun } from '../../../../recovery/history/list-runs.js'
 import { readHistory } from '../../../../recovery/history/read-history.js'
@@ -32,14 +31,12 @@ export async function openEarlierRuns(
 export async function openEarlierRun(
   control: Control,
   { memory }: Pick<ConsoleServices, 'memory'>,
-  { path, endedAt, by }: EarlierRun,
+  { path }: EarlierRun,
 ): Promise<void> {
   try {
     const run = await readRun(path)
-    const { plan, report, salvage } = run
     const { disks, trouble } = await leftUnread(memory, run, path)
-    const title = `${utcText(endedAt)}${by === null ? '' : `, by ${by.user ?? 'unknown user'} on ${by.host}`}`
-    const openedRun = { plan, report, salvage, title, endedAt, saved: { path }, unreadDisks: disks }
+    const openedRun = { ...run, saved: { path }, unreadDisks: disks }
     control.update((data) => ({ ...data, openedRun }), 'now')
     const params = { run: path }
     control.changeList(newList, { screen: REPORT_SCREEN, params })

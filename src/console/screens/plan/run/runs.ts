@@ -1,6 +1,5 @@
 import { counted } from '../../../../lib/text/wording.js'
 import type { ConsoleData } from '../../../model/console-data.js'
-import { isSaving, phaseText } from '../../../model/run-progress.js'
 import type { Runs } from '../../../model/services.js'
 
 /** Id of the Report screen. */
@@ -38,13 +37,10 @@ export function createRuns(): Runs {
 
 /** What this console has sent, in one sentence that every view may show, also while it is sending. */
 export function sentSoFar({
-  run,
   restore,
   requestsSent,
   stepsSent,
-}: Pick<ConsoleData, 'run' | 'restore' | 'requestsSent' | 'stepsSent'>): string {
-  if (run !== null && isSaving(run)) return 'Saving the records that will be cut. Nothing is elected yet.'
-  if (run !== null) return `Electing now: ${phaseText(run)}; ${counted(requestsSent, 'request')} sent so far.`
+}: Pick<ConsoleData, 'restore' | 'requestsSent' | 'stepsSent'>): string {
   if (restore?.kind === 'running') return 'Restoring assignments now.'
   const sent = [
     ...(requestsSent === 0 ? [] : [counted(requestsSent, 'request')]),
@@ -55,8 +51,7 @@ export function sentSoFar({
 
 /** The same of one plan alone: earlier requests of this console belong to others. */
 export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finished'>, planId: string): string {
-  if (run?.plan.planId === planId && isSaving(run)) return 'The records that this plan cuts are being saved.'
-  if (run?.plan.planId === planId) return `This plan is being applied: ${phaseText(run)}.`
+  if (run?.plan.planId === planId) return 'This plan is being applied.'
   if (finished?.plan.planId === planId && finished.report.requests) {
     return `This plan was applied: ${counted(finished.report.requests, 'request')} sent, see its report.`
   }
@@ -64,8 +59,7 @@ export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finishe
 }
 
 /** What writes or runs now, so that nothing else may begin: "stop of broker 1 runs". */
-function underWayText({ command, restore, run }: Pick<ConsoleData, 'command' | 'restore' | 'run'>): string {
+function underWayText({ command, restore }: Pick<ConsoleData, 'command' | 'restore'>): string {
   if (command !== null && command.result === null) return `${command.name} of broker ${command.broker} runs`
-  if (run !== null && isSaving(run)) return 'records are being saved'
   return restore?.kind === 'running' ? 'assignments are being restored' : 'a recovery is running'
 }
