@@ -74,7 +74,7 @@ describe('commands that only read', () => {
     )
     expect(lastRecords).toContainEqual({ broker: 2, offset: 3_899, at: expect.stringMatching(/^20.*Z$/), reason: null })
     const text = (await recovery('replicas', 'clicks-0', '--times', ...server)).stdout
-    expect(text).toMatch(/ 3,900 +20\d\d-\d\d-\d\d \d\d:\d\d:\d\d /)
+    expect(text).toMatch(/^Broker 2 .*last record 20\d\d-\d\d-\d\d \d\d:\d\d:\d\d UTC at offset 3,899$/m)
     expect(text).toContain('time of the last record unknown: broker 1 has a failed log directory')
   })
 

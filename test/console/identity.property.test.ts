@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { planToElect } from '../../src/console/model/opened-plan.js'
-import { PARTITION_MARKS } from '../../src/console/screens/listing/partition-lists.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { WatchedNight } from '../recovery/watch/watched-night.js'
 import { runs } from '../runs.js'
@@ -116,7 +115,6 @@ function chosenIn({ ui, data }: NightConsole) {
     stack: ui.stack,
     cursors: [...ui.lists].map(([view, { cursor, filter, sort }]) => [view, cursor, filter, sort]),
     marks: [...ui.lists].map(([view, { marks }]) => [view, [...marks]]),
-    shared: [...(ui.sharedMarks.get(PARTITION_MARKS) ?? [])],
     draft: data.draft?.entries,
     planId: data.plan?.planId,
     scope: data.plan?.scope,
@@ -226,21 +224,18 @@ class Operator {
     if (plan === null || plan.planId === before) return
     const scope = plan.scope.partitions.map(partitionName)
     const marked = rows.filter((key) => list.marks.has(key))
-    if (keys === 'p' && screen === 'group') {
+    // A row that has a leader is never planned.
+    const offline = (names: readonly (string | null)[]) =>
+      names.filter((key) => data.outage?.partitions.some((one) => partitionName(one) === key)).toSorted()
+    if (keys === 'p' && screen === 'partitions') {
       // What is marked and in the list; without any mark the row under the cursor.
-      expect(scope.toSorted()).toEqual((marked.length > 0 ? marked : [list.cursor]).toSorted())
+      expect(scope.toSorted()).toEqual(offline(marked.length > 0 ? marked : [list.cursor]))
       if (marked.length === 0) expect(list.marks.size).toBe(0)
     }
-    if (keys === 'P' && screen === 'group') expect(scope.toSorted()).toEqual(rows.toSorted())
+    if (keys === 'P' && screen === 'partitions') expect(scope.toSorted()).toEqual(offline(rows))
     if (keys === 'p' && screen === 'topics') {
       const topics = marked.length > 0 ? marked : [list.cursor]
       for (const partition of plan.scope.partitions) expect(topics).toContain(partition.topic)
-    }
-    if (keys === 'p' && screen === 'partitions') {
-      const groups: readonly (string | null)[] = list.marks.size > 0 ? [...list.marks] : [list.cursor]
-      const inGroups = data.outage?.groups.filter(({ id }) => groups.includes(id)) ?? []
-      const members = inGroups.flatMap(({ partitions }) => partitions.map(partitionName))
-      for (const planned of scope) expect(members).toContain(planned)
     }
   }
 
@@ -282,16 +277,21 @@ describe('identity', () => {
         fc.uniqueArray(added, { selector: ({ name: one }) => one, minLength: 2, maxLength: NAMES.length }),
         fc.array(step, { minLength: 10, maxLength: 40 }),
         fc.boolean(),
-        async (partitions, steps, inList) => {
+        fc.array(happenings, { minLength: 1, maxLength: 3 }),
+        async (partitions, steps, inList, meanwhile) => {
           const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down', 4: 'up' })
           for (const one of partitions) add(one)(night)
           const console = new NightConsole(night)
           try {
             await console.read()
-            // All offline partitions in one list: there most is marked and planned.
+            // The list without the partitions that have a leader.
             if (inList) await console.press('o')
             const operator = new Operator(night, console)
             for (const one of steps) await operator.do(one)
+            // Random keys seldom reach an election, so each run ends with one.
+            await console.press('1')
+            await operator.plan('b')
+            await operator.elect(meanwhile)
             elections += operator.elections
           } finally {
             await console.close()

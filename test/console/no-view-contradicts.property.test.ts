@@ -2,7 +2,6 @@ import { expect, test } from 'vitest'
 import { asRead, firstData } from '../../src/console/data-as-read.js'
 import type { ConsoleData, Place } from '../../src/console/model/console-data.js'
 import { comparedPartition } from '../../src/console/screens/compare/compared.js'
-import { partitionNotes, whyText } from '../../src/console/screens/listing/partition-cells.js'
 import { awaitedBy } from '../../src/console/screens/plan/draft/ask-whether-gone.js'
 import { disksIn } from '../../src/incident/disks.js'
 import { findPartition } from '../../src/kafka/cluster/partition-map.js'
@@ -16,6 +15,7 @@ import type { OpenProgram } from '../guide/program.js'
 import { runRobot } from '../guide/robot.js'
 import { planOfAll } from '../recovery/watch/outage-of.js'
 import { runs } from '../runs.js'
+import { cellsOf, notesOf } from '../views/partition-cells.js'
 import { memoryPorts, watchOn } from './steps-on.js'
 
 // A console watches while the robot recovers an incident, and is told the robot's declarations.
@@ -34,17 +34,22 @@ function contradictions(data: ConsoleData): string[] {
     const election = elections.find((one) => partitionName(one) === name)
     const next = steps[0]?.kind === 'elect' && steps[0].partitions.some((one) => partitionName(one) === name)
     const planned = findPartition(plan.partitions, partition)?.designatedLeader
-    const awaited = Number(/^wait for broker (\d+)/.exec(whyText(partition))?.[1])
+    const awaited = Number(/^start (\d+)/.exec(cellsOf(partition, data).verdict)?.[1])
     const compared = comparedPartition(data, name)
     const { comparison, starts: checks = [] } = compared.kind === 'comparison' ? compared : {}
     const gone = partition.state.replicas.filter(isGone)
-    const notes = partitionNotes(partition, data, 'list').join(' ')
+    const notes = notesOf(partition, data)
     const claims = {
       'has no verdict': partition.group === 'reading' || partition.outdated,
       'is ready, and no step elects it': partition.group === 'A' && election === undefined,
       'waits or is held, and the next step elects it': next && (partition.group === 'B' || partition.group === 'D'),
       'is planned with another leader': next && planned !== undefined && planned !== (election?.leader ?? planned),
       'is compared with another leader': next && comparison?.chosen !== (election?.leader ?? comparison?.chosen),
+      'is listed with another leader':
+        next &&
+        election?.leader != null &&
+        partition.group === 'A' &&
+        cellsOf(partition, data).verdict !== `elect ${election.leader}`,
       'waits for a broker that no step starts':
         partition.group === 'B' && !starts.some(({ broker }) => broker === awaited),
       'asks about a broker that is gone': awaitedBy([partition], data).brokers.some(isGone),

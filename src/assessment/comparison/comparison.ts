@@ -15,21 +15,14 @@ import { diskLogsOf, lossIfElected } from '../../kafka/replication/loss.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { acceptableAsLeader, type PredictedWinner, predictedWinner } from '../../kafka/replication/predicted-winner.js'
 import { isEmptyLog, type Ranking, rankReplicas } from '../../kafka/replication/rank.js'
+import type { Assessment } from '../assessment.js'
 import { missingWithMore } from '../plan/better-missing.js'
 import type { DecidedPartition } from '../plan/plan.js'
-import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
+import { planPartition } from '../plan/plan-partition.js'
 import { rankReason } from '../plan/rank-reason.js'
-import { historyOn } from './replica-history.js'
-import { type EpochSegment, epochSegments, type Parting, partingOf } from './ruler.js'
-
-/** How a replica stands to the first by rank. */
-export type VersusBest =
-  | { readonly kind: 'best' }
-  /** Its log ends that many offsets after (or before, if negative) the best one's. */
-  | { readonly kind: 'offsets'; readonly difference: number }
-  /** Its whole log is unknown, and it may hold more (missingWithMore). */
-  | { readonly kind: 'mayHaveMore' }
-  | { readonly kind: 'unknown' }
+import { mayHold } from '../steps/partition.js'
+import { historyOf, historyOn } from './replica-history.js'
+import { type Parting, partingOf } from './ruler.js'
 
 /** One replica of a partition, beside the others. */
 export interface ComparedReplica {
@@ -54,50 +47,27 @@ export interface ComparedReplica {
   readonly isAwaited: boolean
   /** Null: not reported. */
   readonly epoch: LastWrittenEpoch | null
-  readonly empty: boolean
-  readonly versusBest: VersusBest
-}
-
-/** One row of the ruler: what its log holds from where the logs part. */
-interface RulerRow {
-  readonly broker: number
-
-  /** Null: not read, unknown from end to end. */
-  readonly segments: readonly EpochSegment[] | null
-}
-
-/** The logs drawn from where they part. Offsets; `to` is exclusive. */
-interface Ruler {
-  readonly from: number
-  readonly to: number
-  /** In the order of the replicas. */
-  readonly rows: readonly RulerRow[]
 }
 
 /** What it would mean if this replica led: worked out for every eligible one, before anything is chosen. */
 export interface Candidate {
   readonly broker: number
-  readonly by: 'rank' | 'hand'
   readonly loss: Loss
   /** Its own log has no record: what the partition held is not in it, also where no other log shows a loss. */
   readonly empty: boolean
-  /** Replicas of the assignment that were not read: what they would lose is unknown. */
-  readonly unread: readonly number[]
-  /** Its plan, were it chosen by hand; or why it could not be applied. */
+  /** Its plan if it is chosen by hand, or why that is refused. Made at each look-up, so that a comparison stays small. */
   readonly decided: DecidedPartition
 }
 
 export interface Comparison {
   readonly state: PartitionState
-  readonly readAt: Date
+  readonly evidence: PartitionEvidence
   /** Null: not read. */
   readonly config: TopicConfig | null
   /** First those not read that may have more, the one that led last before all; then by rank; then the others that were not read. */
   readonly replicas: readonly ComparedReplica[]
   /** Null: no log was read that could be compared. */
   readonly parting: Parting | null
-  /** Null: nothing parts, the logs that were read are the same to their ends. */
-  readonly ruler: Ruler | null
   /** The brokers that serve records from where their logs part, ascending. Empty: those logs are the same. */
   readonly differing: readonly number[]
   /** Best first. */
@@ -108,22 +78,43 @@ export interface Comparison {
   readonly kafkaTakes: PredictedWinner
   /** The `choice`, else the first by rank; null: no replica can be elected. */
   readonly chosen: number | null
+  readonly isByHand: boolean
 }
 
 export interface ComparisonOptions {
   readonly brokers: readonly Broker[]
   /** The leader that was chosen by hand, or that the steps prefer to the first by rank. */
-  readonly choice?: number
+  readonly choice?: number | undefined
+  readonly isByHand?: boolean
   /** Brokers whose records of the partition will not come back. */
   readonly lost?: readonly number[]
   readonly history?: PartitionHistory | undefined
+}
+
+/** A partition as the steps see it, with their leader. `options` overrule them, for what is newer than the assessment. */
+export function comparisonIn(
+  { view: { snapshot, planning }, verdicts }: Assessment,
+  evidence: PartitionEvidence,
+  options: Partial<ComparisonOptions> = {},
+  context: PlanningContext = planning,
+): Comparison {
+  const verdict = verdicts.of(evidence.state)
+  const byHand = verdict?.choice?.kind === 'leader' ? verdict.choice.broker : undefined
+  return comparePartition(evidence, context, {
+    brokers: snapshot.brokers,
+    history: historyOf(snapshot, evidence.state),
+    lost: (verdict?.replicas ?? []).filter((replica) => !mayHold(replica)).map(({ broker }) => broker),
+    choice: byHand ?? verdict?.leader ?? undefined,
+    isByHand: byHand !== undefined,
+    ...options,
+  })
 }
 
 /** One partition without a leader, every replica's log side by side. Pure. */
 export function comparePartition(
   evidence: PartitionEvidence,
   context: PlanningContext,
-  { choice, ...options }: ComparisonOptions,
+  { choice, isByHand = false, ...options }: ComparisonOptions,
 ): Comparison {
   const { state } = evidence
   const ranking = rankReplicas(evidence, context)
@@ -131,23 +122,21 @@ export function comparePartition(
   // A disk that ends below the live logs' start would hide where those part.
   const start = Math.max(0, ...ranking.eligible.map(({ logStartOffset }) => logStartOffset))
   const onDisks = diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > start ? log : []))
-  const drawn = [...ranking.eligible, ...onDisks]
-  const parting = partingOf(drawn)
-  const candidates = ranking.eligible.map((log, index) => candidate(log, index === 0, evidence, ranking, context))
+  const candidates = ranking.eligible.map((log) => candidate(log, evidence, ranking, context))
   const second = ranking.eligible[1]?.broker
   const lostBySecond = candidates[0]?.loss.perReplica.find(({ broker }) => broker === second)?.offsets ?? null
   return {
     state,
-    readAt: evidence.readAt,
+    evidence,
     config: context.topicConfigs.get(state.topic) ?? null,
     replicas,
-    parting,
-    ruler: parting === null ? null : rulerFrom(parting.at, replicas, drawn),
+    parting: partingOf([...ranking.eligible, ...onDisks]),
     differing: differingAmong(ranking.eligible),
     candidates,
     whyFirst: rankReason(ranking.eligible, state, context.strategy, lostBySecond),
     kafkaTakes: predictedWinner(state, state.replicas, acceptableAsLeader(state, context.brokers)),
     chosen: choice ?? ranking.eligible[0]?.broker ?? null,
+    isByHand,
   }
 }
 
@@ -194,21 +183,9 @@ function comparedReplicas(
       history: historyOn(broker, history) ?? null,
       isAwaited,
       epoch: log?.lastWrittenEpoch ?? null,
-      empty: log !== null && isEmptyLog(log),
-      versusBest: versusBest({ rank, log, onDisk, isAwaited }, best),
     }
   })
   return compared.sort((a, b) => place(a) - place(b))
-}
-
-function versusBest(
-  { rank, log, onDisk, isAwaited }: Pick<ComparedReplica, 'rank' | 'log' | 'onDisk' | 'isAwaited'>,
-  best: ReplicaLog | undefined,
-): VersusBest {
-  if (rank === 1) return { kind: 'best' }
-  const isComparable = rank !== null || onDisk?.isWhole === true
-  if (!isComparable || log === null || best === undefined) return { kind: isAwaited ? 'mayHaveMore' : 'unknown' }
-  return { kind: 'offsets', difference: log.logEndOffset - best.logEndOffset }
 }
 
 /** Sorting is stable: within one place the assignment's order stays. */
@@ -216,16 +193,6 @@ function place({ rank, ledLast, isAwaited }: ComparedReplica): number {
   if (rank !== null) return rank
   if (!isAwaited) return Number.MAX_SAFE_INTEGER
   return ledLast ? -1 : 0
-}
-
-function rulerFrom(from: number, replicas: readonly ComparedReplica[], logs: readonly ReplicaLog[]): Ruler | null {
-  const to = Math.max(...logs.map(({ logEndOffset }) => logEndOffset))
-  if (to <= from) return null
-  const rows = replicas.map(({ broker, rank, log, onDisk }) => ({
-    broker,
-    segments: log === null || (rank === null && onDisk === null) ? null : epochSegments(log, from),
-  }))
-  return { from, to, rows }
 }
 
 function differingAmong(logs: readonly ReplicaLog[]): number[] {
@@ -236,22 +203,16 @@ function differingAmong(logs: readonly ReplicaLog[]): number[] {
 
 function candidate(
   log: ReplicaLog,
-  first: boolean,
   evidence: PartitionEvidence,
   { eligible }: Ranking,
   context: PlanningContext,
 ): Candidate {
-  const { replicas } = evidence.state
-  const loss = lossIfElected(log, eligible, evidence)
-  const choice: LeaderChoice = { designatedLeader: log.broker, by: 'hand' }
   return {
     broker: log.broker,
-    by: first ? 'rank' : 'hand',
-    loss,
+    loss: lossIfElected(log, eligible, evidence),
     empty: isEmptyLog(log),
-    unread: replicas.filter(
-      (broker) => broker !== log.broker && !loss.perReplica.some((other) => other.broker === broker),
-    ),
-    decided: planPartition(evidence, context, choice),
+    get decided() {
+      return planPartition(evidence, context, { designatedLeader: log.broker, by: 'hand' })
+    },
   }
 }

@@ -3,7 +3,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { epochsKnownFrom, hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 
 /** Offsets from (inclusive) to (exclusive) of one log, all of one leader epoch; null: they have none. */
-export interface EpochSegment {
+interface EpochSegment {
   readonly from: number
   readonly to: number
   readonly epoch: number | null
@@ -20,7 +20,7 @@ export interface Parting {
 }
 
 /** The part of a log from `from` on, split where its leader epoch changes; ascending, without gaps. */
-export function epochSegments(log: ReplicaLog, from: number): EpochSegment[] {
+function epochSegments(log: ReplicaLog, from: number): EpochSegment[] {
   const start = Math.max(from, log.logStartOffset)
   if (log.logEndOffset <= start) return []
   const segments: EpochSegment[] = []
@@ -77,66 +77,4 @@ function firstDifference(a: ReplicaLog, b: ReplicaLog, from: number, to: number)
     }
   }
   return to
-}
-
-/** A run of columns that show the same. `epoch` undefined: nothing is there. */
-export interface ScaledSegment {
-  readonly epoch: number | null | undefined
-  readonly columns: number
-}
-
-/** The column (0 to `columns`) at which an offset stands. */
-export type ColumnOf = (offset: number) => number
-
-/**
- * A scale for several rows: in proportion, but every stretch between two neighbouring cuts gets a column at least, as long as
- * there are enough, so that a difference of one offset among millions is seen. The same offset is at the same column in each row.
- * `cuts`: the offsets where some row changes, in any order.
- */
-export function columnScale(cuts: readonly number[], from: number, to: number, columns: number): ColumnOf {
-  const inside = cuts.filter((cut) => cut > from && cut < to)
-  const offsets = [...new Set([from, ...inside, to])].sort((a, b) => a - b)
-  const proportional: ColumnOf = (offset) =>
-    to <= from ? 0 : Math.round((Math.min(Math.max(offset - from, 0), to - from) / (to - from)) * columns)
-  const stretches = offsets.length - 1
-  if (stretches > columns) return proportional
-  const at = new Map<number, number>()
-  let last = -1
-  offsets.forEach((offset, index) => {
-    // Not before the one to its left, and with room for those to its right.
-    last = Math.min(Math.max(proportional(offset), last + 1), columns - (stretches - index))
-    at.set(offset, last)
-  })
-  return (offset) => at.get(Math.min(Math.max(offset, from), to)) ?? proportional(offset)
-}
-
-/**
- * Segments (ascending, not overlapping) over exactly `columns` columns, in their order; runs without a segment have epoch
- * undefined. With `columnOf` from columnScale several rows are in line with each other; else this row has a scale of its own.
- */
-export function scaleSegments(
-  segments: readonly EpochSegment[],
-  from: number,
-  to: number,
-  columns: number,
-  columnOf: ColumnOf = columnScale(cutsOf([segments]), from, to, columns),
-): ScaledSegment[] {
-  const scaled: ScaledSegment[] = []
-  let column = 0
-  const upTo = (end: number, epoch: ScaledSegment['epoch']) => {
-    if (end > column) scaled.push({ epoch, columns: end - column })
-    column = Math.max(column, end)
-  }
-  for (const segment of segments) {
-    if (segment.to <= from || segment.from >= to) continue
-    upTo(columnOf(segment.from), undefined)
-    upTo(columnOf(segment.to), segment.epoch)
-  }
-  upTo(columns, undefined)
-  return scaled
-}
-
-/** The offsets where any of these rows changes. */
-export function cutsOf(rows: readonly (readonly EpochSegment[])[]): number[] {
-  return rows.flatMap((segments) => segments.flatMap((segment) => [segment.from, segment.to]))
 }

@@ -5,11 +5,14 @@ import { rankReplicas } from '../../kafka/replication/rank.js'
 import { systemClock } from '../../lib/clock.js'
 import { lastRecordTimes } from '../../recovery/read/last-record-time.js'
 import { compareRecords } from '../../salvage/compare/diverging-records.js'
+import { documentText } from '../../views/render.js'
 import { closingLines } from '../../views/text/advice-text.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
+import { isSpoken } from '../../views/text/lines.js'
 import { skipRemark } from '../../views/text/plan-text.js'
-import { listedPartitions, replicasText, seenText } from '../../views/text/replicas-text.js'
+import { seenView } from '../../views/text/records-text.js'
+import { listedPartitions, replicasText } from '../../views/text/replicas-text.js'
 import { replicasToJson } from '../json/replicas-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { SelectionOptions } from '../options/recovery.js'
@@ -76,7 +79,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
             lastRecordTimes(
               cluster,
               // Only of what is listed: brokers read their disks for it.
-              listedPartitions(partitions, all).map(({ evidence: { state } }) => ({
+              listedPartitions(known, all).map(({ state }) => ({
                 state,
                 brokers: state.replicas,
               })),
@@ -89,8 +92,13 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
         clusterHeading(snapshot, name, readOnly),
         ...(partitions.length === 0
           ? [selection.kind === 'allOffline' ? 'no offline partition' : 'no partition was found']
-          : replicasText(partitions, { width: output.columns, all }, times)),
-        ...seenText(seen ?? [], output.columns),
+          : replicasText(assessment, known, {
+              width: output.columns,
+              all,
+              times: times ?? undefined,
+              isSpoken: isSpoken(process.env),
+            })),
+        ...documentText((seen ?? []).flatMap(seenView), { width: output.columns, all: true }),
         ...closingLines(assessment, connected.connection, output.columns),
       ])
     }

@@ -137,7 +137,7 @@ function show(
   const [heading = '', ...lines]: TextLine[] =
     options.all === true && current !== null
       ? [
-          ...statusText(current, clusterHeading(snapshot, name, readOnly), {
+          ...statusText(current, assessment, clusterHeading(snapshot, name, readOnly), {
             width,
             seen,
             ordersLeft: ordersLeft.length,

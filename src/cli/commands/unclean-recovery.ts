@@ -91,7 +91,13 @@ async function finish(
   if (!output.json) {
     output.text([
       clusterHeading(snapshot, connected.name, connected.readOnly),
-      ...(show ? replicasText(comparedIn(plan, snapshot), texts) : []),
+      ...(show
+        ? replicasText(
+            assessment,
+            comparedIn(plan).map(({ evidence }) => evidence),
+            texts,
+          )
+        : []),
     ])
   }
   const replicas = show ? { replicas: replicasToJson(comparedIn(plan, snapshot)) } : {}

@@ -2,11 +2,18 @@ import { historyOf } from '../../assessment/comparison/replica-history.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import { evidenceToJson } from '../../election/files/evidence-json.js'
 import type { PartitionHistory } from '../../kafka/cluster/controllers/facts.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, type ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { RankedReplica } from '../../kafka/replication/rank.js'
 import { type RecordTimeRead, recordTimeKey } from '../../recovery/read/last-record-time.js'
 import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
-import type { Compared } from '../../views/text/replicas-text.js'
 import { recordToJson } from './record-json.js'
+
+interface Compared {
+  readonly evidence: PartitionEvidence
+  readonly ranking: readonly RankedReplica[]
+  readonly history?: PartitionHistory | undefined
+}
 
 /**
  * docs/commands.md, "replicas". `seen`: with --records, for each partition what stands beyond the point where its logs part. `times`: with --times, by

@@ -11,11 +11,7 @@ import { compareScreen } from './compare/compare-screen.js'
 import { recordsScreen } from './compare/records-screen.js'
 import { dryRunScreen } from './dry-run-screen.js'
 import { RECOVERY_SCREEN } from './listing/open-recovery.js'
-import { createPartitionLists } from './listing/partition-lists.js'
-import { groupScreen } from './partitions/group-screen.js'
-import { ledScreen, ledTopicsScreen } from './partitions/led-screens.js'
-import { overviewScreen } from './partitions/overview-screen.js'
-import { topicsScreen } from './partitions/topics-screen.js'
+import { partitionScreens } from './partitions/partitions-screen.js'
 import { changedScreen } from './plan/changed-screen.js'
 import { consumersScreen } from './plan/consumers-screen.js'
 import { earlierScreen } from './plan/earlier-screen.js'
@@ -38,7 +34,6 @@ export const FIRST_SCREEN = RECOVERY_SCREEN
 
 /** Every screen of the console; those among TABS get their digit. */
 export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] {
-  const lists = createPartitionLists()
   const byId = new Map<string, Screen<ConsoleData>>()
   const rowsBelow = (view: AppView<ConsoleData>) => {
     const below = view.ui.stack.at(-2)
@@ -48,11 +43,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
   const screens: readonly Screen<ConsoleData>[] = [
     recoveryScreen(services),
     dryRunScreen(services),
-    overviewScreen(services, lists),
-    groupScreen(services, lists),
-    topicsScreen(services, lists),
-    ledScreen(lists.led),
-    ledTopicsScreen(lists.led),
+    ...partitionScreens(services),
     compareScreen(services, rowsBelow),
     recordsScreen(),
 

@@ -6,8 +6,8 @@ import { accountAction } from './account/account-screen.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
 import { openCompare } from './compare/open-compare.js'
 import { pathActions } from './dry-run-screen.js'
+import { PARTITIONS_SCREEN } from './listing/open-partitions.js'
 import { openRecovery, RECOVERY_SCREEN } from './listing/open-recovery.js'
-import { GROUP_SCREEN } from './partitions/overview-screen.js'
 import { PLAN_SCREEN } from './plan/draft/open-plan.js'
 import { EARLIER_SCREEN, openEarlierRuns } from './plan/run/earlier-runs.js'
 import { REPORT_SCREEN } from './plan/run/runs.js'
@@ -43,7 +43,7 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
       hintOrder: 5,
       scope: 'global',
       enabled: ({ screen }) => screen.id !== RECOVERY_SCREEN,
-      run: ({ control }) => openRecovery(control),
+      run: ({ control, row }) => openRecovery(control, row),
     },
     {
       id: 'earlier',
@@ -62,7 +62,8 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
       label: 'compare',
       argument: 'TOPIC-PARTITION',
       scope: 'global',
-      run: ({ control, row, screen }, name) => compareNamed(control, name, screen.id === GROUP_SCREEN ? row : null),
+      run: ({ control, row, screen }, name) =>
+        compareNamed(control, name, screen.id === PARTITIONS_SCREEN ? row : null),
     },
   ]
 }

@@ -15,11 +15,16 @@ export function plainText(line: TextLine): string {
   return typeof line === 'string' ? line : line.text
 }
 
+/** Whether a screen reader speaks the output. */
+export function isSpoken(env: Readonly<Record<string, string | undefined>>): boolean {
+  return ['1', 'true'].includes(env.INK_SCREEN_READER ?? '')
+}
+
 /** The sequences before and after a line on a terminal: an alarm is bold, and red where colours may be used. */
 export function lookOf(line: TextLine, env: Readonly<Record<string, string | undefined>>): readonly [string, string] {
   const none = ['', ''] as const
   // A dumb terminal would print the sequences, and a screen reader read them out.
-  const plain = ['', 'dumb'].includes(env.TERM ?? '') || ['1', 'true'].includes(env.INK_SCREEN_READER ?? '')
+  const plain = ['', 'dumb'].includes(env.TERM ?? '') || isSpoken(env)
   if (typeof line === 'string' || line.look !== 'alarm' || plain) return none
   const codes = [['1', 22] as const, ...(wantsColour(env) ? colourSequences('red') : [])]
   return [codes.map(([set]) => `\x1b[${set}m`).join(''), codes.map(([, reset]) => `\x1b[${reset}m`).join('')]

@@ -1,24 +1,79 @@
-import { recordCells } from '../../salvage/show/record-cells.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { count, offsetsText } from '../../lib/text/wording.js'
+import type { SeenPartition, SeenReplica } from '../../salvage/compare/diverging-records.js'
+import { type RecordCells, recordCells } from '../../salvage/show/record-cells.js'
 import type { ShownEntry } from '../../salvage/show/shown-record.js'
-import { type Column, columns } from './columns.js'
+import { type Document, sentences, table } from '../document.js'
+import type { Column } from '../layout/columns.js'
+import { documentText } from '../render.js'
+import type { TextLine } from './lines.js'
 
-const HEADS = [
-  { of: 'offset', title: 'OFFSET', align: 'right' },
-  { of: 'epoch', title: 'EPOCH', align: 'right' },
-  { of: 'time', title: 'TIME (UTC)' },
-  { of: 'key', title: 'KEY', mayCut: true },
-  { of: 'value', title: 'VALUE', mayCut: true },
-  { of: 'headers', title: 'HEADERS', mayCut: true },
-  { of: 'note', title: 'NOTES' },
-] as const satisfies readonly (Column & { readonly of: string })[]
+export interface RecordRow {
+  readonly cells: RecordCells
+  /** The replica that holds it. Absent: all rows are of one log. */
+  readonly broker?: number
+}
 
-/** A table of records; headers and notes only where one of them has any. */
-export function recordsText(entries: readonly ShownEntry[], width: number | null): string[] {
-  const rows = entries.map(recordCells)
-  const shown = HEADS.filter(({ of }) => (of !== 'headers' && of !== 'note') || rows.some((row) => row[of] !== ''))
-  return columns(
-    shown,
-    rows.map((row) => shown.map(({ of }) => row[of])),
-    width,
+/** Brokers, headers and notes are columns only where a row has any. */
+export function recordColumns(rows: readonly RecordRow[]): Column<RecordRow>[] {
+  const optional: readonly Column<RecordRow>[] = [
+    { title: 'HEADERS', cut: 'end', drop: 3, cell: ({ cells }) => cells.headers },
+    { title: 'NOTES', cut: 'end', cell: ({ cells }) => cells.note },
+  ]
+  const holder: Column<RecordRow> = { title: 'BROKER', align: 'right', cell: ({ broker }) => String(broker ?? '') }
+  const isUsed = ({ cell }: Column<RecordRow>): boolean => rows.some((row) => cell(row, null) !== '')
+  return [
+    ...[holder].filter(isUsed),
+    { title: 'OFFSET', align: 'right', cell: ({ cells }) => cells.offset },
+    { title: 'EPOCH', align: 'right', cell: ({ cells }) => cells.epoch },
+    { title: 'TIME (UTC)', drop: 2, cell: ({ cells }) => cells.time },
+    { title: 'KEY', min: 10, cut: 'end', cell: ({ cells }) => cells.key },
+    { title: 'VALUE', min: 12, cut: 'end', cell: ({ cells }) => cells.value },
+    ...optional.filter(isUsed),
+  ]
+}
+
+export function recordsText(entries: readonly ShownEntry[], width: number | null): TextLine[] {
+  const rows = entries.map((entry) => ({ cells: recordCells(entry) }))
+  return documentText(table(recordColumns(rows), rows), { width, all: true })
+}
+
+/** The first and last records of each replica beyond the point where the logs part. */
+export function seenRows({ replicas }: SeenPartition): RecordRow[] {
+  return replicas.flatMap((replica) =>
+    replica.kind === 'notRead'
+      ? []
+      : [...replica.first, ...replica.last].map((entry) => ({ broker: replica.broker, cells: recordCells(entry) })),
   )
+}
+
+export function seenHeading({ from, parts, ...partition }: SeenPartition): string {
+  const name = partitionName(partition)
+  if (from === null) return `${name}: no two logs can be compared`
+  return parts
+    ? `${name} from offset ${count(from)} on, where the logs part`
+    : `${name}: no difference between the logs that can be compared, up to their end at offset ${count(from)}`
+}
+
+/** What the rows leave out. */
+export function seenNotes({ parts, replicas }: SeenPartition): Document {
+  const leftOut = (replica: SeenReplica): string | null => {
+    const broker = `Broker ${replica.broker}`
+    if (replica.kind === 'notRead') return `${broker} was not read: ${replica.reason}.`
+    if (replica.first.length === 0) return parts ? `${broker} has no record from there on.` : null
+    return replica.between === 0
+      ? null
+      : `${broker}: first and last records, with ${offsetsText(replica.between)} between them.`
+  }
+  return sentences(replicas.map(leftOut))
+}
+
+export function seenView(partition: SeenPartition): Document {
+  const rows = seenRows(partition)
+  return [
+    { line: '' },
+    { sentence: seenHeading(partition) },
+    ...table(recordColumns(rows), rows),
+    ...seenNotes(partition),
+  ]
 }

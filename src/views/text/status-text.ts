@@ -1,21 +1,26 @@
+import type { Assessment } from '../../assessment/assessment.js'
 import type { ClusterStatus } from '../../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../../incident/detectors/replaced-disks.js'
 import type { SeenFailure } from '../../incident/directories.js'
 import {
+  type Broker,
   type ClusterSnapshot,
   controllerRole,
   fromControllersText,
-  type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../kafka/replication/reachability.js'
 import { addTo } from '../../lib/groups.js'
-import { brokerList, utcText } from '../../lib/text/wording.js'
+import { brokerList, count, counted, utcText } from '../../lib/text/wording.js'
+import { NO_VERDICT, summaryOf } from '../../recovery/watch/outage.js'
+import { table } from '../document.js'
+import type { Column } from '../layout/columns.js'
+import { type OfflineRow, partitionColumns, undeclaredBrokers } from '../partitions.js'
+import { documentText } from '../render.js'
 import { alarmText } from './advice-text.js'
-import { columns } from './columns.js'
 import { byTopic, namesText } from './grouping.js'
 import type { TextLine } from './lines.js'
-import { counted, ids, numberText, times } from './words.js'
+import { ids, times } from './words.js'
 
 export interface StatusTextOptions {
   /** Of the terminal; null: a pipe. */
@@ -31,6 +36,7 @@ export interface StatusTextOptions {
 /** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then their sum. */
 export function statusText(
   status: ClusterStatus,
+  assessment: Assessment,
   heading: string,
   { width, seen, ordersLeft = 0, lost = null }: StatusTextOptions,
 ): TextLine[] {
@@ -43,7 +49,7 @@ export function statusText(
     '',
     ...brokerLines(status.snapshot, width),
     '',
-    ...offlineLines(status, width),
+    ...offlineLines(status, assessment, width),
     ...unsureLeaderLines(status),
     ...failedLogDirLines(status, width),
     ...seenFailureLines(seen),
@@ -52,7 +58,11 @@ export function statusText(
   ]
 }
 
-function brokerLines(snapshot: ClusterSnapshot, width: number | null): string[] {
+function tableLines<Row>(columns: readonly Column<Row>[], rows: readonly Row[], width: number | null): TextLine[] {
+  return documentText(table(columns, rows), { width, all: true })
+}
+
+function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[] {
   const { brokers } = snapshot
   const roles = new Map(brokers.map(({ id }) => [id, controllerRole(id, snapshot)]))
   // Controllers are mostly nodes of their own.
@@ -63,34 +73,54 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): string[] 
     if (error === null) continue
     addTo(errors, error.replace(`${host}:${port}: `, ''), id)
   }
+  const role: Column<Broker> = { title: 'CONTROLLER', drop: 1, cell: ({ id }) => roles.get(id) ?? '-' }
+  const columns: Column<Broker>[] = [
+    { title: 'BROKER', align: 'right', cell: ({ id }) => String(id) },
+    { title: 'STATE', cell: ({ state }) => (state === 'up' ? state : state.toUpperCase()) },
+    { title: 'ADDRESS', cut: 'middle', cell: ({ host, port }) => (host ? `${host}:${port}` : '?') },
+    { title: 'RACK', cut: 'middle', drop: 2, cell: ({ rack }) => rack ?? '-' },
+    ...(hasRoles ? [role] : []),
+  ]
   return [
-    ...columns(
-      [
-        { title: 'BROKER', align: 'right' },
-        { title: 'STATE' },
-        { title: 'ADDRESS', mayCut: true },
-        { title: 'RACK', mayCut: true, drop: 1 },
-        ...(hasRoles ? [{ title: 'CONTROLLER', drop: 2 }] : []),
-      ],
-      brokers.map(({ id, state, host, port, rack }) => [
-        String(id),
-        state === 'up' ? state : state.toUpperCase(),
-        host === null || host === '' ? '?' : `${host}:${port}`,
-        rack ?? '-',
-        ...(hasRoles ? [roles.get(id) ?? '-'] : []),
-      ]),
-      width,
-    ),
+    ...tableLines(columns, brokers, width),
     ...[...errors].map(([text, of]) => `${brokerList(of)}: ${text}`),
     ...(replacedDisks(snapshot) ?? []).map(replacedDiskText),
   ]
 }
 
-function offlineLines({ offline, snapshot }: ClusterStatus, width: number | null): string[] {
-  if (offline.length === 0) return [`offline partitions: none of ${numberText(snapshot.partitions.length)}`]
-  const topics = byTopic(offline)
-  const total = `OFFLINE: ${numberText(offline.length)} of ${counted(snapshot.partitions.length, 'partition')}, in ${counted(topics.length, 'topic')}`
-  return [total, ...partitionRows(offline, width)]
+/** The rows of the console's Partitions, with the roles in which the controller looks for a leader. */
+function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessment, width: number | null): TextLine[] {
+  if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
+  const { view, verdicts, choices } = assessment
+  const rows = offline.map((state): OfflineRow => {
+    const [verdict, evidence = null] = [verdicts.of(state), view.logs.get(partitionName(state))]
+    const summary =
+      verdict === undefined || evidence === null ? NO_VERDICT : summaryOf(verdict, evidence, view.planning)
+    return { topic: state.topic, partition: state.partition, state, evidence, ...summary }
+  })
+  const { name, verdict, loss, replicas } = partitionColumns({
+    snapshot,
+    undeclared: undeclaredBrokers(assessment),
+    choiceOf(row) {
+      const kind = verdicts.of(row)?.choice?.kind
+      return kind === 'leader' || kind === 'takenOut' ? choices.entries.get(partitionName(row))?.choice : undefined
+    },
+  })
+  const columns: Column<OfflineRow>[] = [
+    name,
+    verdict,
+    { ...loss, drop: 2 },
+    replicas,
+    { title: 'ISR', cell: ({ state }) => ids(state.isr) },
+    { title: 'ELR', cell: ({ state }) => ids(state.elr) },
+    { title: 'LAST KNOWN ELR', drop: 3, cell: ({ state }) => ids(state.lastKnownElr) },
+    { title: 'EPOCH', align: 'right', drop: 4, cell: ({ state }) => String(state.leaderEpoch) },
+  ]
+  const topics = counted(byTopic(offline).length, 'topic')
+  return [
+    `OFFLINE: ${count(offline.length)} of ${counted(snapshot.partitions.length, 'partition')}, in ${topics}`,
+    ...tableLines(columns, rows, width),
+  ]
 }
 
 /** Partitions that the metadata calls led, and that may not be served, or not to clients of this listener. */
@@ -104,55 +134,31 @@ function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] 
     ...(ledByUnreachable.length === 0
       ? []
       : [
-          `LEADER DOES NOT ANSWER: ${numberText(ledByUnreachable.length)} ${of}, led by ${brokerList(brokers)}: ${namesText(ledByUnreachable)}`,
+          `LEADER DOES NOT ANSWER: ${count(ledByUnreachable.length)} ${of}, led by ${brokerList(brokers)}: ${namesText(ledByUnreachable)}`,
         ]),
     ...(notOnListener.length === 0
       ? []
       : [
-          `LEADER NOT ON THIS LISTENER: ${numberText(notOnListener.length)} ${of}: ${namesText(notOnListener)}`,
+          `LEADER NOT ON THIS LISTENER: ${count(notOnListener.length)} ${of}: ${namesText(notOnListener)}`,
           'They are not offline: their leader has no address on this listener. Connect through a listener that the leader has.',
         ]),
   ]
 }
 
-function partitionRows(states: readonly PartitionState[], width: number | null): string[] {
-  return columns(
-    [
-      { title: 'PARTITION', mayCut: true },
-      { title: 'EPOCH', align: 'right', drop: 1 },
-      { title: 'REPLICAS' },
-      { title: 'ISR' },
-      { title: 'ELR' },
-      { title: 'LAST KNOWN ELR', short: 'LAST KNOWN' },
-      { title: 'OFFLINE REPLICAS', short: 'OFFLINE' },
-    ],
-    states.map((state) => [
-      partitionName(state),
-      String(state.leaderEpoch),
-      ids(state.replicas),
-      ids(state.isr),
-      ids(state.elr),
-      ids(state.lastKnownElr),
-      ids(state.offlineReplicas),
-    ]),
-    width,
-  )
-}
-
-function failedLogDirLines({ failedLogDirs, snapshot }: ClusterStatus, width: number | null): string[] {
+function failedLogDirLines({ failedLogDirs, snapshot }: ClusterStatus, width: number | null): TextLine[] {
   const silent = silentAboutDirs(snapshot)
   const notReported =
     silent.length === 0 ? '' : ` (${brokerList(silent)} did not report theirs: down, or no permission)`
   if (failedLogDirs.length === 0) return [`failed log directories: none known${notReported}`]
   return [
-    `FAILED LOG DIRECTORIES: ${numberText(failedLogDirs.length)}${notReported}`,
-    ...columns(
+    `FAILED LOG DIRECTORIES: ${count(failedLogDirs.length)}${notReported}`,
+    ...tableLines(
       [
-        { title: 'BROKER', align: 'right' },
-        { title: 'LOG DIRECTORY', mayCut: true },
-        { title: 'ERROR', mayCut: true },
+        { title: 'BROKER', align: 'right', cell: ({ broker }) => String(broker) },
+        { title: 'LOG DIRECTORY', cut: 'middle', cell: ({ path }) => path },
+        { title: 'ERROR', cut: 'end', cell: ({ error }) => error ?? '' },
       ],
-      failedLogDirs.map(({ broker, path, error }) => [String(broker), path, error ?? '']),
+      failedLogDirs,
       width,
     ),
   ]
@@ -195,6 +201,22 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
     .filter(({ why }) => why !== 'mayLead')
     .reduce((sum, { partitions }) => sum + partitions.length, 0)
   const away = snapshot.brokers.filter(({ state }) => state !== 'up').length
+  const some = (number: number, what: string): string[] => (number === 0 ? [] : [`${count(number)} ${what}`])
+  const parts = [
+    `${times(offline.length, 'partition')} OFFLINE`,
+    ...some(unserved.length, 'whose leader cannot serve'),
+    ...some(ledByUnreachable.length, 'whose leader does not answer'),
+    ...some(notOnListener.length, 'led on another listener'),
+    ...some(doubtful, 'with a leader that may have lost its log'),
+    `${count(led.length)} more under min ISR`,
+    `${times(away, 'broker')} unavailable`,
+    ...(underReplicated.length === 0 ? [] : [`${counted(underReplicated.length, 'partition')} under-replicated`]),
+    failedDirsText(failedLogDirs.length, seenFailures),
+    times(alarms.length, 'alarm'),
+    ...(ordersLeft === 0
+      ? []
+      : [`${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`]),
+  ]
   return [
     led.length === 0
       ? `under min ISR: none known${offline.length === 0 ? '' : ' among the online partitions'}`
@@ -202,7 +224,7 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
     healthy && underReplicated.length === 0
       ? `all is well${hasLoss ? ' apart from that loss' : ''}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
-      : `summary: ${times(offline.length, 'partition')} OFFLINE, ${unserved.length === 0 ? '' : `${numberText(unserved.length)} whose leader cannot serve, `}${ledByUnreachable.length === 0 ? '' : `${numberText(ledByUnreachable.length)} whose leader does not answer, `}${notOnListener.length === 0 ? '' : `${numberText(notOnListener.length)} led on another listener, `}${doubtful === 0 ? '' : `${numberText(doubtful)} with a leader that may have lost its log, `}${numberText(led.length)} more under min ISR, ${times(away, 'broker')} unavailable, ${underReplicated.length === 0 ? '' : `${counted(underReplicated.length, 'partition')} under-replicated, `}${failedDirsText(failedLogDirs.length, seenFailures)}, ${times(alarms.length, 'alarm')}${ordersLeft === 0 ? '' : `, ${counted(ordersLeft, 'assignment')} re-ordered by an earlier run: kafka-recovery restore`}`,
+      : `summary: ${parts.join(', ')}`,
   ]
 }
 

@@ -59,56 +59,42 @@ describe('one partition side by side', () => {
   it('is as the sketch shows it', () => {
     const compared = comparePartition(SKETCH, CONTEXT, { brokers: BROKERS })
     expect(
-      compared.replicas.map(({ broker, host, rank, ledLast, versusBest }) => [broker, host, rank, ledLast, versusBest]),
+      compared.replicas.map(({ broker, host, rank, ledLast, isAwaited }) => [broker, host, rank, ledLast, isAwaited]),
     ).toEqual([
-      [8, 'kafka-8.eu-c1', null, true, { kind: 'mayHaveMore' }],
-      [2, 'kafka-2.eu-a1', 1, false, { kind: 'best' }],
-      [3, null, 2, false, { kind: 'offsets', difference: -4_100 }],
-      [9, null, null, false, { kind: 'unknown' }],
+      [8, 'kafka-8.eu-c1', null, true, true],
+      [2, 'kafka-2.eu-a1', 1, false, false],
+      [3, null, 2, false, false],
+      [9, null, null, false, false],
     ])
     expect(compared.parting).toEqual({ at: 1_199_870, sameFrom: 0, compared: [2, 3] })
-    expect(compared.ruler).toEqual({
-      from: 1_199_870,
-      to: 1_204_331,
-      rows: [
-        { broker: 8, segments: null },
-        { broker: 2, segments: [{ from: 1_199_870, to: 1_204_331, epoch: 7 }] },
-        { broker: 3, segments: [{ from: 1_199_870, to: 1_200_231, epoch: 6 }] },
-        { broker: 9, segments: null },
-      ],
-    })
-    expect(compared.candidates.map(({ broker, by, loss, unread }) => [broker, by, loss, unread])).toEqual([
+    expect(compared.candidates.map(({ broker, loss }) => [broker, loss])).toEqual([
       [
         2,
-        'rank',
         {
           known: null,
           atLeast: 361,
           perReplica: [{ broker: 3, offsets: 361, ranges: [{ from: 1_199_870, to: 1_200_230, epoch: 6 }] }],
         },
-        [8, 9],
       ],
       [
         3,
-        'hand',
         {
           known: null,
           atLeast: 4_461,
           perReplica: [{ broker: 2, offsets: 4_461, ranges: [{ from: 1_199_870, to: 1_204_330, epoch: 7 }] }],
         },
-        [8, 9],
       ],
     ])
     expect(compared.kafkaTakes).toEqual({ kind: 'broker', broker: 2, by: 'order' })
     expect([compared.chosen, comparePartition(SKETCH, CONTEXT, { brokers: [], choice: 3 }).chosen]).toEqual([2, 3])
   })
 
-  it('draws no ruler where nothing parts', () => {
+  it('finds no difference where nothing parts', () => {
     const [first] = SKETCH.replicas
     const same = { ...SKETCH, replicas: [first!, { ...first!, broker: 3 }, ...SKETCH.replicas.slice(2)] }
     const compared = comparePartition(same, CONTEXT, { brokers: [] })
     expect(compared.parting).toEqual({ at: 1_204_331, sameFrom: 0, compared: [2, 3] })
-    expect(compared.ruler).toBeNull()
+    expect(compared.differing).toEqual([])
   })
 
   it.each(scenarioNames())('agrees with the right outcomes of %s', (name) => {
@@ -136,9 +122,9 @@ describe('one partition side by side', () => {
         expect(compared.replicas.map(({ broker }) => broker).sort()).toEqual([...replicas].sort())
         const ranks = compared.replicas.flatMap(({ rank }) => rank ?? [])
         expect(ranks).toEqual(ranks.map((_, index) => index + 1))
-        for (const { broker, decided, loss, unread } of compared.candidates) {
+        for (const { broker, decided, loss } of compared.candidates) {
           expect(decided).toEqual(planPartition(evidence, context, { designatedLeader: broker, by: 'hand' }))
-          if (unread.length > 0) expect(loss.known).toBeNull()
+          if (compared.replicas.some(({ log }) => log === null)) expect(loss.known).toBeNull()
         }
       }),
     )

@@ -1,13 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import {
-  columnScale,
-  cutsOf,
-  type EpochSegment,
-  epochSegments,
-  partingOf,
-  scaleSegments,
-} from '../../../src/assessment/comparison/ruler.js'
+import { partingOf } from '../../../src/assessment/comparison/ruler.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { histories } from '../../recovery/histories.js'
 import { toldLog } from '../../recovery/record-by-record.js'
@@ -71,78 +64,7 @@ describe('where logs part', () => {
           const longest = Math.max(...compared.map(({ logEndOffset }) => logEndOffset))
           if (parting.at < longest) expect(same(parting.at)).toBe(false)
         }
-        for (const one of compared) {
-          for (const { from, to, epoch } of epochSegments(one, parting.at)) {
-            for (let offset = from; offset < to; offset += 1) expect(epochAt(one, offset)).toBe(epoch)
-          }
-        }
       }),
     )
-  })
-})
-
-/** Ascending segments with and without gaps, small and huge. */
-const segments: fc.Arbitrary<EpochSegment[]> = fc
-  .array(fc.tuple(fc.constantFrom(0, 0, 1, 5, 1_000_000), fc.constantFrom(1, 1, 3, 200, 2 ** 40), fc.nat(9)), {
-    maxLength: 8,
-  })
-  .map((parts) => {
-    let at = 100
-    return parts.map(([gap, length, epoch]) => {
-      const from = at + gap
-      at = from + length
-      return { from, to: at, epoch }
-    })
-  })
-
-describe('segments on columns', () => {
-  it('cover the columns exactly, keep their order, and none is lost while there is room', () => {
-    fc.assert(
-      fc.property(segments, fc.integer({ min: 1, max: 120 }), fc.nat(10), (row, columns, tail) => {
-        const to = (row.at(-1)?.to ?? 100) + tail
-        const scaled = scaleSegments(row, 100, to, columns)
-        expect(scaled.reduce((sum, part) => sum + part.columns, 0)).toBe(columns)
-        expect(scaled.every((part) => part.columns > 0)).toBe(true)
-        const shown = scaled.filter(({ epoch }) => epoch !== undefined).map(({ epoch }) => epoch)
-        const epochs = row.map(({ epoch }) => epoch)
-        let next = 0
-        for (const epoch of shown) {
-          next = epochs.indexOf(epoch!, next)
-          expect(next).toBeGreaterThanOrEqual(0)
-          next += 1
-        }
-        const stretches = new Set([100, to, ...cutsOf([row])]).size - 1
-        if (stretches <= columns && to > 100) expect(shown).toEqual(epochs)
-      }),
-    )
-  })
-
-  it('stand at the same column in each row for the same offset, in proportion where there is room', () => {
-    fc.assert(
-      fc.property(segments, segments, fc.integer({ min: 40, max: 120 }), (one, other, columns) => {
-        const to = Math.max(101, one.at(-1)?.to ?? 0, other.at(-1)?.to ?? 0)
-        const scale = columnScale(cutsOf([one, other]), 100, to, columns)
-        for (const row of [one, other]) {
-          let column = 0
-          const starts = scaleSegments(row, 100, to, columns, scale).flatMap(({ epoch, columns: wide }) => {
-            column += wide
-            return epoch === undefined ? [] : [column - wide]
-          })
-          expect(starts).toEqual(row.map(({ from }) => scale(from)))
-        }
-      }),
-    )
-    expect(columnScale([50], 0, 100, 80)(50)).toBe(40)
-  })
-
-  it('shows one offset among a million', () => {
-    const row = [
-      { from: 0, to: 999_999, epoch: 7 },
-      { from: 999_999, to: 1_000_000, epoch: 8 },
-    ]
-    expect(scaleSegments(row, 0, 1_000_000, 72)).toEqual([
-      { epoch: 7, columns: 71 },
-      { epoch: 8, columns: 1 },
-    ])
   })
 })

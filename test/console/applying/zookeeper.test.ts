@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { compareLines } from '../../../src/console/screens/compare/compare-lines.js'
-import { comparedPartition } from '../../../src/console/screens/compare/compared.js'
 import type { Capabilities } from '../../../src/kafka/cluster/cluster.js'
-import { plainText } from '../../../src/views/layout/line.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
+import { DrawnConsole } from '../screens/shown-scenario.js'
 
 // In ZooKeeper mode the last leader stays in the ISR, and no ELR is reported; the console elects as always. Where brokers are neither in KRaft nor in
 // ZooKeeper mode it elects only if the method was named, and says so before anything is typed.
@@ -33,9 +31,9 @@ describe('a console in ZooKeeper mode', () => {
     await console.read()
     const inB = console.data.outage?.groups.find(({ id }) => id === 'B')?.partitions
     expect(inB).toMatchObject([{ topic: 'orders', partition: 0 }])
-    const compared = comparedPartition(console.data, 'orders-0')
-    const parts = { name: 'orders-0', compared, place: '', cursor: null, details: false }
-    const text = compareLines(parts, console.data, 100, console.view.look, true).map(plainText).join('\n')
+    const { text } = new DrawnConsole(console.data, { columns: 120, rows: 50 }).show('compare', {
+      partition: 'orders-0',
+    })
     expect(text).toContain('ISR 3')
     expect(text).toContain('ELR unknown')
     await console.close()

@@ -1,21 +1,23 @@
 import { expect, test } from 'vitest'
-import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
+import { type Comparison, comparePartition } from '../../../src/assessment/comparison/comparison.js'
 import { replicasToJson } from '../../../src/cli/json/replicas-json.js'
-import { lookFor } from '../../../src/console/components/look.js'
-import { pastLines, rulerLines } from '../../../src/console/screens/compare/ruler-lines.js'
-import { whatIfLines } from '../../../src/console/screens/compare/what-if-lines.js'
 import { record } from '../../../src/incident/incident-stores.js'
 import type { PartitionHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import { reportedLog } from '../../../src/kafka/cluster/replica-log.js'
 import { rankReplicas } from '../../../src/kafka/replication/rank.js'
-import { type Line, plainText } from '../../../src/views/layout/line.js'
-import { replicasText } from '../../../src/views/text/replicas-text.js'
+import { comparisonNotes, comparisonView } from '../../../src/views/comparison.js'
+import { documentText } from '../../../src/views/render.js'
+import { plainText } from '../../../src/views/text/lines.js'
 import { CONTEXT, logTo, outage, withDisk } from '../../assessment/comparison/on-disk.js'
+import { outageOf } from '../../recovery/watch/outage-of.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { memoryPorts, UNCLEAN_OFF } from '../steps-on.js'
 
-const look = lookFor({ colours: false, attributes: false, unicode: true, addressable: true, screenReader: false })
-const textOf = (lines: readonly Line[]): string[] => lines.map((line) => plainText(line).replace(/ +/g, ' ').trim())
+function textOf(comparison: Comparison): string {
+  const notes = comparisonNotes(comparison, outageOf([comparison.evidence], CONTEXT).assessment!, { starts: [] })
+  const lines = documentText(comparisonView(comparison, notes, new Map()), { width: null, all: true })
+  return lines.map(plainText).join('\n').replace(/ +/g, ' ')
+}
 
 const HISTORY: PartitionHistory = {
   lastLeader: { broker: 1, leaderEpoch: 3 },
@@ -27,39 +29,29 @@ const HISTORY: PartitionHistory = {
 
 test('Compare draws the dead replica beside the live one, and does not offer it', () => {
   const comparison = comparePartition(withDisk(logTo(1, 100)), CONTEXT, { brokers: [] })
-  expect(comparison.replicas[0]).toMatchObject({ broker: 1, versusBest: { kind: 'offsets', difference: 20 } })
   expect([comparison.candidates.map(({ broker }) => broker), comparison.differing]).toEqual([[2], []])
-  expect(textOf(pastLines(comparison, 80))).toEqual(['Read from disk, and not electable: broker 1.'])
-  expect(textOf(rulerLines(comparison, 80, look))).toEqual([
-    'same up to 80; after that: to 100',
-    expect.stringMatching(/^broker 1 \(disk\) █ epoch 3 █+$/),
-    'broker 2 nothing after that',
-  ])
-  const whatIf = textOf(whatIfLines(comparison, null, 100, look.glyphs))
-  expect(whatIf).toContain('2 (rank) broker 1 (disk): 80-99 (20) 20')
+  const text = textOf(comparison)
+  expect(text).toMatch(/^1 \(disk\) #+x+ 100 3 cannot.*\n2 \(best\) #+ 80 3 truncates 20$/m)
+  expect(text).toContain('truncates offsets 80-99 (20) on disk of broker 1.')
+  expect(text).toContain('The log of broker 1 was read from its disk, and cannot be elected.')
 })
 
 test('Compare shows a damaged log as a lower bound', () => {
   const comparison = comparePartition(withDisk(logTo(1, 100), false), CONTEXT, { brokers: [] })
-  expect(comparison.replicas[0]?.versusBest).toEqual({ kind: 'mayHaveMore' })
-  expect(textOf(whatIfLines(comparison, null, 100, look.glyphs)).join('\n')).toMatch(/^2 \(rank\) .* 20 \+ \?$/m)
-  expect(textOf(pastLines(comparison, 100))[1]).toMatch(/^Broker 1 may have held more: the log on disk is damaged/)
+  const text = textOf(comparison)
+  expect(text).toMatch(/^1 \(disk\) .* may hold more\n2 \(best\) .* truncates 20 \+ \?$/m)
+  expect(text).toContain('Broker 1 may have held more: the log on disk is damaged')
 })
 
 test("Compare and replicas show what the controllers' metadata log knows", () => {
   const evidence = outage({ elr: [1, 2], lastKnownElr: [] })
   const comparison = comparePartition(evidence, CONTEXT, { brokers: [], history: HISTORY })
   expect(comparison.replicas.filter(({ ledLast }) => ledLast)).toMatchObject([{ broker: 1 }])
-  expect(textOf(pastLines(comparison, 100))).toEqual([
-    'Left the ISR: broker 2 at 1970-01-01 00:01:00 UTC.',
-    'Broker 2 started at 1970-01-01 00:02:00 UTC without the disk that held its log.',
-  ])
+  const text = textOf(comparison)
+  expect(text).toContain('Broker 2 started at 1970-01-01 00:02:00 UTC without the disk that held its log.')
+  expect(text).toMatch(/^Broker 1 .*in ELR; led last; directory id dir-of-1$/m)
+  expect(text).toMatch(/^Broker 2 .*left the ISR at 1970-01-01 00:01:00 UTC/m)
   const compared = [{ evidence, ranking: rankReplicas(evidence, CONTEXT).replicas, history: HISTORY }]
-  const [, first, second] = replicasText(compared, { width: null, all: true })
-  expect(first).toMatch(/ELR, led last +- +dir-of-1 +DOWN$/)
-  expect(second).toMatch(/1970-01-01 00:01:00 +- +DISK REPLACED$/)
-  const narrow = replicasText(compared, { width: 80, all: true }).slice(0, 3)
-  expect(narrow.filter((line) => line.length > 80 || line.includes('dir-of-1'))).toEqual([])
   expect(replicasToJson(compared).partitions[0]?.history).toMatchObject({
     lastLeader: { broker: 1, leaderEpoch: 3 },
     replicas: [

@@ -5,11 +5,11 @@ import { NightConsole } from '../app/night-console.js'
 // Proves that the next partition is one of the list that Compare was opened from, and that there is none where it was named.
 
 it.each([
-  ['the first screen', ''],
+  ['the list, with the cursor on another', 'G'],
   ['the plan', 'a'],
   ['brokers', '3'],
   ['log directories', '2'],
-  ['a list that does not have it', '\r'],
+  ['a list that does not have it', '/a-\r'],
 ] as const)('named on %s', async (_, way) => {
   const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down' })
     .add('a', 0, { 1: 100, 2: 80 })
@@ -35,7 +35,6 @@ it('opened on a row it goes through the list', async () => {
   const console = new NightConsole(night)
   await console.read()
   await settled()
-  await console.press('\r')
   await console.press('\r')
   expect(console.view.view.params.partition).toBe('a-0')
   await console.press('n')

@@ -1,110 +1,146 @@
-import { describe, expect, it } from 'vitest'
-import { type Comparison, comparePartition } from '../../../src/assessment/comparison/comparison.js'
-import type { EpochSegment } from '../../../src/assessment/comparison/ruler.js'
+import { readFileSync } from 'node:fs'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { lookFor } from '../../../src/console/components/look.js'
-import { kafkaText } from '../../../src/console/screens/compare/compare-lines.js'
-import { rulerLines } from '../../../src/console/screens/compare/ruler-lines.js'
-import { whatIfLines } from '../../../src/console/screens/compare/what-if-lines.js'
-import { plainText } from '../../../src/views/layout/line.js'
-import { planningContext } from '../../recovery/scenario-evidence.js'
+import type { ConsoleData } from '../../../src/console/model/console-data.js'
+import { comparedPartition, replicaBarLines } from '../../../src/console/screens/compare/compared.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { count } from '../../../src/lib/text/wording.js'
+import { checkScenario } from '../../../src/simulator/scenario.js'
+import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { lineWidth, plainText } from '../../../src/views/layout/line.js'
+import { plainText as textOf } from '../../../src/views/text/lines.js'
+import { replicasText } from '../../../src/views/text/replicas-text.js'
+import { caseFile } from '../../cli/harness.js'
+import { WatchedNight } from '../../recovery/watch/watched-night.js'
+import { withoutSilent } from '../../runs.js'
+import { NightConsole } from '../app/night-console.js'
+import { DrawnConsole, dataOf } from './shown-scenario.js'
 
-// The ruler and the losses of the comparison.
+const flat = (lines: readonly string[]): string => lines.join(' ').replace(/\s+/g, ' ')
+const look = (screenReader: boolean) =>
+  lookFor({ colours: false, attributes: false, unicode: false, addressable: true, screenReader })
 
-const look = lookFor({ colours: false, attributes: false, unicode: true, addressable: true, screenReader: false })
-
-/** 8 led last and is down; 2 and 3 part at 1,199,870. */
-function sketch(): Comparison {
-  const log = (broker: number, end: number, epochs: [number, number][]) => ({
-    kind: 'read' as const,
-    broker,
-    logStartOffset: 0,
-    logEndOffset: end,
-    lastWrittenEpoch: { kind: 'epoch' as const, epoch: epochs.at(-1)![0] },
-    epochs: epochs.map(([epoch, startOffset]) => ({ epoch, startOffset })),
-    epochCoverage: 'whole' as const,
-    highWatermark: null,
-    sizeBytes: null,
-    logDir: null,
-  })
-  const brokers = [2, 3, 8].map((id) => ({
-    id,
-    host: `kafka-${id}.eu`,
-    port: 9092,
-    rack: null,
-    state: id === 8 ? ('down' as const) : ('up' as const),
-    error: null,
-  }))
-  return comparePartition(
-    {
-      state: {
-        topic: 'orders-eu',
-        topicId: null,
-        partition: 12,
-        leader: null,
-        leaderEpoch: 8,
-        replicas: [8, 2, 3],
-        isr: [],
-        elr: [],
-        lastKnownElr: [8],
-        offlineReplicas: [8],
-      },
-      replicas: [
-        { kind: 'notRead', broker: 8, cause: 'down', reason: 'broker 8 is down' },
-        log(2, 1_204_331, [
-          [5, 0],
-          [7, 1_199_870],
-        ]),
-        log(3, 1_200_231, [
-          [5, 0],
-          [6, 1_199_870],
-        ]),
-      ],
-      readAt: new Date(0),
-    },
-    planningContext(new Map(brokers.map(({ id, state }) => [id, state]))),
-    { brokers },
-  )
+function compare(data: ConsoleData, partition: string, cursor?: string, columns = 80, rows = 24): readonly string[] {
+  const drawn = new DrawnConsole(data, { columns, rows })
+  const frame = drawn.show('compare', { partition })
+  return (cursor === undefined ? frame : drawn.changeList((list) => ({ ...list, cursor }))).body
 }
 
-describe('the ruler', () => {
-  it('is a sentence where somebody listens', () => {
-    const spoken = lookFor({ colours: false, attributes: false, unicode: true, addressable: false, screenReader: true })
-    expect(rulerLines(sketch(), 80, spoken).map(plainText)).toEqual([
-      ' The logs that were read: same up to 1,199,870; the furthest ends at 1,204,331.',
-    ])
+function replicas({ outage }: ConsoleData, name: string, isSpoken = false): string[] {
+  const assessment = outage!.assessment!
+  return replicasText(assessment, [assessment.view.logs.get(name)!], { width: 80, all: false, isSpoken }).map(textOf)
+}
+
+describe('on a bad night', () => {
+  let data: ConsoleData
+  beforeAll(async () => {
+    data = await dataOf(loadNamedScenario('night-shift'))
   })
 
-  it('begins where the logs part, and shows the same offset in the same column', () => {
-    const [caption, ...rows] = rulerLines(sketch(), 80, look).map(plainText)
-    expect(caption).toMatch(/^ {3}same up to 1,199,870; after that: +to 1,204,331 $/)
-    expect(rows).toEqual([
-      '   broker 8  ? not read',
-      `   broker 2  █ epoch 7 ${'█'.repeat(56)}`,
-      `   broker 3  ${'█'.repeat(5)}`,
-      '   Short parts: epoch 6 on broker 3.',
-    ])
+  it.each([
+    [80, 24],
+    [60, 20],
+  ])('an empty log looks empty beside whole ones at %ix%i', (columns, rows) => {
+    const text = compare(data, 'ledger-0', undefined, columns, rows).join('\n')
+    expect(text).toMatch(/^> +4 \(best\) +█+▒ +48,210 .*loses nothing$/m)
+    expect(text).toMatch(/^ +5 +█+ +48,190 .*truncates 20$/m)
+    expect(text).toMatch(/^ +6 +EMPTY +0 .*WIPES ALL 48,210$/m)
   })
 
-  it('names every epoch, unknown ones too, and shades neighbours differently', () => {
-    const segments: EpochSegment[] = [null, 12, 1_000].map((epoch, index) => ({ epoch, from: index, to: index + 1 }))
-    const ruler = { from: 0, to: 3, rows: [{ broker: 1, segments }] }
-    const [, bar] = rulerLines({ ...sketch(), ruler }, 80, look).map(plainText)
-    expect(bar).toMatch(/^ {3}broker 1 {2}█ epoch unknown █+▒ epoch 12 ▒+█ epoch 1000 █+$/)
+  it('the bars follow the cursor', () => {
+    const text = compare(data, 'ledger-0', '6').join('\n')
+    expect(text).toContain('bars for electing broker 6')
+    expect(text).toMatch(/^ +4 \(best\) +x{20,} +48,210/m)
+    expect(text).toContain('x truncated')
+  })
+
+  it('names the offsets that each choice loses, and what Kafka would elect', () => {
+    const best = flat(compare(data, 'orders-0', undefined, 120, 40))
+    expect(best).toContain('1 down, not read ? ? cannot; may hold more')
+    expect(best).toContain('Electing broker 4 truncates offsets 11,900-12,649 (750) on broker 3.')
+    expect(best).toContain('Kafka would elect broker 3 (first in the assignment), not broker 4.')
+    expect(best).toContain('The logs are the same up to offset 11,900.')
+    expect(flat(compare(data, 'orders-0', '3', 120, 40))).toContain(
+      'truncates offsets 11,900-12,309 (410) on broker 4. At least 380 of these were committed.',
+    )
+  })
+
+  it('replicas draws the same rows in ASCII, and names every epoch', () => {
+    const text = replicas(data, 'orders-0').join('\n')
+    expect(text).toMatch(/^4 \(best\) +#+= +12,310 +7 +truncates 750 \+ \?$/m)
+    expect(text).toMatch(/^3 +#+x+ +12,650 +5 +truncates 410 \+ \?$/m)
+    expect(text).toContain('# shared; = only here, kept; x truncated')
+    expect(flat([text])).toContain('epoch 0 from 0, 5 from 4,000, 7 from 11,900')
+  })
+
+  it('is words where it is spoken', () => {
+    const row =
+      'Broker 3 of orders-0: 11,900 shared; 750 truncated. It ends at 12,650, epoch 5. If elected: truncates 410 + ?.'
+    for (const lines of [
+      replicas(data, 'orders-0', true),
+      replicaBarLines(data, 'orders-0', 40, look(true)).map(plainText),
+    ]) {
+      expect(flat(lines)).toContain(row)
+      expect(flat(lines)).not.toContain('##')
+    }
+  })
+
+  it('fits a narrow panel', () => {
+    const lines = replicaBarLines(data, 'ledger-0', 34, look(false))
+    expect(lines.filter((line) => lineWidth(line) > 34)).toEqual([])
+    expect(flat(lines.map(plainText))).toMatch(
+      /^4 \(best\) #+= 48,210 5 #+ 48,190 6 EMPTY 0 Kafka would elect broker 6$/,
+    )
   })
 })
 
-describe('what each choice loses', () => {
-  it('is there for every candidate before anything is chosen', () => {
-    const lines = whatIfLines(sketch(), 2, 100, look.glyphs).map((line) => plainText(line).replace(/ +/g, ' ').trim())
-    expect(lines).toContain('> 2 (rank) broker 3: 1,199,870-1,200,230 (361); broker 8: ? 361 + ?')
-    expect(lines).toContain('3 (by hand) broker 2: 1,199,870-1,204,330 (4,461); broker 8: ? 4,461 + ?')
-  })
-
-  it('marks the one that was chosen by hand, and says the same of Kafka only where something is chosen', () => {
-    const lines = whatIfLines(sketch(), 2, 80, look.glyphs, 3).map((line) => plainText(line).replace(/ +/g, ' ').trim())
-    expect(lines.filter((line) => line.includes('(CHOSEN)'))).toEqual([expect.stringMatching(/^3 \(CHOSEN\)/)])
-    const takes = { kind: 'broker', broker: 1, by: 'order' } as const
-    expect(kafkaText(takes, 1)).toMatch(/the same as chosen\.$/)
-    expect(kafkaText(takes, 1, true)).toMatch(/the first by rank, too; nothing is chosen yet\.$/)
-  })
+it('a leader chosen by hand is marked on the screen and by replicas', async () => {
+  const console = new NightConsole(new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, { 1: 100, 2: 80 }))
+  await console.read()
+  for (const key of '\rjc') await console.press(key)
+  await expect.poll(() => console.data.outage?.assessment?.choices.entries.size).toBe(1)
+  for (const lines of [compare(console.data, 'a-0'), replicas(console.data, 'a-0')]) {
+    expect(flat(lines)).toMatch(/1 \(best\) \S+x 100 .* 2 \(chosen\) \S+ 80 /)
+    expect(flat(lines)).toContain('Kafka would elect broker 1 (first in the assignment), not broker 2.')
+  }
+  await console.close()
 })
+
+const scenarios = [
+  ...listNamedScenarios().map(({ name }) => [name, () => loadNamedScenario(name)] as const),
+  [
+    'all-empty',
+    () => checkScenario(JSON.parse(readFileSync(caseFile('reports/all-empty.json'), 'utf8')), 'all-empty'),
+  ] as const,
+]
+
+it.each(withoutSilent(scenarios, 'slow-and-silent'))(
+  '%s: no unknown loss is a bare number, and no empty log loses nothing',
+  async (name, load) => {
+    const data = await dataOf(load())
+    let empties = 0
+    for (const partition of data.outage?.partitions.slice(0, 200) ?? []) {
+      const compared = comparedPartition(data, partitionName(partition))
+      if (compared.kind !== 'comparison') throw new Error(`${partitionName(partition)} is not compared`)
+      const body = compare(data, partitionName(partition), undefined, 120, 80)
+      for (const { broker, log } of compared.comparison.replicas) {
+        const row = body.find((line) => new RegExp(`^[> ]  ${broker} `).test(line))
+        expect(row).toContain(log === null ? 'not read' : ` ${count(log.logEndOffset)} `)
+        const candidate = compared.comparison.candidates.find((one) => one.broker === broker)
+        if (candidate === undefined) expect(row).toContain('cannot')
+        else if (candidate.empty) expect(row).toMatch(/ EMPTY .* (WIPES ALL.*|leaves it EMPTY)$/)
+        else if (candidate.loss.known === 0) expect(row).toMatch(/loses nothing$/)
+        else
+          expect(row?.split('truncates ')[1]).toBe(
+            count(candidate.loss.atLeast) + (candidate.loss.known === null ? ' + ?' : ''),
+          )
+        if (candidate?.empty) empties += 1
+      }
+      for (const { broker, objections } of compared.starts) {
+        expect(flat(body)).toMatch(new RegExp(`start(ing)? broker ${broker} with`))
+        expect(flat(body)).toContain(objections.join('; '))
+      }
+    }
+    if (name === 'all-empty') expect(empties).toBeGreaterThan(100)
+  },
+)

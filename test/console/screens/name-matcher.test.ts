@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { nameMatcher } from '../../../src/console/screens/listing/led-lists.js'
+import { nameMatcher } from '../../../src/console/screens/partitions/partition-rows.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 
 it('finds the same names as a search through the text of each', () => {

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { codeWords } from '../../../src/assessment/plan/code-words.js'
-import { partitionNotes } from '../../../src/console/screens/listing/partition-cells.js'
+import { electionNotes } from '../../../src/console/screens/listing/partition-notes.js'
 import { codeExplanation } from '../../../src/console/screens/plan/draft/group-words.js'
 import { planRows, rowDetails } from '../../../src/console/screens/plan/plan-rows.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { electionOf } from '../../../src/recovery/watch/selection-plan.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
+import { notesOf } from '../../views/partition-cells.js'
 import { NightConsole } from '../app/night-console.js'
 
 // Whatever needs a decision has its explanation and its next step, in the words of the view that it is reported in, and in none of the command line's.
@@ -40,7 +41,7 @@ describe('what is left to the operator', () => {
       if (decided === null || 'designatedLeader' in decided) continue
       codes.add(decided.code)
       for (const where of ['list', 'compare'] as const) {
-        const said = partitionNotes(partition, data, where).join(' ')
+        const said = electionNotes(partition, data, where).join(' ')
         expect(said).toMatch(new RegExp(`(^|\\. )${codeWords(decided.code)}: `, 'i'))
         expect(said).toMatch(/Next|wait|Stop|stop|Start|Fix|Look|Compare|start/)
         expect(said).not.toContain('--')
@@ -67,16 +68,15 @@ describe('a leader chosen by hand', () => {
       .add('orders', 1, { 1: 100, 2: 80 })
     const console = new NightConsole(night)
     await console.read()
-    const open = async (key: string) => {
-      await console.press('\r')
+    for (const key of ['orders-1', '2']) {
+      await console.press('g')
       while (console.list.cursor !== key) await console.press('j')
+      if (console.screen === 'partitions') await console.press('\r')
     }
-    await open('orders-1')
-    await open('2')
     await console.press('c')
     const partition = console.data.outage!.partitions.find((one) => one.partition === 1)!
-    const said = partitionNotes(partition, console.data, 'list').join(' ')
-    expect(said).toContain('By hand: broker 2')
+    const said = notesOf(partition, console.data)
+    expect(said).toContain('Chosen by hand: broker 2')
     expect(said).toContain('20 offsets are lost (broker 1: 20)')
     await console.close()
   })

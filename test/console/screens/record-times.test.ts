@@ -33,7 +33,7 @@ it('is asked for, read from each broker by one request, and shown beside the off
   const cluster = {
     async lastRecordTimes(broker: number, partitions: readonly { readonly topic: string }[]) {
       asked.push([broker, partitions.map(({ topic }) => topic)])
-      return partitions.map(() => ({ kind: 'time', offset: 7, at: new Date(2026, 11, 17, 3, 7, 9) }) as const)
+      return partitions.map(() => ({ kind: 'time', offset: 7, at: new Date('2026-12-17T03:07:09Z') }) as const)
     },
   } as unknown as Parameters<typeof readRecordTimes>[1]['cluster']
   const wanted = data
@@ -47,9 +47,10 @@ it('is asked for, read from each broker by one request, and shown beside the off
   expect([questions, asked.length]).toEqual([1, 3])
 
   data = { ...data, listsTimes: true }
-  const at = (columns: number) => new DrawnConsole(data, { columns, rows: 40 }).show('group', { group: 'B' })
-  expect(at(80).text).toMatch(/orders-0 +12,310 \(7\) +1\.1 MiB +2026-12-17 03:07 +750 \+ \?/)
-  expect(at(80).text).toMatch(/clickstream-57 .* \? +1,083 \+ \?/)
-  expect(at(60).text).toMatch(/orders-0 +2026-12-17 03:07 +750 \+ \?/)
+  const at = (columns: number) => new DrawnConsole(data, { columns, rows: 40 }).frame()
+  expect(at(80).text).toMatch(/orders-0 .* 750 \+ \? +1\.1 MiB +2026-12-17 03:07/)
+  expect(at(80).text).toMatch(/clickstream-57 .* 1,083 \+ \? .* \?$/m)
+  expect(at(120).text).toMatch(/orders-0 .* 4, ends at 12,310 +1\.1 MiB +2026-12-17 03:07/)
+  expect(at(60).text).toMatch(/orders-0 +750 \+ \? .*2026-12-17 03:07/)
   for (const line of at(60).lines) expect(lineWidth(line)).toBeLessThanOrEqual(60)
 })

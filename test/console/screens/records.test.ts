@@ -51,11 +51,12 @@ it.each([
   const records = { name: 'orders-0', seen, readAt: data.now }
   const drawn = new DrawnConsole({ ...data, records }, { columns, rows })
   drawn.show('records', { partition: 'orders-0' })
-  const { text, lines } = drawn.changeList((list) => ({ ...list, cursor: '1 4001', index: 2 }))
+  const { text, lines } = drawn.changeList((list) => ({ ...list, cursor: '1 4,001', index: 1 }))
+  const flat = text.replace(/\s+/g, ' ')
   expect(text).toContain('from offset 4,000 on, where the logs part')
-  for (const part of ['customer-1', 'first', '297 offsets between them', 'customer-2']) expect(text).toContain(part)
+  for (const part of ['customer-1', 'first', '297 offsets between them', 'customer-2']) expect(flat).toContain(part)
   expect(text).toContain('no record from there on')
-  expect(text.replace(/\s+/g, ' ')).toContain('not read: broker 3 has a failed log directory')
+  expect(flat).toContain('not read: broker 3 has a failed log directory')
   // biome-ignore lint/suspicious/noControlCharactersInRegex: what a terminal would act on
   expect(text).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f]/)
   for (const line of lines) expect(lineWidth(line)).toBeLessThanOrEqual(columns)

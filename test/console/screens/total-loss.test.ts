@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { checkStarts } from '../../../src/assessment/comparison/starts.js'
 import { type GateHold, gateLines } from '../../../src/assessment/repair/gate.js'
-import { lossCell } from '../../../src/console/screens/listing/partition-cells.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { lossText } from '../../../src/lib/text/wording.js'
 import { lossOver } from '../../../src/recovery/watch/outage.js'
 import { notRead, planningContext, replicaLog } from '../../recovery/scenario-evidence.js'
 import { outageOf } from '../../recovery/watch/outage-of.js'
+import { cellsOf } from '../../views/partition-cells.js'
 
 const CONTEXT: PlanningContext = {
   ...planningContext(new Map([1, 2, 3].map((id) => [id, id === 1 ? 'down' : 'up']))),
@@ -50,7 +50,7 @@ it.each([
 ])('electing %s shows the loss as %s, and its sums as %s', (_, cell, sum, replicas) => {
   const { partitions, groups } = outageOf([offline(replicas)], CONTEXT)
   const partition = partitions[0]!
-  expect(lossCell(partition, undefined)).toBe(cell)
+  expect(cellsOf(partition).loss).toBe(cell)
   const sums = [lossOver(partitions), groups.find(({ id }) => id === partition.group)!.loss]
   expect(sums.map((loss) => lossText(loss!, 'cell'))).toEqual([sum, sum])
 })

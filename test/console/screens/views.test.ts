@@ -1,12 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
-import { checkStarts } from '../../../src/assessment/comparison/starts.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
-import { LED_GROUPS, ledParams } from '../../../src/console/screens/listing/led-lists.js'
-import { scopeParams } from '../../../src/console/screens/listing/partition-lists.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import { lossText } from '../../../src/lib/text/wording.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
@@ -38,15 +33,8 @@ function everyView(data: ConsoleData, columns: number, rows: number): [string, F
     frames.push([name, screen === undefined ? drawn.frame() : drawn.show(screen, params)])
   }
   draw('partitions')
-  for (const { id } of data.outage!.groups) {
-    draw(`group ${id}`, 'group', scopeParams({ group: id }))
-    draw(`topics ${id}`, 'topics', { group: id })
-  }
-  draw('all', 'group', scopeParams({ group: 'all' }))
-  for (const group of LED_GROUPS) {
-    draw(`led ${group}`, 'led', ledParams({ group }))
-    draw(`led topics ${group}`, 'led-topics', ledParams({ group }))
-  }
+  draw('offline', 'partitions', { isOffline: 'true' })
+  draw('topics', 'topics')
   for (const partition of data.outage!.partitions.slice(0, 20)) {
     const name = partitionName(partition)
     draw(`compare ${name}`, 'compare', { partition: name })
@@ -55,7 +43,7 @@ function everyView(data: ConsoleData, columns: number, rows: number): [string, F
   draw('recovery', 'recovery')
   draw('log-dirs', 'log-dirs')
   for (const { broker, path, state } of data.watched.snapshot!.logDirs ?? []) {
-    if (state === 'offline') draw(`dir ${path}`, 'dir', { dir: `${broker} ${path}` })
+    if (state === 'offline') draw(`dir ${path}`, 'partitions', { broker: String(broker), logDir: path })
   }
   draw('brokers', 'brokers')
   draw('activity', 'activity')
@@ -102,61 +90,7 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
     }
     const { text } = new DrawnConsole(data, { columns, rows }).frame()
     if (offline.length > 0) expect(text).toContain(`${offline.length} OFFLINE of ${partitions.length}`)
-    else expect(text).toMatch(/^ (All [\d,]+ partitions have|The only partition has) a leader\. Watching\./m)
+    else expect(text).toMatch(/^(All [\d,]+ partitions have|The only partition has) a leader\. Watching\./m)
     expect(text).toContain('Nothing has been sent.')
   })
-
-  it("shows each group's count and loss, and in its list each partition's", () => {
-    const { groups, partitions: offline } = data.outage!
-    const { body } = new DrawnConsole(data, { columns: 120, rows: 40 }).frame()
-    if (offline.length === 0) return expect(body.join('\n')).not.toContain('GROUPS TO PLAN BY HAND')
-    for (const { id, partitions, loss } of groups) {
-      const row = body.find((line) => new RegExp(`^[> ]  ${id}  `).test(line))
-      const end = loss === null || partitions.length === 0 ? '' : ` +${literal(lossText(loss, 'cell'))}`
-      expect(row).toMatch(new RegExp(` ${partitions.length}${end}$`))
-      const list = new DrawnConsole(data, { columns: 120, rows: 40 }).show('group', scopeParams({ group: id })).body
-      for (const partition of partitions.slice(0, 20)) {
-        const shown = list.find((line) => line.slice(3).startsWith(`${partitionName(partition)} `))
-        const { loss: lost, best } = partition
-        expect(shown, partitionName(partition)).toMatch(
-          new RegExp(
-            ` ${best === null ? 'none' : best.broker} .*${literal(lost === null ? '-' : lossText(lost, 'cell'))}$`,
-          ),
-        )
-      }
-    }
-  })
-
-  it('compares every partition as the comparison has it; what is open is never a bare number', () => {
-    const { partitions, planning, assessment } = data.outage!
-    for (const partition of partitions) {
-      const evidence = partition.evidence
-      if (evidence == null) continue
-      const comparison = comparePartition(evidence, planning!, { brokers: data.watched.snapshot!.brokers })
-      const { body } = new DrawnConsole(data, { columns: 120, rows: 80 }).show('compare', {
-        partition: partitionName(partition),
-      })
-      for (const replica of comparison.replicas) {
-        const row = body.find((line) => new RegExp(`^ [> ] ${replica.broker}  \\S`).test(line))
-        expect(row, `${partitionName(partition)} on ${replica.broker}`).toBeDefined()
-        if (replica.log === null) expect(row).toContain('not read')
-        else expect(row).toContain(` ${replica.log.logEndOffset.toLocaleString('en-US')} `)
-      }
-      for (const { broker, by, loss, unread, empty } of comparison.candidates) {
-        const row = body.find((line) => new RegExp(`^ [> ] ${broker}  \\((rank|by hand)\\)`).test(line))
-        expect(row).toContain(by === 'rank' ? '(rank)' : '(by hand)')
-        expect(row?.endsWith(` ${lossText(loss, 'cell')}`)).toBe(true)
-        if (unread.length > 0) expect(row).toMatch(empty ? / ALL$/ : /\+ \?$/)
-        for (const other of unread) expect(row).toContain(`broker ${other}: ?`)
-      }
-      for (const { broker, disk, objections } of checkStarts(assessment!, partition)) {
-        expect(body.join('\n')).toContain(`IF ${broker} STARTS  ${disk} disk`)
-        expect(body.join(' ').replace(/\s+/g, ' ')).toContain(objections.join('; '))
-      }
-    }
-  })
 })
-
-function literal(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
-}

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { partitionCells } from '../../../src/console/screens/listing/partition-cells.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
+import { cellsOf } from '../../views/partition-cells.js'
 import { offlinePartitions } from '../evidences.js'
 import { notRead, planningContext, replicaLog, scenarioCase, scenarioNames } from '../scenario-evidence.js'
 import { outageOf } from './outage-of.js'
@@ -76,11 +76,10 @@ describe('the groups', () => {
 describe('a row of the list', () => {
   it('tells its step, its replicas, the best log read, and what is lost at least', () => {
     const [one] = outageOf([partition('orders', 31, 7, [7])], CONTEXT).partitions
-    expect(partitionCells(one!)).toMatchObject({
-      why: 'wait for broker 7',
+    expect(cellsOf(one!)).toMatchObject({
+      verdict: 'start 7',
       replicas: '7 down, 1, 2',
-      best: '1',
-      end: '100 (7)',
+      best: '1, ends at 100',
       loss: '0 + ?',
     })
   })
@@ -91,7 +90,7 @@ describe('a row of the list', () => {
         const one = outageOf([evidence], context).partitions[0]!
         if (evidence.replicas.some(({ kind }) => kind !== 'read')) expect(one.loss?.known ?? null).toBeNull()
         expect(one.loss === null).toBe(one.best === null)
-        expect(partitionCells(one).why === '').toBe(one.group === 'A')
+        expect(/^elect\b/.test(cellsOf(one).verdict)).toBe(one.group === 'A')
       }),
     )
   })

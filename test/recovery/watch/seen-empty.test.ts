@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { whyText } from '../../../src/console/screens/listing/partition-cells.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
 import type { Outage } from '../../../src/recovery/watch/outage.js'
 import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { memoryPorts } from '../../console/steps-on.js'
 import { memoryStore } from '../../memory-store.js'
+import { cellsOf } from '../../views/partition-cells.js'
 import { planOfAll } from './outage-of.js'
 import { settled, WatchedNight } from './watched-night.js'
 
@@ -54,7 +54,7 @@ describe.each([
     expect(after.alarms).toEqual([])
     expect(seenEmptyIn(after)).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
     // Its old log is gone: nothing waits for it.
-    expect(after.partitions.map(whyText)).toEqual(['wait for broker 9', 'wait for broker 9'])
+    expect(after.partitions.map((one) => cellsOf(one).verdict)).toEqual(['start 9', 'start 9'])
     const warnings = planOfAll(after).partitions.flatMap((one) =>
       one.warnings.map(({ code, text }) => [one.topic, code, text]),
     )

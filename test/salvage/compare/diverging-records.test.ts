@@ -2,7 +2,8 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { partingOf } from '../../../src/assessment/comparison/ruler.js'
 import { compareRecords, type SeenReplica } from '../../../src/salvage/compare/diverging-records.js'
-import { seenText } from '../../../src/views/text/replicas-text.js'
+import { documentText } from '../../../src/views/render.js'
+import { seenView } from '../../../src/views/text/records-text.js'
 import { histories } from '../../recovery/histories.js'
 import { logEnd, type SimulatedLog, simulate } from '../../recovery/record-by-record.js'
 import { hurriedClock } from '../produce/played-topic.js'
@@ -56,10 +57,10 @@ it('says of equal logs that they do not differ', async () => {
     { kind: 'follow', broker: 2, fetch: 10 },
   ])
   const seen = await look(new PlayedCluster([history]), 2)
-  expect(seenText([seen], 80).join('\n')).toMatch(
+  expect(documentText(seenView(seen), { width: null, all: true }).join('\n')).toMatch(
     /^\n\S+: no difference between the logs that can be compared, up to their end at offset 10$/,
   )
-  expect(seenText([await look(new PlayedCluster([parted()]), 2)], 80)[1]).toMatch(
+  expect(documentText(seenView(await look(new PlayedCluster([parted()]), 2)), { width: null, all: true })[1]).toMatch(
     /from offset 10 on, where the logs part/,
   )
 })

@@ -1,48 +1,46 @@
-import { type Comparison, comparePartition } from '../../../assessment/comparison/comparison.js'
+import { type Comparison, comparisonIn } from '../../../assessment/comparison/comparison.js'
 import { historyOf } from '../../../assessment/comparison/replica-history.js'
 import { checkStarts, type StartCheck } from '../../../assessment/comparison/starts.js'
 import { plannedByHand } from '../../../assessment/plan/draft.js'
-import { mayHold } from '../../../assessment/steps/partition.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
-import type { PartitionState, TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import type { OfflinePartition } from '../../../recovery/watch/outage.js'
+import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
+import type { OfflinePartition, Outage } from '../../../recovery/watch/outage.js'
+import { tableLayout } from '../../../views/layout/columns.js'
+import { type Line, span } from '../../../views/layout/line.js'
+import { sentenceLines } from '../../../views/layout/sentence.js'
+import { BAR_COLUMNS, barRows, spokenRow } from '../../../views/log-bars.js'
 import { lastOf } from '../../app/list-screen.js'
+import type { Look } from '../../components/look.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
-/** What is known of the partition that is compared. */
-export type Compared =
-  | {
-      readonly kind: 'comparison'
-      readonly partition: OfflinePartition
-      readonly comparison: Comparison
-      readonly starts: readonly StartCheck[]
-    }
-  /** Without a leader, its logs not read yet. */
-  | { readonly kind: 'reading'; readonly partition: OfflinePartition }
-  | { readonly kind: 'notOffline'; readonly state: PartitionState }
-  /** Not in the cluster, or not shown to this user; or nothing was read yet. */
-  | { readonly kind: 'unknown' }
-
-/** The last dash parts topic and partition. */
-function parsePartitionName(name: string): TopicPartition | null {
-  const dash = name.lastIndexOf('-')
-  const partition = Number(name.slice(dash + 1))
-  return dash > 0 && Number.isInteger(partition) ? { topic: name.slice(0, dash), partition } : null
+export interface ComparedLogs {
+  readonly kind: 'comparison'
+  readonly partition: OfflinePartition
+  readonly comparison: Comparison
+  readonly starts: readonly StartCheck[]
 }
+
+/** reading: it is offline, and its logs were not read yet. unknown: no such partition is shown to this user. */
+export type Compared =
+  | ComparedLogs
+  | { readonly kind: 'notOffline'; readonly state: PartitionState }
+  | { readonly kind: 'reading' | 'unknown' }
 
 const remembered = lastOf<Compared>()
 
 export function comparedPartition({ outage, watched, draft }: ConsoleData, name: string): Compared {
-  const wanted = parsePartitionName(name)
-  if (outage === null || wanted === null) return { kind: 'unknown' }
+  const [, topic, number] = /^(.+)-(\d+)$/s.exec(name) ?? []
+  if (outage === null) return { kind: 'reading' }
+  if (topic === undefined) return { kind: 'unknown' }
+  const wanted = { topic, partition: Number(number) }
   const partition = findPartition(outage.partitions, wanted)
   if (partition === undefined) {
     const state = findPartition(watched.snapshot?.partitions ?? [], wanted)
     return state === undefined ? { kind: 'unknown' } : { kind: 'notOffline', state }
   }
   const { evidence, overridesRank, best } = partition
-  const { assessment } = outage
-  if (evidence === null || assessment === null) return { kind: 'reading', partition }
+  const { assessment, planning }: Outage = outage
+  if (evidence === null || assessment === null) return { kind: 'reading' }
   const drafted = plannedByHand(draft?.entries.get(name)?.choice)?.designatedLeader
   const assessed = assessment.verdicts.of(partition)?.choice
   // The steps do not follow a choice that was made for other logs.
@@ -50,13 +48,30 @@ export function comparedPartition({ outage, watched, draft }: ConsoleData, name:
   const choice = byHand ?? (overridesRank ? best?.broker : undefined)
   const history = historyOf(watched.snapshot, partition)
   const make = (): Compared[] => {
-    const { view, verdicts } = assessment
-    const lost = (verdicts.of(partition)?.replicas ?? [])
-      .filter((replica) => !mayHold(replica))
-      .map(({ broker }) => broker)
-    const options = { brokers: view.snapshot.brokers, history, lost, ...(choice === undefined ? {} : { choice }) }
-    const comparison = comparePartition(evidence, outage.planning ?? view.planning, options)
+    const options = { history, choice, isByHand: byHand !== undefined }
+    const comparison = comparisonIn(assessment, evidence, options, planning ?? undefined)
     return [{ kind: 'comparison', partition, comparison, starts: checkStarts(assessment, partition) }]
   }
-  return remembered([partition, assessment, choice, history], make)[0] ?? { kind: 'unknown' }
+  return remembered([partition, assessment, choice, byHand, history], make)[0] ?? { kind: 'unknown' }
+}
+
+/** Columns. A narrower panel has no room for IF ELECTED beside the bars. */
+const WITH_LOSS = 54
+
+/** One line for each replica, without titles, and what Kafka would elect: for a narrow panel. */
+export function replicaBarLines(data: ConsoleData, name: string, width: number, { glyphs, profile }: Look): Line[] {
+  const compared = comparedPartition(data, name)
+  if (compared.kind !== 'comparison') return [[span('muted', 'Reading the logs.')]]
+  const { kafkaTakes, chosen } = compared.comparison
+  const rows = barRows(compared.comparison)
+  const columns = BAR_COLUMNS.filter(({ title }) => title !== 'EPOCH' && (title !== 'IF ELECTED' || width >= WITH_LOSS))
+  const layout = tableLayout(columns, rows, width, glyphs)
+  const bars = profile.screenReader
+    ? rows.flatMap((row) => sentenceLines(spokenRow(row), width, 'plain', ''))
+    : rows.map(layout.row)
+  if (kafkaTakes.kind !== 'broker') return bars
+  return [
+    ...bars,
+    [span(kafkaTakes.broker === chosen ? 'muted' : 'warning', `Kafka would elect broker ${kafkaTakes.broker}`)],
+  ]
 }

@@ -1,12 +1,13 @@
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import type { OfflinePartition } from '../../../recovery/watch/outage.js'
-import { wholeNumber } from '../../../views/layout/amounts.js'
+import { count } from '../../../lib/text/wording.js'
+import type { GroupId, OfflinePartition } from '../../../recovery/watch/outage.js'
+import { lastOf } from '../../app/list-screen.js'
 import type { ActionContext, ConsoleControl } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, type ListState } from '../../state/list-state.js'
-import type { ListRows, Rows } from '../../state/rows.js'
+import type { Rows } from '../../state/rows.js'
 import { askWhetherGone, awaitedBy, goneText } from '../plan/draft/ask-whether-gone.js'
 import { openPlan } from '../plan/draft/open-plan.js'
 
@@ -15,8 +16,9 @@ type Context = ActionContext<ConsoleData>
 /** What `p` and `P` of a list need to know. */
 interface PlannedList<Row> {
   rows(context: Context): Rows<Row>
-  /** "group B, topic orders" */
+  /** "partitions of topic orders" */
   whole(context: Context): string
+  /** Its offline partitions. A row without any is never planned or counted. */
   partitionsOf(row: Row): readonly OfflinePartition[]
   /** The plan's title, from how the rows are called and what they hold. */
   title(rows: string, partitions: number): string
@@ -30,22 +32,27 @@ export function listPlanActions<Row extends object>(
   services: ConsoleServices,
   { rows, whole, partitionsOf, title, one }: PlannedList<Row>,
 ): Action<Context>[] {
+  const isOffline = (row: Row): boolean => partitionsOf(row).length > 0
   const plan = ({ control }: Context, selection: Selection<Row>) => {
     if (selection.kind === 'refused') return control.notice(selection.reason, 'warning')
     const partitions = selection.rows.flatMap(partitionsOf)
+    if (partitions.length === 0) return control.notice('A partition that has a leader needs no election.', 'warning')
     return planPartitions(control, services, title(selection.title, partitions.length), partitions)
   }
-  const any = (context: Context) => rows(context).total > 0 || 'There is nothing in this list to plan.'
-  const marked = createMarkedCount()
+  // The bottom line asks for its counts with each frame.
+  const [offline, marked] = [lastOf<Row>(), lastOf<Row>()]
+  const offlineIn = (context: Context) => offline([rows(context)], () => rows(context).rows.filter(isOffline))
+  const any = ({ data }: Context) => (data.outage?.partitions.length ?? 0) > 0 || 'nothing is offline'
   return [
     {
       id: `${screen}.plan`,
       keys: ['p'],
       label: `plan the marked ones, else ${one}`,
       changes: true,
-      hint: (context) => {
-        const number = marked(rows(context), context.list)
-        return number > 0 ? `plan ${wholeNumber(number)} marked` : context.row === null ? '' : 'plan this one'
+      hint(context) {
+        const { list, row } = context
+        const { length } = marked([rows(context), list.marks], () => markedIn(rows(context), list).filter(isOffline))
+        return length > 0 ? `plan ${count(length)} marked` : row === null ? '' : 'plan this one'
       },
       hintOrder: 20,
       scope: screen,
@@ -57,33 +64,25 @@ export function listPlanActions<Row extends object>(
       keys: ['P'],
       label: 'plan all of the list, as far as the filter shows it',
       changes: true,
-      hint: (context) => {
-        const { length, total } = rows(context)
-        return length === 0 ? '' : `plan all ${wholeNumber(length)}${length === total ? '' : ' shown'}`
+      hint(context) {
+        const { length } = offlineIn(context)
+        return length === 0 ? '' : `plan all ${count(length)}${context.list.filter === '' ? '' : ' shown'}`
       },
       hintOrder: 21,
       scope: screen,
       enabled: any,
-      run: (context) => plan(context, wholeOf(rows(context), context.list, whole(context))),
+      run(context) {
+        const shown = offlineIn(context)
+        return plan(
+          context,
+          wholeOf({ ...rows(context), rows: shown, length: shown.length }, context.list, whole(context)),
+        )
+      },
     },
   ]
 }
 
-/** How many marked rows are in sight; remembered, the bottom line asks with each frame. */
-function createMarkedCount(): (rows: ListRows, list: ListState) => number {
-  let last: { readonly rows: ListRows; readonly marks: ReadonlySet<string>; readonly count: number } | null = null
-  return (rows, { marks }) => {
-    if (marks.size === 0) return 0
-    if (last === null || last.rows !== rows || last.marks !== marks) {
-      let count = 0
-      for (let index = 0; index < rows.length; index += 1) if (marks.has(rows.keyAt(index))) count += 1
-      last = { rows, marks, count }
-    }
-    return last.count
-  }
-}
-
-/** What every list of groups or partitions offers: the plans of whole groups. */
+/** `a` and `b`, which plan by verdict in the whole cluster. */
 export function groupPlanActions(screen: string, services: ConsoleServices): Action<Context>[] {
   return [
     {
@@ -92,10 +91,10 @@ export function groupPlanActions(screen: string, services: ConsoleServices): Act
       label: 'plan the ready partitions',
       aliases: ['plan group A'],
       changes: true,
-      hint: ({ data }) => `plan ${wholeNumber(sizeOf(data, ['A']))} ready`,
+      hint: ({ data }) => `plan ${count(sizeOf(data, ['A']))} ready`,
       hintOrder: 22,
       scope: screen,
-      enabled: ({ data }) => has(data, ['A']) || 'no partition is ready to elect',
+      enabled: ({ data }) => sizeOf(data, ['A']) > 0 || 'no partition is ready to elect',
       run: ({ control }) => planGroups(control, services, ['A']),
     },
     {
@@ -104,19 +103,14 @@ export function groupPlanActions(screen: string, services: ConsoleServices): Act
       label: 'plan the ready and waiting partitions, if the missing brokers will not return',
       changes: true,
       scope: screen,
-      enabled: ({ data }) => has(data, ['A', 'B']) || 'no partition is ready or waiting',
+      enabled: ({ data }) => sizeOf(data, ['A', 'B']) > 0 || 'no partition is ready or waiting',
       run: ({ control }) => planGroups(control, services, ['A', 'B']),
     },
   ]
 }
 
-function has(data: ConsoleData, ids: readonly string[]): boolean {
-  return sizeOf(data, ids) > 0
-}
-
-function sizeOf({ outage }: ConsoleData, ids: readonly string[]): number {
-  const groups = outage?.groups.filter(({ id }) => ids.includes(id)) ?? []
-  return groups.reduce((sum, { partitions }) => sum + partitions.length, 0)
+function sizeOf({ outage }: ConsoleData, ids: readonly GroupId[]): number {
+  return outage?.groups.reduce((sum, { id, partitions }) => sum + (ids.includes(id) ? partitions.length : 0), 0) ?? 0
 }
 
 type Control = ConsoleControl<ConsoleData>
@@ -134,28 +128,28 @@ export function selectionIn<Row>(rows: Rows<Row>, list: ListState, whole: string
   const marked = markedIn(rows, list)
   const hidden = list.marks.size - marked.length
   if (marked.length > 0) {
-    const title = `${wholeNumber(marked.length)} of ${wholeNumber(rows.total)} (marked in ${whole}${filterText(list)})${hiddenText(hidden)}`
+    const title = `${count(marked.length)} of ${count(rows.total)} (marked in ${whole}${filterText(list)})${hiddenText(hidden)}`
     return { kind: 'selected', title, rows: marked }
   }
   if (hidden > 0) {
     return {
       kind: 'refused',
-      reason: `${wholeNumber(hidden)} marked, but none in this list. Mark what you mean, or press u to remove all marks.`,
+      reason: `${count(hidden)} marked, but none in this list. Mark what you mean, or press u to remove all marks.`,
     }
   }
   const { key, index } = cursorOf(list, rows)
   const under = key === null ? undefined : rows.rows[index]
   if (under === undefined) return { kind: 'refused', reason: 'Move to a row first, or mark some.' }
-  return { kind: 'selected', title: `1 of ${wholeNumber(rows.total)} (${key} in ${whole})`, rows: [under] }
+  return { kind: 'selected', title: `1 of ${count(rows.total)} (${key} in ${whole})`, rows: [under] }
 }
 
 /** What `P` plans: all of the list, as far as the filter shows it; marks do not matter. */
 export function wholeOf<Row>(rows: Rows<Row>, list: ListState, whole: string): Selection<Row> {
   if (rows.length === 0) return { kind: 'refused', reason: 'There is nothing in this list to plan.' }
   if (list.filter.trim() === '') {
-    return { kind: 'selected', title: `${whole}, ${wholeNumber(rows.length)}`, rows: rows.rows }
+    return { kind: 'selected', title: `${whole}, ${count(rows.length)}`, rows: rows.rows }
   }
-  const title = `${wholeNumber(rows.length)} of ${wholeNumber(rows.total)} (${whole}${filterText(list)})`
+  const title = `${count(rows.length)} of ${count(rows.total)} (${whole}${filterText(list)})`
   return { kind: 'selected', title, rows: rows.rows }
 }
 
@@ -164,7 +158,7 @@ function filterText({ filter }: ListState): string {
 }
 
 function hiddenText(hidden: number): string {
-  return hidden === 0 ? '' : `; ${wholeNumber(hidden)} ${hidden === 1 ? 'mark' : 'marks'} hidden`
+  return hidden === 0 ? '' : `; ${count(hidden)} ${hidden === 1 ? 'mark' : 'marks'} hidden`
 }
 
 /** The marked rows that are in sight. */

@@ -17,16 +17,15 @@ export interface PartitionScope {
 }
 
 export function openPartitions(control: ConsoleControl<ConsoleData>, scope: PartitionScope): void {
-  const { broker, logDir } = scope
-  if (logDir !== undefined) control.open('dir', { dir: `${broker} ${logDir}` })
-  else control.open('group', { ...scopeParams(scope), group: 'all', marks: 'partitions' })
-}
-
-export function scopeParams(scope: PartitionScope): ViewEntry['params'] {
   const given = Object.entries(scope).filter(([, value]) => value !== undefined && value !== false)
-  return Object.fromEntries(given.map(([name, value]) => [name, String(value)]))
+  control.open(PARTITIONS_SCREEN, Object.fromEntries(given.map(([name, value]) => [name, String(value)])))
 }
 
 export function scopeOf({ params: { isOffline, topic, broker, logDir } }: ViewEntry): PartitionScope {
-  return { isOffline: isOffline !== undefined, topic, broker: broker === undefined ? undefined : Number(broker), logDir }
+  return {
+    isOffline: isOffline !== undefined,
+    topic,
+    broker: broker === undefined ? undefined : Number(broker),
+    logDir,
+  }
 }

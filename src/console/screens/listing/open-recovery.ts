@@ -1,11 +1,13 @@
-import type { Alarm } from '../../../incident/detectors/alarm.js'
+import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 
 export const RECOVERY_SCREEN = 'recovery'
 
-/** Opens the steps. `alarm`: the one that the keys p and r are about; absent: the gravest, else the last one. */
-export function openRecovery(control: ConsoleControl<ConsoleData>, alarm?: Alarm): void {
-  control.update((data) => ({ ...data, alarmOpened: alarm ?? data.outage?.alarms[0] ?? data.alarmOpened }), 'now')
+/** Opens the steps. Their keys p and r are about the alarm of the partition named, else the gravest, else the last one. */
+export function openRecovery(control: ConsoleControl<ConsoleData>, name: string | null = null): void {
+  const alarms = control.data.outage?.alarms ?? []
+  const alarm = alarms.find(({ partitions }) => partitions.some((one) => partitionName(one) === name)) ?? alarms[0]
+  control.update((data) => ({ ...data, alarmOpened: alarm ?? data.alarmOpened }), 'now')
   control.open(RECOVERY_SCREEN)
 }

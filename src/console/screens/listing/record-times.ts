@@ -7,7 +7,7 @@ import {
   type WantedTimes,
   whyNotToRead,
 } from '../../../recovery/read/last-record-time.js'
-import { clockText } from '../../../views/layout/amounts.js'
+import { sentences } from '../../../views/document.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -47,25 +47,13 @@ export async function readRecordTimes(
   const brokers = [...new Set(toRead.flatMap((one) => one.brokers))].sort((a, b) => a - b)
   const logs = toRead.reduce((sum, one) => sum + one.brokers.length, 0)
   const answer = await control.ask({
-    label: 'Type y to read when the last records were written, or anything else to cancel:',
-    body: [
-      {
-        sentence: ` This makes ${brokerList(brokers)} read ${counted(logs, 'log')} from disk. An error on a failing disk would take the whole directory offline.`,
-        hanging: ' ',
-      },
-    ],
+    label: 'Read when the last records were written?',
+    body: sentences([
+      `This makes ${brokerList(brokers)} read ${counted(logs, 'log')} from disk. An error on a failing disk would take the whole directory offline.`,
+    ]),
     expected: 'y',
   })
   if (answer === null) return
   add(await lastRecordTimes(cluster, toRead))
   sayRefused()
-}
-
-/** "2026-12-17 03:07", with `seconds` 03:07:09; local time. `?`: unknown, or not read yet. */
-export function recordTimeText(time: RecordTimeRead | undefined, seconds = false): string {
-  if (time?.kind === 'none') return 'none'
-  if (time?.kind !== 'time') return '?'
-  const { at } = time
-  const day = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map((part) => String(part).padStart(2, '0')).join('-')
-  return `${day} ${clockText(at, seconds)}`
 }

@@ -1,47 +1,29 @@
 import { type ClusterSnapshot, partitionName } from '../../../kafka/cluster/snapshot.js'
-import { counted } from '../../../lib/text/wording.js'
-import { wholeNumber } from '../../../views/layout/amounts.js'
-import { pad } from '../../../views/layout/cut.js'
-import type { Token } from '../../../views/layout/line.js'
-import { type Line, span } from '../../../views/layout/line.js'
-import { wrapSentence } from '../../../views/layout/wrap.js'
+import { count, counted } from '../../../lib/text/wording.js'
+import { type Document, type Fact, facts } from '../../../views/document.js'
+import { glyphsFor } from '../../../views/layout/glyphs.js'
+import type { Line } from '../../../views/layout/line.js'
+import { documentLines } from '../../../views/render.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { noticeSentence } from '../activity/notice-sentence.js'
 import { controllersText, countsOf, missingBrokers, reachabilityIn } from './counts.js'
 
-interface Fact {
-  readonly name: string
-  readonly text: string
-  readonly token: Token
-}
-
-/** Columns for the names. */
-const NAMES = 16
-
-/** How a cluster stands that has a leader for every partition: what is watched, and whether anything else is wrong. */
-export function healthLines({ watched, notices }: ConsoleData, width: number): Line[] {
-  const { snapshot } = watched
+/** The state of a cluster that has a leader for every partition. */
+export function healthFacts({ watched: { snapshot }, notices }: ConsoleData): Document {
   if (snapshot === null) return []
   const last = notices.at(-1)
-  const facts: readonly Fact[] = [
+  return facts(
     brokersFact(snapshot),
-    {
-      name: 'Controllers',
-      text: controllersText(snapshot),
-      token: snapshot.quorum?.leader === null ? 'danger' : 'plain',
-    },
-    replicasFact(snapshot, reachabilityIn(snapshot).viewIsOld !== null),
+    ['Controllers', controllersText(snapshot), snapshot.quorum?.leader === null ? 'danger' : 'plain'],
+    replicasFact(snapshot),
     logDirsFact(snapshot),
-    {
-      name: 'Last change',
-      text: last === undefined ? 'none since this console opened' : noticeSentence(last),
-      token: 'plain',
-    },
-  ]
-  return facts.flatMap(({ name, text, token }) =>
-    wrapSentence(text, width - NAMES - 1).map(
-      (part, index): Line => [span('muted', ` ${pad(index === 0 ? name : '', NAMES, 'left')}`), span(token, part)],
-    ),
+    ['Last change', last === undefined ? 'none since this console opened' : noticeSentence(last)],
+  )
+}
+
+export function healthLines(data: ConsoleData, width: number): Line[] {
+  return documentLines(healthFacts(data), { width, all: true, glyphs: glyphsFor({ unicode: false }) }).map((make) =>
+    make(),
   )
 }
 
@@ -52,46 +34,42 @@ export function everyLeader(snapshot: ClusterSnapshot): string {
   const unanswered = new Set([...reachability.unserved, ...reachability.ledByUnreachable].map(partitionName)).size
   if (partitions === 0) return 'The cluster shows no partitions. Watching.'
   if (unanswered > 0) {
-    return `${wholeNumber(partitions - unanswered)} of ${counted(partitions, 'partition')} ${partitions - unanswered === 1 ? 'has' : 'have'} a leader that ${reachability.unserved.length === 0 ? 'answers' : 'serves'}. Watching.`
+    return `${count(partitions - unanswered)} of ${counted(partitions, 'partition')} ${partitions - unanswered === 1 ? 'has' : 'have'} a leader that ${reachability.unserved.length === 0 ? 'answers' : 'serves'}. Watching.`
   }
   return partitions === 1
     ? 'The only partition has a leader. Watching.'
-    : `All ${wholeNumber(partitions)} partitions have a leader. Watching.`
+    : `All ${count(partitions)} partitions have a leader. Watching.`
 }
 
 function brokersFact({ brokers }: ClusterSnapshot): Fact {
-  const all = brokers.length
-  const up = brokers.filter(({ state }) => state === 'up')
+  const up = brokers.filter(({ state }) => state === 'up').length
   const missing = missingBrokers(brokers).map(({ state, ids }) => `${state} ${ids.join(' ')}`)
-  if (missing.length === 0) return { name: 'Brokers', text: `all ${wholeNumber(all)} up`, token: 'ok' }
-  const text = `${wholeNumber(up.length)} of ${wholeNumber(all)} up, ${missing.join(', ')}: see [3]`
-  return { name: 'Brokers', text, token: 'offline' }
+  if (missing.length === 0) return ['Brokers', `all ${count(up)} up`, 'ok']
+  return ['Brokers', `${count(up)} of ${count(brokers.length)} up, ${missing.join(', ')}: see [3]`, 'offline']
 }
 
-function replicasFact(snapshot: ClusterSnapshot, isOld: boolean): Fact {
+function replicasFact(snapshot: ClusterSnapshot): Fact {
   const { partitions, outOfSync, underMinIsr } = countsOf(snapshot)
-  if (outOfSync === 0 && underMinIsr === 0 && isOld) {
-    return { name: 'Replicas', text: 'in sync when the metadata was written', token: 'unknown' }
+  if (outOfSync + underMinIsr > 0) {
+    const below = underMinIsr === 0 ? '' : `; ${count(underMinIsr)} under min ISR`
+    const share = `${count(outOfSync)} of ${counted(partitions, 'partition')} ${outOfSync === 1 ? 'is' : 'are'}`
+    return ['Replicas', `${share} under-replicated${below}`, 'warning']
   }
-  if (outOfSync === 0 && underMinIsr === 0) {
-    return { name: 'Replicas', text: 'all in sync', token: partitions === 0 ? 'plain' : 'ok' }
-  }
-  const below = underMinIsr === 0 ? '' : `; ${wholeNumber(underMinIsr)} below min ISR`
-  const text = `${wholeNumber(outOfSync)} of ${counted(partitions, 'partition')} ${outOfSync === 1 ? 'is' : 'are'} under-replicated${below}`
-  return { name: 'Replicas', text, token: 'warning' }
+  if (reachabilityIn(snapshot).viewIsOld !== null)
+    return ['Replicas', 'in sync when the metadata was written', 'unknown']
+  return ['Replicas', 'all in sync', partitions === 0 ? 'plain' : 'ok']
 }
 
 function logDirsFact({ logDirs, brokers }: ClusterSnapshot): Fact {
-  const name = 'Log directories'
-  if (logDirs === null) return { name, text: 'not read yet', token: 'unknown' }
-  const count = (wanted: string) => logDirs.filter(({ state }) => state === wanted).length
-  const failed = count('offline')
+  if (logDirs === null) return ['Log directories', 'not read yet', 'unknown']
+  const number = (wanted: string): number => logDirs.filter(({ state }) => state === wanted).length
+  const failed = number('offline')
   const reporting = new Set(logDirs.filter(({ state }) => state !== 'unknown').map(({ broker }) => broker))
   const silent = brokers.filter(({ id }) => !reporting.has(id)).map(({ id }) => id)
-  const text = [
-    ...(failed > 0 ? [`${wholeNumber(failed)} FAILED: see [2]`] : []),
-    `${wholeNumber(count('online'))} online`,
+  const parts = [
+    ...(failed > 0 ? [`${count(failed)} FAILED: see [2]`] : []),
+    `${count(number('online'))} online`,
     ...(silent.length > 0 ? [`not reported by ${silent.join(' ')}`] : []),
-  ].join('; ')
-  return { name, text, token: failed > 0 ? 'danger' : silent.length > 0 ? 'unknown' : 'ok' }
+  ]
+  return ['Log directories', parts.join('; '), failed > 0 ? 'danger' : silent.length > 0 ? 'unknown' : 'ok']
 }

@@ -1,0 +1,52 @@
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { lossOf } from '../../kafka/replication/loss.js'
+import { agreement, epochsKnownFrom } from '../../kafka/replication/truncation.js'
+
+/**
+ * shared: another log holds the same records. kept: no other log is known to hold them, and they stay.
+ * truncated: the leader lacks them. expired: the leader has deleted them by retention, which is no loss.
+ * unknown: leader epochs are missing, so they may differ from the leader's records.
+ */
+export type SegmentKind = 'shared' | 'kept' | 'truncated' | 'expired' | 'unknown'
+
+/** Offsets of one log from (inclusive) to (exclusive). */
+export interface Segment {
+  readonly kind: SegmentKind
+  readonly from: number
+  readonly to: number
+}
+
+/**
+ * A whole log, ascending and without gaps, by what becomes of its records if `leader` is elected.
+ * `logs`: all that were read. Without a leader nothing is truncated.
+ */
+export function logSegments(log: ReplicaLog, logs: readonly ReplicaLog[], leader: ReplicaLog | null): Segment[] {
+  if (leader === null || leader.broker === log.broker) {
+    const others = logs.filter(({ broker }) => broker !== log.broker)
+    const shared = others.map((other) => sharedPart(log, other))
+    return cover(log, shared, 'kept')
+  }
+  const { ranges, offsets } = lossOf(leader, log)
+  const truncated = ranges.map(({ from, to }): Segment => ({ kind: 'truncated', from, to: to + 1 }))
+  return cover(log, [...truncated, sharedPart(leader, log)], offsets === null ? 'unknown' : 'expired')
+}
+
+function sharedPart(leader: ReplicaLog, follower: ReplicaLog): Segment {
+  const from = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
+  return { kind: 'shared', from, to: Math.min(agreement(leader, follower), leader.logEndOffset) }
+}
+
+/** Each offset of the log gets the kind of the first part that has it, else `rest`. */
+function cover({ logStartOffset, logEndOffset }: ReplicaLog, parts: readonly Segment[], rest: SegmentKind): Segment[] {
+  const inside = parts.flatMap(({ from, to }) => [from, to]).filter((at) => at > logStartOffset && at < logEndOffset)
+  const segments: Segment[] = []
+  let from = logStartOffset
+  for (const to of [...inside, logEndOffset].sort((a, b) => a - b)) {
+    if (to <= from) continue
+    const kind = parts.find((part) => part.from <= from && to <= part.to)?.kind ?? rest
+    const joined = segments.at(-1)?.kind === kind ? segments.pop() : undefined
+    segments.push({ kind, from: joined?.from ?? from, to })
+    from = to
+  }
+  return segments
+}

@@ -1,0 +1,159 @@
+import type { Assessment } from '../assessment/assessment.js'
+import { codeWords } from '../assessment/plan/code-words.js'
+import { type DraftChoice, plannedByHand } from '../assessment/plan/draft.js'
+import type { Step } from '../assessment/steps/step.js'
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
+import { type LedStanding, ledStanding } from '../kafka/replication/in-sync.js'
+import { isEmptyLog } from '../kafka/replication/rank.js'
+import { count, lossText, type ShownLoss } from '../lib/text/wording.js'
+import type { OfflinePartition, VerdictSummary } from '../recovery/watch/outage.js'
+import type { Column } from './layout/columns.js'
+import { type Span, span, type Token } from './layout/line.js'
+import { notReadWords } from './log-bars.js'
+
+export type OfflineRow = TopicPartition & VerdictSummary & Pick<OfflinePartition, 'state' | 'evidence'>
+
+/** A partition with a leader is its state alone: a list may have 200,000. */
+export type PartitionRow = OfflineRow | PartitionState
+
+export const isOffline = (row: PartitionRow): row is OfflineRow => 'group' in row
+export const stateOf = (row: PartitionRow): PartitionState => (isOffline(row) ? row.state : row)
+
+/** What the cells need beside the rows. */
+export interface RowContext {
+  readonly snapshot: Pick<ClusterSnapshot, 'brokers' | 'topicConfigs'>
+  /** The brokers about whose disks a step asks. */
+  readonly undeclared: readonly number[]
+  choiceOf(row: TopicPartition): DraftChoice | undefined
+}
+
+/** What an offline partition needs, the worst first. `words` follow a count. */
+export const VERDICTS = {
+  noCopy: { words: 'with no copy', token: 'danger' },
+  stop: { words: 'after a stop', token: 'danger' },
+  decision: { words: 'for your decision', token: 'warning' },
+  blocked: { words: 'blocked', token: 'warning' },
+  copy: { words: 'after a copy', token: 'warning' },
+  start: { words: 'after a start', token: 'plain' },
+  elect: { words: 'ready to elect', token: 'ok' },
+  reading: { words: 'being read', token: 'muted' },
+} as const satisfies Record<string, { words: string; token: Token }>
+
+export type VerdictClass = keyof typeof VERDICTS
+
+export function verdictClass({ group, stepKind }: VerdictSummary): VerdictClass {
+  if (stepKind === 'recreate') return 'noCopy'
+  if (stepKind === 'stop' || stepKind === 'copy') return stepKind
+  return ({ A: 'elect', B: 'start', C: 'decision', D: 'blocked', reading: 'reading' } as const)[group]
+}
+
+export const STANDING_WORDS: Readonly<Record<LedStanding, string>> = {
+  underMinIsr: 'under min ISR',
+  outOfSync: 'out of sync',
+  inSync: 'in sync',
+}
+
+function asksAboutDisks({ action }: Step): boolean {
+  return action.kind === 'declare' && (action.question === 'down' || action.question === 'directory')
+}
+
+export function undeclaredBrokers(assessment: Assessment | null): number[] {
+  return assessment?.steps.filter(asksAboutDisks).flatMap(({ broker }) => broker ?? []) ?? []
+}
+
+/** "elect 4", "start 3", "your decision", "no copy". */
+export function verdictCell(row: PartitionRow, { snapshot, undeclared, choiceOf }: RowContext): Span {
+  if (!isOffline(row)) {
+    const standing = ledStanding(row, snapshot) ?? 'inSync'
+    return span(standing === 'inSync' ? 'muted' : 'warning', STANDING_WORDS[standing])
+  }
+  const choice = choiceOf(row)
+  if (choice?.kind === 'takenOut') return span('marked', 'taken out')
+  if (choice !== undefined) {
+    return span(
+      'marked',
+      `elect ${choice.planned.designatedLeader}, ${choice.kind === 'leader' ? 'by hand' : 'accepted'}`,
+    )
+  }
+  const kind = verdictClass(row)
+  return span(VERDICTS[kind].token, verdictWords(kind, row, undeclared))
+}
+
+function verdictWords(
+  kind: VerdictClass,
+  { stepBroker, code, best }: OfflineRow,
+  undeclared: readonly number[],
+): string {
+  switch (kind) {
+    case 'noCopy':
+      return 'no copy'
+    case 'stop':
+      return `stop ${stepBroker} first`
+    case 'decision':
+      return code === null ? 'your decision' : `your decision: ${codeWords(code)}`
+    case 'blocked':
+      return code === null ? 'no step elects it' : codeWords(code)
+    case 'copy':
+      return 'copy from a disk'
+    case 'start':
+      return `start ${stepBroker}${undeclared.includes(stepBroker ?? -1) ? ': answer needed' : ''}`
+    case 'elect':
+      return best === null ? 'elect' : `elect ${best.broker}`
+    case 'reading':
+      return 'being read'
+  }
+}
+
+/** The step that decides an offline partition, and its reason. An open question about its broker comes first. */
+export function verdictSentences({ verdicts, steps, done }: Assessment, partition: TopicPartition): string[] {
+  const { step = null, waitsFor = null } = verdicts.of(partition) ?? {}
+  const number = (one: Step): number => done.length + steps.indexOf(one) + 1
+  const question = steps.find((one) => asksAboutDisks(one) && one.broker === waitsFor)
+  return [
+    question === undefined ? [] : `Your answer about broker ${waitsFor} is needed first (step ${number(question)}).`,
+    step === null ? [] : `Step ${number(step)} decides this partition: ${step.title} ${step.reason}`,
+  ].flat()
+}
+
+export function lossCell(loss: ShownLoss | null): Span {
+  if (loss === null) return span('muted', '-')
+  const isTotal = loss.all === true || loss.allIn !== undefined
+  return span(isTotal ? 'danger' : loss.known === null ? 'unknown' : 'plain', lossText(loss, 'cell'))
+}
+
+/** "7 down, 2, 4 empty": a replica that was read, or is in sync, stands alone. */
+export function replicasText(row: PartitionRow, { brokers }: RowContext['snapshot']): string {
+  const { replicas, isr, offlineReplicas } = stateOf(row)
+  const wordsFor = (broker: number): string | null => {
+    const read = isOffline(row) ? row.evidence?.replicas.find((one) => one.broker === broker) : undefined
+    if (read !== undefined) return read.kind === 'read' && isEmptyLog(read) ? 'empty' : notReadWords(read)
+    const state = brokers.find(({ id }) => id === broker)?.state ?? 'down'
+    if (state !== 'up') return state
+    if (offlineReplicas.includes(broker)) return 'disk failed'
+    return isOffline(row) || isr.includes(broker) ? null : 'catching up'
+  }
+  return replicas.map((broker) => `${broker} ${wordsFor(broker) ?? ''}`.trimEnd()).join(', ')
+}
+
+/** The columns that Partitions and `status --all` share. */
+export function partitionColumns(
+  context: RowContext,
+): Record<'name' | 'verdict' | 'loss' | 'replicas' | 'best', Column<PartitionRow>> {
+  // A leader that was just chosen by hand counts before the next assessment does.
+  const loss = (row: OfflineRow): Span =>
+    row.evidence === null ? '?' : lossCell(plannedByHand(context.choiceOf(row))?.loss ?? row.loss)
+  const best = ({ best: log, evidence }: OfflineRow): string =>
+    evidence === null ? '?' : log === null ? 'none' : `${log.broker}, ends at ${count(log.logEndOffset)}`
+  return {
+    name: { title: 'PARTITION', cut: 'middle', cell: partitionName },
+    verdict: { title: 'VERDICT', cut: 'end', cell: (row) => verdictCell(row, context) },
+    loss: { title: 'LOSS', align: 'right', cell: (row) => (isOffline(row) ? loss(row) : '') },
+    replicas: { title: 'REPLICAS', cut: 'end', drop: 1, cell: (row) => replicasText(row, context.snapshot) },
+    best: { title: 'BEST KNOWN REPLICA', drop: 3, cell: (row) => (isOffline(row) ? best(row) : '') },
+  }
+}
