@@ -39,7 +39,8 @@ export const offlineAmong = (rows: readonly Row[]): OfflinePartition[] => rows.f
 export function rowContext({ watched, outage, draft }: ConsoleData): RowContext {
   const entries = draft?.entries
   return {
-    snapshot: watched.snapshot ?? { brokers: NONE, topicConfigs: new Map() },
+    // A list that is off the screen keeps its context, and must not keep an old snapshot.
+    snapshot: { brokers: watched.snapshot?.brokers ?? NONE, topicConfigs: watched.snapshot?.topicConfigs ?? new Map() },
     undeclared: undeclaredBrokers(outage?.assessment ?? null),
     choiceOf: (row) => (entries?.size ? entries.get(partitionName(row))?.choice : undefined),
   }
@@ -60,6 +61,8 @@ function worstFirst(partitions: readonly OfflinePartition[], internalTopics: Rea
   return places.flatMap(([, same]) => same.sort((a, b) => lossWeight(b) - lossWeight(a)))
 }
 
+const sorted = lastOf<OfflinePartition>()
+
 function rowsIn(data: ConsoleData, snapshot: ClusterSnapshot, scope: PartitionScope, isSearched: boolean): Row[] {
   const { topic, broker, logDir } = scope
   const ofDir =
@@ -71,14 +74,22 @@ function rowsIn(data: ConsoleData, snapshot: ClusterSnapshot, scope: PartitionSc
     (broker === undefined || stateOf(row).replicas.includes(broker)) &&
     (ofDir === null || findPartition(ofDir, row) !== undefined)
   const partitions = data.outage?.partitions ?? NONE
-  const offline: Row[] = worstFirst(partitions.filter(isInScope), snapshot.internalTopics)
+  const offline: Row[] = sorted([partitions], () => worstFirst(partitions, snapshot.internalTopics)).filter(isInScope)
   if (scope.isOffline === true) return offline
   const [under, others]: [Row[], Row[]] = [[], []]
+  let next = 0
+  // The outage may be older than the snapshot, and no partition may have two rows. Both are sorted by name.
+  const isListed = (state: PartitionState): boolean => {
+    for (let one = partitions[next]; one !== undefined; one = partitions[++next]) {
+      const order = byTopicPartition(one, state)
+      if (order >= 0) return order === 0
+    }
+    return false
+  }
   for (const state of snapshot.partitions) {
     if (state.leader === null || !isInScope(state)) continue
     const list = isUnderMinIsr(state, snapshot) ? under : isSearched || ofDir !== null ? others : null
-    // The outage may be older than the snapshot, and no partition may have two rows.
-    if (list !== null && findPartition(partitions, state) === undefined) list.push(state)
+    if (list !== null && !isListed(state)) list.push(state)
   }
   return offline.concat(under, others)
 }

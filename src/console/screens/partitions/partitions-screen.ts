@@ -118,7 +118,7 @@ function partitionsScreen(services: ConsoleServices): Screen<ConsoleData> {
           view.params.isOffline === undefined && (data.outage?.partitions.length !== 0 || 'nothing is offline'),
         run({ control, view, list: { filter } }) {
           openPartitions(control, { ...scopeOf(view), isOffline: true })
-          control.changeList((list) => ({ ...list, filter }))
+          control.changeList((list) => ({ ...list, filter, cursor: null }))
         },
       },
       {
