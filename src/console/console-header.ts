@@ -15,6 +15,7 @@ import { countsOf, missingBrokers } from './screens/partitions/counts.js'
 import { waitingText } from './screens/plan/draft/waiting.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
 import { TABS, tabOf } from './screens/tabs.js'
+import { askingIn } from './state/ui-state.js'
 
 /** Data older than this many refreshes is called stale. */
 const STALE_AFTER = 3
@@ -23,8 +24,8 @@ const STALE_AFTER = 3
 export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: number): readonly Line[] {
   const { watched, outage, place, now } = data
   const { snapshot, failure } = watched
-  // The Recovery screen has panels for the alarms and the running step.
-  const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help'
+  // The Recovery screen has panels for the alarms and the running step, unless something covers them.
+  const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help' && askingIn(ui) === null
   const ageMs = snapshot === null ? 0 : now.getTime() - snapshot.readAt.getTime()
   const current = failure === null ? snapshot : null
   const facts: HeaderFacts = {

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { DEFAULT_SCENARIO_NAME, listNamedScenarios } from '../../src/simulator/scenarios/named.js'
 import { pressOn, startDemo } from './harness/played-demo.js'
@@ -9,24 +10,28 @@ const UNREADABLE: Readonly<Record<string, readonly string[]>> = {
   'slow-and-silent': [0, 1, 2].flatMap((partition) => [`events-${partition} on 4: 20`, `events-${partition} on 3: 10`]),
 }
 
-it('the default demo takes at most 30 keys besides confirmations, and loses nothing unsaved', async () => {
+it('single steps finish the default demo with at most 30 keys besides confirmations, and lose nothing unsaved', async () => {
   const { screen, progress, outcome } = await startDemo(DEFAULT_SCENARIO_NAME)
   const { keys, confirmations } = await pressOn(screen, progress)
-  await screen.waitFor('No step is left')
+  await screen.waitFor('Recovered')
+  writeFileSync('/tmp/w/frame/.cache/single.json', JSON.stringify({ keys, confirmations }))
 
   expect(keys).toBeLessThanOrEqual(30)
-  expect(confirmations.join()).toMatch(
-    /^stop broker 6,.*elect 1 demo,.*start broker 6,.*start broker 3,.*produce \d+ demo/,
-  )
+  expect(confirmations.join()).toMatch(/^stop broker 6,.*start broker 3,.*replay \d+ demo/)
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 
-const others = listNamedScenarios().filter(({ name }) => ![DEFAULT_SCENARIO_NAME, 'save-first'].includes(name))
+// demo.test.ts plays save-first by single steps, and demo-auto.slow.test.ts the default demo by Auto.
+const others = listNamedScenarios()
+  .flatMap(({ name }) =>
+    name === DEFAULT_SCENARIO_NAME ? [] : [[name, 'Auto'] as const, [name, 'single steps'] as const],
+  )
+  .filter(([name, way]) => name !== 'save-first' || way === 'Auto')
 
-it.each(others)('Enter and the typed confirmations finish the demo $name', async ({ name }) => {
+it.each(others)('the demo %s is finished by %s', async (name, way) => {
   const { screen, progress, outcome } = await startDemo(name)
-  await pressOn(screen, progress)
-  await screen.waitFor('No step is left')
+  await pressOn(screen, progress, { isAuto: way === 'Auto' })
+  await screen.waitFor('Recovered')
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: UNREADABLE[name] ?? [] })
 })
 
@@ -80,10 +85,10 @@ it('Enter, pressed again while the demo mounts a disk, does not start the step a
   await pressOn(screen, progress, { until: 'declare' })
   await screen.waitFor(/Declare the state of the disks of broker 2[\s\S]*do this step, asks first/)
   screen.send('\r')
-  await screen.waitFor('Type one of')
+  await screen.waitFor('Question 1 of')
   screen.send('\r')
-  await screen.waitFor('The demo is mounting the disk.')
+  await screen.waitFor('The demo is mounting the disks.')
   screen.send('\r')
   await screen.waitFor(/step is running|Recorded: broker 2/)
-  expect(screen.text()).not.toContain('Type one of')
+  expect(screen.text()).not.toContain('Question 1 of')
 })

@@ -28,7 +28,7 @@ it('a replay with nothing to send needs no confirmation', async () => {
   await night.run('salvage', 'produce', join(night.folder, 'saved', salvage), '--yes')
   const sent = night.writes.length
   const screen = await enterOn('orders-0', night, night.server)
-  await screen.waitFor('No step is left')
+  await screen.waitFor('Recovered')
   expect(night.writes).toHaveLength(sent)
 })
 

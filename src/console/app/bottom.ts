@@ -1,10 +1,16 @@
 import { displayWidth } from '../../lib/text/display-width.js'
-import { type Line, lineWidth, type Span, span } from '../../views/layout/line.js'
+import { type Line, type Span, span } from '../../views/layout/line.js'
 import { sentenceLines } from '../../views/layout/sentence.js'
 import { inputLine } from '../components/input-line.js'
-import type { Look } from '../components/look.js'
 import { ruleLine } from '../components/section.js'
-import { type Action, defaultMatch, type HintedAction, keyLabel, type Registry } from '../engine/keys/registry.js'
+import {
+  type Action,
+  actionName,
+  defaultMatch,
+  type HintedAction,
+  keyLabel,
+  type Registry,
+} from '../engine/keys/registry.js'
 import { textOf } from '../state/line-edit.js'
 import type { Overlay } from '../state/ui-state.js'
 import { noMatchText } from './no-match.js'
@@ -47,22 +53,18 @@ function overlayLines<Data>(
       const text = textOf(overlay.edit)
       const found = registry.palette(text, actionScopes(context.screen), context)
       const chosen = overlay.index ?? defaultMatch(text, found)
-      const at = chosen ?? 0
-      const why = chosen === null ? [] : reasonLines(found[chosen]?.action, context, width)
+      const may = chosen === null ? true : found[chosen]?.action.enabled?.(context)
+      const why = typeof may === 'string' ? sentenceLines(`(${may})`, width, 'muted', '    ') : []
       const room = Math.max(0, Math.min(SHOWN_COMMANDS, height - 2 - why.length))
-      const top = Math.max(0, Math.min(at - room + 1, found.length - room))
+      const top = Math.max(0, Math.min((chosen ?? 0) - room + 1, found.length - room))
+      const title = chosen === null && found.length > 0 ? 'commands: the arrow keys choose' : 'commands'
+      const none: Line = [span('muted', '  no such command on this screen: esc, then ? lists every key')]
       return [
-        ruleLine(
-          chosen === null && found.length > 0 ? 'commands: the arrow keys choose' : 'commands',
-          width,
-          look.glyphs,
-        ),
-        ...(found.length === 0
-          ? [[span('muted', '  no such command on this screen: esc, then ? lists every key')]]
-          : []),
+        ruleLine(title, width, look.glyphs),
+        ...(found.length === 0 ? [none] : []),
         ...found.slice(top, top + room).flatMap(({ action }, row) => {
-          const here = top + row === chosen
-          return [commandLine(action, here, context, look, here && why.length > 0), ...(here ? why : [])]
+          const isChosen = top + row === chosen
+          return [commandLine(action, isChosen, context), ...(isChosen ? why : [])]
         }),
         inputLine(':', overlay.edit, width, look),
       ]
@@ -79,32 +81,12 @@ function noMatchLines<Data>(context: ActionContext<Data>, width: number): Line[]
   return text === null ? [] : sentenceLines(`${text} Press backspace or esc to change the filter.`, width, 'warning')
 }
 
-/** Why the command under the cursor does nothing now, whole, where that has no room beside it. */
-function reasonLines<Data>(
-  action: Action<ActionContext<Data>> | undefined,
-  context: ActionContext<Data>,
-  width: number,
-): Line[] {
-  const may = action?.enabled?.(context)
-  if (action === undefined || typeof may !== 'string') return []
-  const line = commandLine(action, true, context, context.look, false)
-  return lineWidth(line) <= width ? [] : sentenceLines(`(${may})`, width, 'muted', '    ')
-}
-
-/** `reasonBelow`: it is reported in lines of its own. */
-function commandLine<Data>(
-  action: Action<ActionContext<Data>>,
-  here: boolean,
-  context: ActionContext<Data>,
-  look: Look,
-  reasonBelow: boolean,
-): Line {
-  const may = action.enabled?.(context) ?? true
-  const name = `${action.label}${action.argument === undefined ? '' : ` ${action.argument}`}`
-  const key = action.keys[0] === undefined ? '' : `  ${keyLabel(action.keys[0])}`
-  const parts: Span[] = [here ? `${look.glyphs.cursor} ` : '  ', here ? span('selected', name) : name, span('key', key)]
-  if (typeof may === 'string' && !reasonBelow) parts.push(span('muted', `  (${may})`))
-  return parts
+/** Why a command does nothing now follows its name. For the chosen one it stands below, whole. */
+function commandLine<Data>(action: Action<ActionContext<Data>>, isChosen: boolean, context: ActionContext<Data>): Line {
+  const may = action.enabled?.(context)
+  const key = span('key', action.keys[0] === undefined ? '' : `  ${keyLabel(action.keys[0])}`)
+  if (isChosen) return [`${context.look.glyphs.cursor} `, span('selected', actionName(action)), key]
+  return ['  ', actionName(action), key, span('muted', typeof may === 'string' ? `  (${may})` : '')]
 }
 
 /** What fits, in order; help and quit stand at the end and are kept. */

@@ -78,6 +78,14 @@ export function globalActions<Data>(
       run: () => on.overlay({ kind: 'help', top: 0 }),
     },
     {
+      id: 'whole',
+      keys: ['z'],
+      label: 'show all of the summary and the details',
+      scope: 'global',
+      enabled: ({ screen }) => screen.whole !== undefined,
+      run: () => on.overlay({ kind: 'help', top: 0, isWhole: true }),
+    },
+    {
       id: 'redraw',
       keys: ['ctrl+l'],
       label: 'draw the screen again',

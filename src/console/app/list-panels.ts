@@ -1,10 +1,10 @@
-import { count } from '../../lib/text/wording.js'
 import { type Contents, documentOf } from '../../views/document.js'
 import { type Column, tableLayout } from '../../views/layout/columns.js'
-import { type Line, span, spansOf } from '../../views/layout/line.js'
+import { type Line, spansOf } from '../../views/layout/line.js'
 import { documentLines } from '../../views/render.js'
 import { CURSOR_COLUMNS, listLines, listPosition } from '../components/list.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows } from '../components/panel.js'
+import { moreLine } from '../components/section.js'
 import { cursorOf } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
 import type { AppView } from './screen.js'
@@ -63,6 +63,22 @@ export function inListPanel<Data>(view: AppView<Data>, look: { readonly detailsB
   return inPanel(view, view.body.columns - besideWidth(view.body, look))
 }
 
+function linesOf<Data>(contents: Contents | undefined, { body, look }: AppView<Data>): Lazy {
+  return documentLines(documentOf(contents ?? []), { width: body.columns, all: true, glyphs: look.glyphs })
+}
+
+function rowUnderCursor<Data, Row>({ list }: AppView<Data>, rows: Rows<Row>): Row | null {
+  const { key, index } = cursorOf(list, rows)
+  return (key === null ? undefined : rows.rows[index]) ?? null
+}
+
+/** The summary and the details, unshortened. */
+export function wholeText<Data, Row>(view: AppView<Data>, rows: Rows<Row>, look: ListLook<Data, Row>): Line[] {
+  const inner = inPanel(view, view.body.columns)
+  const [head, details] = [look.head?.(inner) ?? [], look.details?.(rowUnderCursor(view, rows), inner) ?? []]
+  return linesOf([...head, ...(head.length > 0 ? [''] : []), ...details], inner).map((make) => make())
+}
+
 /**
  * The summary, the list and the details. On a small screen the list keeps three rows and its notes, and the summary and the details
  * share the rest evenly. On a large one the details get the rows that a short list leaves.
@@ -73,10 +89,7 @@ export function listPanels<Data, Row>(props: ListScreenProps<Data, Row>): PanelP
   const { columns: width, rows: height } = view.body
   const side = besideWidth(view.body, look)
   const [inHead, inList, inDetails] = [inPanel(view, width), inListPanel(view, look), inPanel(view, side || width)]
-  const linesOf = (contents: Contents | undefined, { body }: AppView<Data>): Lazy =>
-    documentLines(documentOf(contents ?? []), { width: body.columns, all: true, glyphs })
-  const cursor = cursorOf(view.list, rows)
-  const row = (cursor.key === null ? undefined : rows.rows[cursor.index]) ?? null
+  const row = rowUnderCursor(view, rows)
   const head = linesOf(look.head?.(inHead), inHead)
   const details = linesOf(look.details?.(row, inDetails), inDetails)
   const notes = linesOf(look.notes?.(inList), inList)
@@ -121,7 +134,7 @@ export function listPanels<Data, Row>(props: ListScreenProps<Data, Row>): PanelP
     return {
       title,
       lines: lines.slice(0, panelRows(rowsOf)).map((make) => make()),
-      footer: hidden > 0 ? [span('warning', `${count(hidden)} more on a taller terminal`)] : '',
+      footer: hidden > 0 ? moreLine(hidden) : '',
       width: columnsOf,
       height: rowsOf,
     }

@@ -7,7 +7,7 @@ import { CURSOR_COLUMNS } from '../components/list.js'
 import { Panels } from '../components/panel.js'
 import type { Action } from '../engine/keys/registry.js'
 import { createRows, type RowKind, type Rows } from '../state/rows.js'
-import { inListPanel, type ListLook, type ListScreenProps, listPanels } from './list-panels.js'
+import { inListPanel, type ListLook, type ListScreenProps, listPanels, wholeText } from './list-panels.js'
 import type { ActionContext, AppView, Screen } from './screen.js'
 
 export type { ListLook }
@@ -57,6 +57,7 @@ export function rowsScreen<Data, Row>(spec: RowsSpec<Data, Row>): Screen<Data> {
     id,
     title,
     rows: (view) => rows(inListPanel(view, spec)),
+    ...((spec.head ?? spec.details) && { whole: (view) => wholeText(view, rows(inListPanel(view, spec)), spec) }),
     render(view) {
       const inner = inListPanel(view, spec)
       return <ListScreen view={view} title={title} rows={rows(inner)} columns={columns(inner)} look={spec} />

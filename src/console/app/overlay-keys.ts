@@ -41,7 +41,7 @@ export function overlayStep<Data>(
       const by = HELP_MOVES[event.key]
       return by === undefined
         ? show(null)
-        : show({ kind: 'help', top: Math.max(0, Math.min(overlay.top + by, helpEnd())) })
+        : show({ ...overlay, top: Math.max(0, Math.min(overlay.top + by, helpEnd())) })
     }
     case 'filter': {
       const filter = (text: string, next: Overlay | null): OverlayStep<Data> => {

@@ -46,11 +46,7 @@ export function Root<State extends { readonly size: Size }>(props: {
           overflowY="hidden"
           flexShrink={0}
         >
-          {help === null ? (
-            body
-          ) : (
-            <ScrollingPanel title="Help" lines={help.lines} top={help.top} width={columns} height={bodySize.rows} />
-          )}
+          {help === null ? body : <ScrollingPanel {...help} width={columns} height={bodySize.rows} />}
         </Box>
         <Lines lines={bottom} width={columns} />
         {dialog !== null && <Panel {...dialog} />}

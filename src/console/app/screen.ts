@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react'
-import type { Token } from '../../views/layout/line.js'
+import type { Line, Token } from '../../views/layout/line.js'
 import type { Look } from '../components/look.js'
 import type { Action } from '../engine/keys/registry.js'
 import type { Size } from '../engine/terminal/terminal.js'
@@ -40,6 +40,8 @@ export interface Screen<Data> {
   readonly filters?: false
   /** Which of its rows may be marked; none given: all, unless `rows` say that marks mean nothing here. */
   mayMark?(key: string): boolean
+  /** The text of the panels that a small terminal shortens, made for a panel across `view.body`. The key z shows it. */
+  whole?(view: AppView<Data>): readonly Line[]
   /** Takes `view.body` columns and rows, not more. */
   render(view: AppView<Data>): ReactElement
   readonly actions?: readonly Action<ActionContext<Data>>[]

@@ -1,3 +1,4 @@
+import { counted } from '../../lib/text/wording.js'
 import type { Glyphs } from '../../views/layout/glyphs.js'
 import { type Line, span } from '../../views/layout/line.js'
 
@@ -37,4 +38,9 @@ export function firstShown(top: number, lines: number, room: number): number {
 export function withMore(title: string, above: number, below: number, glyphs: Glyphs): string {
   const more = [...(above > 0 ? [`${glyphs.above} ${above}`] : []), ...(below > 0 ? [`${glyphs.below} ${below}`] : [])]
   return more.length === 0 ? title : `${title} (${more.join(' ')} more)`
+}
+
+/** Counts the lines for which a panel has no room, and names the key that shows them. */
+export function moreLine(hidden: number): Line {
+  return [span('warning', `${counted(hidden, 'more line')}: `), span('key', 'z'), ' shows all']
 }

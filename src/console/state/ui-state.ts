@@ -37,7 +37,8 @@ export interface Question {
 
 /** What lies over the view and has the keys. */
 export type Overlay =
-  | { readonly kind: 'help'; readonly top: number }
+  /** `isWhole`: it shows the screen's shortened panels, and not its keys. */
+  | { readonly kind: 'help'; readonly top: number; readonly isWhole?: true }
   /** `index`: the match that was chosen; null: none yet, what the text itself means is started. */
   | { readonly kind: 'palette'; readonly edit: LineEdit; readonly index: number | null }
   /** `before`: the list to come back to when the filter is given up. */

@@ -116,16 +116,16 @@ export function neededStep(assessment: Assessment | null, partition: TopicPartit
     : { step, number: assessment.done.length + assessment.steps.indexOf(step) + 1 }
 }
 
-/** "broker 1 (step 4)" */
+/** "start 1, step 4" */
 export function needText({ step: { kind, broker }, number }: NumberedStep): string {
   const texts: Partial<Record<Step['kind'], string>> = {
-    start: `broker ${broker}`,
-    stop: `a stop of ${broker}`,
-    elect: 'an election',
-    copy: 'a copy',
-    recreate: 'an empty log',
+    start: `start ${broker}`,
+    stop: `stop ${broker}`,
+    elect: 'election',
+    copy: 'copy',
+    recreate: 'recreate',
   }
-  return `${texts[kind] ?? 'your choice'} (step ${number})`
+  return `${texts[kind] ?? 'choose'}, step ${number}`
 }
 
 const stepsOfGroup = new WeakMap<Assessment, WeakMap<readonly TopicPartition[], string | null>>()

@@ -19,6 +19,8 @@ export interface Glyphs {
   /** More rows above, below. */
   readonly above: string
   readonly below: string
+  /** Before the phase that is under way. */
+  readonly current: string
   readonly ok: string
   readonly failed: string
   readonly warning: string
@@ -39,6 +41,7 @@ const UNICODE: Glyphs = {
   levels: ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
   above: '↑',
   below: '↓',
+  current: '▸',
   ok: '✓',
   failed: '✗',
   warning: '!',
@@ -59,6 +62,7 @@ const ASCII: Glyphs = {
   levels: ['.', ':', '-', '=', '+', '*', '%', '#'],
   above: '^',
   below: 'v',
+  current: '*',
   ok: '+',
   failed: 'x',
   warning: '!',

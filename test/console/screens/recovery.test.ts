@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { helpLines } from '../../../src/console/app/layout.js'
+import { helpLines } from '../../../src/console/app/help.js'
 import { headerOf } from '../../../src/console/console-header.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
 import { cameTrueLines } from '../../../src/console/screens/activity/came-true.js'

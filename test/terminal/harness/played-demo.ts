@@ -10,32 +10,42 @@ import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
-import { type ScreenProgram, startProgram } from './screen-program.js'
+import { type ProgramOptions, type ScreenProgram, startProgram } from './screen-program.js'
 
-/** What an operator has pressed. `keys`: all but the typed confirmations. */
+/** What an operator has pressed. */
 export interface Pressed {
+  /** All keys but those of the typed confirmations. */
   readonly keys: number
   readonly confirmations: readonly string[]
 }
 
-const textOf = (lines: readonly string[]): string => lines.join(' ').replace(/[│|\s]+/g, ' ')
-
-/** The label of the question on the screen. Null: there is none. */
-function questionOn(lines: readonly string[]): string | null {
-  return /(Type: |Type one of|Paths of )[^│|\n]*/.exec(lines.join('\n'))?.[0].trim() ?? null
+/** The dialog on the screen, from its title on. Null: there is none. */
+function dialogOn(lines: readonly string[]): string | null {
+  if (!/^╰─ (enter confirm|y confirm|.*tab next)/.test(lines.at(-1) ?? '')) return null
+  const dialog = lines.slice(lines.findLastIndex((line) => line.startsWith('╭')))
+  // What is being typed makes no other dialog of it.
+  return dialog.filter((line, index) => !(line.startsWith('>') && dialog[index - 1]?.startsWith('Type: '))).join('\n')
 }
 
-const offersStep = (lines: readonly string[]): boolean =>
-  /enter\W+do this step/.test(textOf(lines)) && !textOf(lines).includes('ends by itself')
+interface Playing {
+  /** Presses u once, and not Enter for each step. */
+  readonly isAuto?: boolean
+  /** Ends once a step of this kind is done. */
+  readonly until?: string
+  /** The answer to each choice that a form leaves open. */
+  readonly declared?: string
+  /** Sends the keys of one answer. Absent: they are sent at once. */
+  readonly press?: (keys: string) => Promise<void>
+}
 
 /**
- * Presses Enter, and types what a confirmation asks for, until no step is left or the step of kind `until` is done.
- * `progress` reads the incident record: it shows that a step is over, whatever the screen looks like.
+ * Starts the steps and agrees to every dialog, until no step is left. `progress` reads the incident state: it shows that a step
+ * is over, whatever the screen looks like.
  */
 export async function pressOn(
   screen: ScreenProgram,
   progress: () => Promise<Progress>,
-  { until, declared = '' }: { readonly until?: string; readonly declared?: string } = {},
+  { isAuto = false, until, declared = '', press = async (keys) => screen.send(keys) }: Playing = {},
 ): Promise<Pressed> {
   const confirmations: string[] = []
   let keys = 0
@@ -49,29 +59,39 @@ export async function pressOn(
       .toBe(true) as Promise<void>
   const isOver = async (): Promise<boolean> =>
     until === undefined ? (await progress()).finishedAt !== null : (await doneKinds()).includes(until)
+  const mayStart = (): boolean =>
+    isAuto ? keys === 0 && /u auto/.test(screen.text()) : /enter do step/.test(screen.text())
+  const REFUSAL = /not current|No key is needed/
   for (;;) {
-    await wait(async () => (await isOver()) || offersStep(screen.lines()) || questionOn(screen.lines()) !== null)
+    await wait(async () => (await isOver()) || mayStart() || dialogOn(screen.lines()) !== null)
     if (await isOver()) return { keys, confirmations }
     expect(keys + confirmations.length, confirmations.join()).toBeLessThan(80)
-    const question = questionOn(screen.lines())
+    const dialog = dialogOn(screen.lines())
+    if (dialog === null && !mayStart()) continue
     const before = (await doneKinds()).length
-    const phrase = question?.startsWith('Type: ') === true ? question.slice('Type: '.length) : null
+    const phrase = /^Type: (.*)$/m.exec(dialog ?? '')?.[1] ?? null
+    const key = dialog === null && isAuto ? 'u' : keyFor(dialog ?? '', declared)
     // A refusal leaves the screen when its reason does, so it is looked for in all that was drawn since the key.
     const sentAt = screen.raw.length
-    screen.send(`${phrase ?? (question?.startsWith('Type one of') === true ? declared : '')}\r`)
-    const isRefused = (): boolean => question === null && /not current|No key is needed/.test(screen.raw.slice(sentAt))
+    await press(phrase === null ? key : `${phrase}\r`)
+    const isRefused = (): boolean => dialog === null && REFUSAL.test(screen.raw.slice(sentAt))
     await wait(async () => {
-      const now = questionOn(screen.lines())
-      return isRefused() || (now === null ? (await doneKinds()).length > before : now !== question)
+      const now = dialogOn(screen.lines())
+      return isRefused() || (now === null ? isAuto || (await doneKinds()).length > before : now !== dialog)
     })
     if (phrase !== null) confirmations.push(phrase)
     else if (!isRefused()) keys += 1
     else {
       // The steps changed as the key came. That is this robot's haste, so the key does not count; ctrl-l clears the notice.
       screen.send('\x0c')
-      await wait(async () => !/not current|No key is needed/.test(textOf(screen.lines())))
+      await wait(async () => !REFUSAL.test(screen.text()))
     }
   }
+}
+
+function keyFor(dialog: string, declared: string): string {
+  if (dialog.includes('─ y confirm')) return 'y'
+  return dialog.includes('< unanswered >') ? declared.charAt(0) : '\r'
 }
 
 /** A built-in demo in a pty. */
@@ -89,12 +109,13 @@ interface DemoOutcome {
   readonly lostUnsaved: readonly string[]
 }
 
-export async function startDemo(name: string): Promise<RunningDemo> {
+export async function startDemo(name: string, terminal: ProgramOptions = {}): Promise<RunningDemo> {
   const home = await mkdtemp(join(tmpdir(), 'kafka-recovery-played-'))
   const program = [join(inject('packageRoot'), 'bin/kafka-recovery.js'), 'demo', '--scenario', name]
   const screen = startProgram(process.execPath, [...program, '--refresh-ms', '300'], {
     env: { KAFKA_RECOVERY_HOME: join(home, 'home'), TMPDIR: home },
     background: 'rgb:14/18/1f',
+    ...terminal,
   })
   onTestFinished(async () => {
     await screen.dispose()

@@ -134,6 +134,11 @@ export function createRegistry<Context>(actions: readonly Action<Context>[]): Re
   }
 }
 
+/** "save as a file FILE" */
+export function actionName({ label, argument }: Pick<Action<never>, 'label' | 'argument'>): string {
+  return argument === undefined ? label : `${label} ${argument}`
+}
+
 /** How a key is written on screen. */
 export function keyLabel(key: string): string {
   return key.replace('ctrl+', 'ctrl-').replace('shift+', 'shift-').replace('alt+', 'alt-')

@@ -4,7 +4,7 @@ import { acknowledgeWiped } from '../../../incident/incident-stores.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, someNames, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../lib/text/error-text.js'
-import { wholeNumber } from '../../../views/layout/amounts.js'
+import { count } from '../../../lib/text/wording.js'
 import { lastOf } from '../../app/list-screen.js'
 import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
@@ -56,7 +56,7 @@ export function alarmActions(services: ConsoleServices): Action<Context>[] {
         const alarm = alarmOf(data)
         if (alarm === null) return
         const { broker, partitions } = alarm
-        const title = `the ${wholeNumber(partitions.length)} of the alarm about broker ${broker}`
+        const title = `the ${count(partitions.length)} of the alarm about broker ${broker}`
         openPlan(control, services, { title, partitions })
       },
     },
@@ -99,9 +99,11 @@ async function acknowledge({ control, data }: Context, { live, recordPorts }: Co
   if (data.outage === null) return
   const asked = new Set(wipedIn(data).map(partitionName))
   const answer = await control.ask({
-    label: 'Type y if what can be saved of them is saved, anything else to keep the alarm:',
+    title: 'Acknowledge the wiped partitions',
+    label: 'Have you saved what can be saved of them?',
     body: [{ sentence: 'These partitions are then reported no more, here and in status. Their records are lost.' }],
     expected: 'y',
+    otherwise: 'keep the alarm',
   })
   if (answer === null) return
   const more = wipedIn(control.data).filter((one) => !asked.has(partitionName(one)))

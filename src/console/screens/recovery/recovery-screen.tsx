@@ -1,20 +1,22 @@
+import type { ReactElement } from 'react'
 import { forget } from '../../../assessment/plan/draft.js'
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import type { ActionContext, Screen } from '../../app/screen.js'
-import { panelColumns } from '../../components/panel.js'
+import type { ActionContext, AppView, Screen } from '../../app/screen.js'
+import { Panels } from '../../components/panel.js'
 import { type Advised, askToSkip, doStep, stepHint } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, moveCursor } from '../../state/list-state.js'
+import { useAccount } from '../account/follow-account.js'
 import { openCompare } from '../compare/open-compare.js'
 import { groupPlanActions } from '../listing/list-actions.js'
+import { openPartitions } from '../listing/open-partitions.js'
 import { RECOVERY_SCREEN } from '../listing/open-recovery.js'
-import { scopeParams } from '../listing/partition-lists.js'
-import { GROUP_SCREEN } from '../partitions/overview-screen.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
 import { alarmActions } from './alarm-actions.js'
-import { Dashboard } from './panels/dashboard.js'
+import { dashboard } from './panels/dashboard.js'
+import { nowPanel } from './panels/now-panel.js'
 import { OFFLINE_LIST, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
 import { NEXT, stepRows } from './panels/step-rows.js'
 
@@ -27,6 +29,7 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
     title: 'Recovery',
     rows: ({ data }) => stepRows(data),
     filters: false,
+    whole: (view) => nowPanel(view, view.body.columns).lines,
     render: (view) => <Dashboard view={view} services={services} />,
     actions: [
       ...stepActions(services),
@@ -36,6 +39,17 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
       ...groupPlanActions(RECOVERY_SCREEN, services).map((action) => ({ ...action, hint: '' })),
     ],
   }
+}
+
+function Dashboard({
+  view,
+  services,
+}: {
+  readonly view: AppView<ConsoleData>
+  readonly services: ConsoleServices
+}): ReactElement {
+  useAccount(view.data, services)
+  return <Panels rows={dashboard(view)} />
 }
 
 function stepActions(services: ConsoleServices): Action<Context>[] {
@@ -77,7 +91,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
         if (typeof found === 'string') return
         // The list has another next step afterwards, and the cursor follows it.
         context.control.changeList((list) => ({ ...list, cursor: NEXT }))
-        return doStep(context.control, services, found, panelColumns(context.body.columns))
+        return doStep(context.control, services, found)
       },
     },
     {
@@ -159,7 +173,7 @@ function partitionActions(): Action<Context>[] {
       id: 'recovery.offline',
       keys: ['o'],
       label: 'list all offline partitions',
-      run: ({ control }) => control.open(GROUP_SCREEN, scopeParams({ group: 'all' })),
+      run: ({ control }) => openPartitions(control, { isOffline: true }),
     },
   ]
 }

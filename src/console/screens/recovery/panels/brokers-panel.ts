@@ -1,16 +1,15 @@
-import type { ReactElement } from 'react'
 import { alarmedBrokers } from '../../../../incident/detectors/alarm.js'
 import type { Broker } from '../../../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../../../lib/groups.js'
 import { counted } from '../../../../lib/text/wording.js'
-import { cutEnd, pad } from '../../../../views/layout/cut.js'
+import { pad } from '../../../../views/layout/cut.js'
 import type { Glyphs } from '../../../../views/layout/glyphs.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, span } from '../../../../views/layout/line.js'
-import { Panel, panelColumns, panelRows } from '../../../components/panel.js'
+import type { AppView } from '../../../app/screen.js'
+import { type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { failedDirRows } from '../../cluster/log-dirs-screen.js'
-import type { PanelPlace } from './panel-place.js'
 
 interface BrokerStanding {
   readonly broker: Broker
@@ -20,37 +19,18 @@ interface BrokerStanding {
   readonly rank: number
 }
 
-/** Columns of a rack's name, and of the narrowest panel that shows it. */
-const RACK = 10
-const WITH_RACKS = 30
+/** "x FAILED: broker 3 /data/b", for a screen without room for the brokers. Empty: no disk has failed. */
+export function failedDisksLine({ data, look }: AppView<ConsoleData>): Line {
+  const names = failedDirRows(data).map(({ broker, path }) => `broker ${broker} ${path}`)
+  return names.length === 0 ? '' : [span('offline', `${look.glyphs.failed} FAILED: ${names.join(', ')}`)]
+}
 
-/** Brokers and failed disks: a row for each broker where they fit, else a row for each kind of trouble. */
-export function BrokersPanel({ view: { data, look }, width, height }: PanelPlace): ReactElement {
-  const standings = standingsOf(data, look.glyphs)
-  const room = panelRows(height)
-  const lines =
-    standings.length <= room
-      ? brokerLines(standings, panelColumns(width), look.glyphs)
-      : groupLines(standings, panelColumns(width))
-  const up = standings.filter(({ broker }) => broker.state === 'up').length
-  const isKnown = data.watched.failure === null && standings.length > 0
-  const failed = failedDirRows(data).length
-  const hidden = lines.length > room ? [span('muted', `${lines.length - room} more: see [3]`)] : ''
-  return (
-    <Panel
-      title={
-        isKnown
-          ? `Brokers: ${up} of ${standings.length} up`
-          : standings.length === 0
-            ? 'Brokers'
-            : 'Brokers: last known'
-      }
-      lines={lines}
-      footer={failed === 0 ? hidden : [span('offline', `${counted(failed, 'disk')} FAILED`)]}
-      width={width}
-      height={height}
-    />
-  )
+/** Brokers and failed disks: a row for each kind of trouble, the gravest first. */
+export function brokersPanel({ data, look }: AppView<ConsoleData>, width: number, height: number): PanelProps {
+  const lines = groupLines(standingsOf(data, look.glyphs), panelColumns(width))
+  const hidden = lines.length - panelRows(height)
+  const title = data.watched.failure === null ? 'Brokers' : 'Brokers: last known'
+  return { title, lines, footer: hidden > 0 ? [span('muted', `${hidden} more: see tab 3`)] : '', width, height }
 }
 
 function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
@@ -68,18 +48,6 @@ function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
     if (alarmed.has(broker.id)) return { broker, text: `${glyphs.warning} up, ALARM`, token: 'danger', rank: 1 }
     return { broker, text: `${glyphs.ok} up`, token: 'ok', rank: 4 }
   })
-}
-
-function brokerLines(standings: readonly BrokerStanding[], width: number, { ellipsis }: Glyphs): Line[] {
-  const rackOf = ({ rack }: Broker): string =>
-    rack === null || width < WITH_RACKS ? '' : `${cutEnd(rack, RACK, ellipsis)}  `
-  const ids = Math.max(0, ...standings.map(({ broker }) => String(broker.id).length))
-  const racks = Math.max(0, ...standings.map(({ broker }) => lineWidth(rackOf(broker))))
-  return standings.map(({ broker, text, token }) => [
-    `${pad(String(broker.id), ids, 'right')}  `,
-    span('muted', pad(rackOf(broker), racks, 'left')),
-    span(token, text),
-  ])
 }
 
 function groupLines(standings: readonly BrokerStanding[], width: number): Line[] {

@@ -1,7 +1,7 @@
-import type { ReactElement } from 'react'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import type { Step } from '../../../../assessment/steps/step.js'
 import type { Alarm } from '../../../../incident/detectors/alarm.js'
+import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
 import { recentLossLine } from '../../../../views/account-parts.js'
@@ -9,8 +9,9 @@ import type { Token } from '../../../../views/layout/line.js'
 import { type Line, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
 import type { AppView } from '../../../app/screen.js'
-import { Meter } from '../../../components/meter.js'
-import { Panel, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
+import { PANEL_EDGES, type PanelProps, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
+import { barSpans } from '../../../components/progress-bar.js'
+import { moreLine } from '../../../components/section.js'
 import { alarmTexts } from '../../../model/alarm-texts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
@@ -18,50 +19,18 @@ import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lin
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
 import { alarmsSentence, reachabilityIn } from '../../partitions/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
-import { headline, NEXT } from './step-rows.js'
+import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
 type Text = readonly [Token, string]
-
-/** What matters now. The screen needs its height to share out the other rows. */
-export interface Now {
-  readonly title: Line
-  readonly tone: Tone
-  readonly lines: readonly Line[]
-  readonly footer: Line
-  /** How much of the running step is done, 0 to 1. Null: there is no bar. */
-  readonly share: number | null
-}
 
 /** Lines of a step's output or notes. The Activity screen has all. */
 const RUN_LINES = 3
 
-/** The danger or the next step, its reason, and the result of the last one. */
-export function NowPanel({
-  now,
-  width,
-  height,
-}: {
-  readonly now: Now
-  readonly width: number
-  readonly height: number
-}): ReactElement {
-  const { share, ...panel } = now
-  const room = panelRows(height) - (share === null ? 0 : 1)
-  const hidden = now.lines.length - room + 1
-  const lines =
-    hidden > 1 && room > 1
-      ? [...now.lines.slice(0, room - 1), [span('muted', `and ${counted(hidden, 'more line')}: see [1] and [5]`)]]
-      : now.lines
-  return (
-    <Panel {...panel} lines={lines} width={width} height={height}>
-      {share !== null && (
-        <Meter label="Done" share={share} text={`${Math.floor(share * 100)} %`} width={panelColumns(width)} />
-      )}
-    </Panel>
-  )
-}
-
-export function nowOf(view: AppView<ConsoleData>, width: number): Now {
+/** The danger, the step under the cursor with its reason, and the result of the last one. `wanted`: the height that shows all. */
+export function nowPanel(
+  view: AppView<ConsoleData>,
+  width: number,
+): { readonly lines: readonly Line[]; readonly wanted: number; within(height: number): PanelProps } {
   const { data, look } = view
   const { assessment, isCurrent } = data.steps
   const running = data.stepRun?.state === 'running' ? data.stepRun : null
@@ -72,28 +41,44 @@ export function nowOf(view: AppView<ConsoleData>, width: number): Now {
     ...(urgent === undefined ? [] : [urgent.reason]),
     ...alarmTexts(alarms.filter((alarm) => urgent === undefined || !answers(urgent, alarm))),
   ]
-  const { heading, tone, texts } = running === null ? standing(data) : underWay(running)
-  const isNextUrgent = running === null && urgent !== undefined && urgent === next
+  const browsed = stepRows(data).rows.find(({ key }) => key === view.list.cursor && key !== NEXT)
+  const { heading, tone, texts } =
+    running !== null ? underWay(running) : ((browsed && otherStep(browsed)) ?? nextStep(data))
+  const isNextUrgent = running === null && browsed === undefined && urgent !== undefined && urgent === next
   const lost = assessment === null ? null : recentLossLine(assessment)
   const all: readonly Text[] = [
     ...dangers.map((text): Text => ['danger', text]),
     ...(lost === null ? [] : [['offline', lost] as const]),
     ...(dangers.length > 0 && !isNextUrgent ? [['title', `${heading}.`] as const] : []),
     ...(assessment?.view.isLive === false
-      ? [['warning', 'No broker answers. These steps come from the incident record.'] as const]
+      ? [['warning', 'No broker answers. These steps come from the incident state.'] as const]
       : []),
     ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
-    ...(data.stepRun === null || running !== null ? [] : resultTexts(data.stepRun, look.glyphs.ok)),
+    ...(data.stepRun === null || running !== null || browsed !== undefined
+      ? []
+      : resultTexts(data.stepRun, look.glyphs.ok)),
   ]
   const when =
     urgent === undefined || urgent === next ? 'now' : `right after step ${stepNumber(data.steps, urgent) - 1}`
   const danger = urgent === undefined ? ' DANGER ' : ` DANGER: ${headline(urgent.title)} ${when} `
+  const share = running?.share ?? null
+  const bar = share === null ? [] : [[...barSpans(share, 40, look, 'key'), ` ${Math.floor(share * 100)} %`]]
+  const lines = [...all.flatMap(([token, text]) => sentenceLines(text, panelColumns(width), token, '')), ...bar]
   return {
-    title: dangers.length > 0 ? [span('alarm', danger)] : heading,
-    tone: dangers.length > 0 ? 'offline' : tone,
-    lines: all.flatMap(([token, text]) => sentenceLines(text, panelColumns(width), token, '')),
-    footer: footerOf(view),
-    share: running?.share ?? null,
+    lines,
+    wanted: lines.length + PANEL_EDGES,
+    within(height) {
+      const room = panelRows(height)
+      return {
+        title: dangers.length > 0 ? [span('alarm', danger)] : heading,
+        tone: dangers.length > 0 ? 'offline' : tone,
+        lines:
+          lines.length > room && room > 1 ? [...lines.slice(0, room - 1), moreLine(lines.length - room + 1)] : lines,
+        footer: footerOf(view),
+        width,
+        height,
+      }
+    },
   }
 }
 
@@ -102,17 +87,34 @@ function answers({ kind, broker }: Step, alarm: Alarm): boolean {
   return kind === 'stop' ? alarm.broker === broker : kind === 'disableUnclean' && alarm.code === 'uncleanElection'
 }
 
-interface Standing {
+interface Explained {
   readonly heading: string
   readonly tone: Tone
   readonly texts: readonly Text[]
 }
 
-function underWay({ title, text, lines }: StepRun): Standing {
-  return { heading: `RUNNING: ${headline(title)}`, tone: 'warning', texts: [['plain', text], ...outputTexts(lines)] }
+function underWay({ title, text, lines, isAuto }: StepRun): Explained {
+  return {
+    heading: `${isAuto ? 'AUTO' : 'RUNNING'}: ${headline(title)}`,
+    tone: 'warning',
+    texts: [['plain', text], ...outputTexts(lines)],
+  }
 }
 
-function standing(data: ConsoleData): Standing {
+function otherStep({ number, summary, step }: StepRow): Explained | null {
+  if (summary === null) return null
+  const { title, reason, partitions } = summary
+  return {
+    heading: `Step ${number}${step === null ? ', done' : step.state === 'blocked' ? ', later' : ''}: ${headline(title)}`,
+    tone: 'muted',
+    texts: [
+      ['plain', `${reason}${partitions.length > 2 ? ` Partitions: ${someNames(partitions)}.` : ''}`],
+      ['muted', step?.state === 'blocked' ? 'This is a forecast, which earlier steps can change.' : ''],
+    ],
+  }
+}
+
+function nextStep(data: ConsoleData): Explained {
   const { steps, outage } = data
   const { assessment, problem } = steps
   const notCurrent = notCurrentText(steps)
@@ -170,16 +172,21 @@ function resultTexts({ title, state, text, lines }: StepRun, doneSign: string): 
 }
 
 function outputTexts(lines: readonly string[]): Text[] {
-  const more = lines.length > RUN_LINES ? [`and ${counted(lines.length - RUN_LINES, 'more line')}: see [5]`] : []
+  const more = lines.length > RUN_LINES ? [`and ${counted(lines.length - RUN_LINES, 'more line')}: see tab 5`] : []
   return [...lines.slice(0, RUN_LINES), ...more].map((line): Text => ['muted', line])
 }
 
-/** The key that acts on this panel's step. */
+/** The ways to go on. They are named here too, since the hints of a narrow screen leave some out. */
 function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
   const { steps, stepRun } = data
-  if (stepRun?.state === 'running') return [span('key', 'ctrl-c'), ' stop this step']
+  if (stepRun?.state === 'running') return [span('key', 'ctrl-c'), ' stop']
   const [next] = steps.assessment?.steps ?? []
-  if (!steps.isCurrent || next === undefined || list.cursor !== NEXT || ui.overlay !== null) return ''
-  if (next.kind === 'wait') return [span('muted', 'This step ends by itself')]
-  return [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]
+  if (!steps.isCurrent || next === undefined || ui.overlay !== null) return ''
+  const single =
+    list.cursor !== NEXT
+      ? [span('key', 'j/k'), ' other steps']
+      : next.kind === 'wait'
+        ? [span('muted', 'This step ends by itself')]
+        : [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]
+  return [...single, '  ', span('key', 'u'), ' auto  ', span('key', 'd'), ' dry run']
 }

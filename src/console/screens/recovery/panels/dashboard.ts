@@ -1,0 +1,53 @@
+import type { AppView } from '../../../app/screen.js'
+import { PANEL_EDGES, type PanelProps } from '../../../components/panel.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import { brokersPanel, failedDisksLine } from './brokers-panel.js'
+import { nowPanel } from './now-panel.js'
+import { offlinePanel, replicasPanel } from './offline-panel.js'
+import { offlineRows } from './offline-rows.js'
+import { NEXT, stepRows } from './step-rows.js'
+import { PHASES_HEIGHT, phasesPanel, stepsPanel } from './steps-panel.js'
+
+/** Columns from which the replicas stand beside the offline partitions, and the brokers beside the phases. */
+const [WITH_REPLICAS, WITH_BROKERS] = [76, 100]
+/** Heights with borders: the least of a panel, the usual of the top one, and that of a list worth its own row. */
+const [LEAST, USUAL_NOW, ROOMY] = [3, 5, 7]
+
+/**
+ * The panels of the Recovery screen, by weight: the danger or next step, the phases, the offline partitions, and the steps. Without
+ * room for both of the last two, the steps show only while the cursor is away from the next one.
+ */
+export function dashboard(view: AppView<ConsoleData>): PanelProps[][] {
+  const { data, list } = view
+  const { columns: width, rows } = view.body
+  const hasSteps = stepRows(data).length > 0
+  const now = nowPanel(view, width)
+  const hasPhases = hasSteps && rows >= Math.min(now.wanted, ROOMY + 1) + PHASES_HEIGHT
+  const top = Math.min(Math.max(USUAL_NOW, now.wanted), rows - (hasPhases ? PHASES_HEIGHT : 0))
+  // The phases get a line for the records where that takes none from a short list.
+  const phases = hasPhases ? PHASES_HEIGHT + (rows - top - PHASES_HEIGHT > ROOMY ? 1 : 0) : 0
+  const rest = rows - top - phases
+  const isBrowsing = hasSteps && list.cursor !== null && list.cursor !== NEXT
+  const steps = hasSteps && rest >= 2 * ROOMY - 1 ? Math.floor(rest / 2) : isBrowsing && rest >= LEAST ? rest : 0
+  const bottom = rest - steps >= LEAST ? rest - steps : 0
+
+  const hasOffline = offlineRows(data).length > 0
+  const side = Math.min(50, Math.max(26, Math.floor(width / 3)))
+  const isBesidePhases = hasPhases && width >= WITH_BROKERS
+  const beside =
+    hasOffline && width >= WITH_REPLICAS
+      ? replicasPanel(view, Math.min(58, Math.floor(width / 2) - 1), bottom)
+      : isBesidePhases || hasOffline
+        ? null
+        : brokersPanel(view, side, bottom)
+  const failed = isBesidePhases ? '' : failedDisksLine(view)
+  const offline = offlinePanel(view, width - (beside?.width ?? 0), bottom)
+  return [
+    [now.within(top + rest - steps - bottom)],
+    isBesidePhases
+      ? [phasesPanel(view, width - side, phases), brokersPanel(view, side, phases)]
+      : [{ ...phasesPanel(view, width, phases), ...(failed !== '' && { footer: failed }) }],
+    steps === 0 ? [] : [stepsPanel(view, width, steps)],
+    beside === null ? [offline] : [offline, beside],
+  ].filter(([first]) => first !== undefined && first.height > PANEL_EDGES)
+}

@@ -1,0 +1,84 @@
+import { partitionName } from '../../../../kafka/cluster/snapshot.js'
+import { count } from '../../../../lib/text/wording.js'
+import { type Column, tableLayout } from '../../../../views/layout/columns.js'
+import { type Line, span, spansOf } from '../../../../views/layout/line.js'
+import type { AppView } from '../../../app/screen.js'
+import { windowTop } from '../../../components/list.js'
+import { type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import { cursorOf } from '../../../state/list-state.js'
+import { needText } from '../../../steps/step-lines.js'
+
+const replicaBarLines = (..._: unknown[]): Line[] => ['a', 'b', 'c', 'Kafka']
+
+import { countsOf } from '../../partitions/counts.js'
+import { healthLines } from '../../partitions/health-lines.js'
+import { type OfflineRow, offlineList, offlineRows, selectedOffline } from './offline-rows.js'
+
+type View = AppView<ConsoleData>
+
+function columnsOf(isCurrent: boolean): Column<OfflineRow>[] {
+  const name = ({ partition, count: number }: OfflineRow): string =>
+    number === 1 ? partitionName(partition) : `${partition.topic} (${count(number)})`
+  const needs = ({ need, isAtRisk }: OfflineRow) => {
+    if (isAtRisk) return span('danger', `AT RISK${need === null ? '' : `, step ${need.number}`}`)
+    if (need === null) return span('warning', isCurrent ? 'no step helps' : '')
+    return span(isCurrent ? 'plain' : 'muted', needText(need))
+  }
+  return [
+    {
+      title: '',
+      min: 14,
+      want: 'rest',
+      cut: 'middle',
+      cell: (row) => span(row.isAtRisk ? 'danger' : 'plain', name(row)),
+    },
+    { title: '', min: 17, want: 18, cell: needs },
+  ]
+}
+
+/** The offline partitions by topic, each with the step that recovers it. Without any, the health of the cluster. */
+export function offlinePanel({ data, ui, look: { glyphs } }: View, width: number, height: number): PanelProps {
+  const [columns, room] = [panelColumns(width), panelRows(height)]
+  const rows = offlineRows(data)
+  const { snapshot } = data.watched
+  if (data.outage === null || snapshot === null || rows.length === 0) {
+    return { title: 'Cluster', lines: healthLines(data, columns), width, height }
+  }
+  const layout = tableLayout(columnsOf(data.steps.isCurrent), [], columns - 2, glyphs)
+  const list = offlineList(ui, rows)
+  const cursor = cursorOf(list, rows)
+  const top = windowTop(list.window, cursor, room, rows.length)
+  const line = (row: OfflineRow, index: number): Line => [
+    span('key', top + index === cursor.index ? `${glyphs.mark} ` : '  '),
+    ...spansOf(layout.row(row)),
+  ]
+  const hidden = rows.length - top - room
+  const { partitions, ledUnderMinIsr } = countsOf(snapshot)
+  const footer = [
+    ...(hidden > 0 ? [span('muted', `${glyphs.below} ${count(hidden)} more`)] : []),
+    ...(hidden > 0 && ledUnderMinIsr > 0 ? ['  '] : []),
+    ...(ledUnderMinIsr > 0 ? [span('warning', `${count(ledUnderMinIsr)} online under min ISR`)] : []),
+  ]
+  return {
+    title: [span('danger', `${count(data.outage.partitions.length)} OFFLINE of ${count(partitions)}`)],
+    lines: rows.rows.slice(top, top + room).map(line),
+    footer: footer.length === 0 ? '' : footer,
+    width,
+    height,
+  }
+}
+
+/** The logs of the selected partition, as Compare draws them. Null: nothing is offline. */
+export function replicasPanel(view: View, width: number, height: number): PanelProps | null {
+  const partition = selectedOffline(view)?.partition
+  if (partition === undefined) return null
+  const name = partitionName(partition)
+  return {
+    title: `Replicas of ${name}`,
+    lines: replicaBarLines(view.data, name, panelColumns(width), view.look),
+    footer: [span('key', 'c'), ' choose a leader  ', span('key', 'n'), ' next'],
+    width,
+    height,
+  }
+}

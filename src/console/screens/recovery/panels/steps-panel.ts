@@ -1,0 +1,98 @@
+import { PHASES, type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
+import type { Step } from '../../../../assessment/steps/step.js'
+import type { IncidentTotals } from '../../../../incident/totals.js'
+import { count, counted } from '../../../../lib/text/wording.js'
+import { uncertainOf } from '../../../../views/account-parts.js'
+import { phaseName, phaseSummary } from '../../../../views/dry-run.js'
+import { type Line, lineWidth, type Span, span, type Token, withRight } from '../../../../views/layout/line.js'
+import { clauseWithin } from '../../../../views/layout/sentence.js'
+import type { AppView } from '../../../app/screen.js'
+import { CURSOR_COLUMNS, listLines } from '../../../components/list.js'
+import { PANEL_EDGES, type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
+import { barSpans } from '../../../components/progress-bar.js'
+import type { ConsoleData } from '../../../model/console-data.js'
+import { cursorOf } from '../../../state/list-state.js'
+import { shownAccount } from '../../account/follow-account.js'
+import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
+
+type View = AppView<ConsoleData>
+
+export const PHASES_HEIGHT = PHASES.length + PANEL_EDGES
+
+/** The five phases, each with its progress, and below them what the incident has cost so far. */
+export function phasesPanel(view: View, width: number, height: number): PanelProps {
+  const { data, look } = view
+  const { assessment } = data.steps
+  const { lesson } = data.place
+  const cells = width < 64 ? 6 : width < 110 ? 12 : 20
+  const phases = assessment === null ? [] : phasesOf(assessment)
+  return {
+    title: 'Recovery',
+    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totalsLine(shownAccount(data)?.totals)],
+    footer: lesson === null ? '' : [span('muted', clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis))],
+    width,
+    height,
+  }
+}
+
+function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps }, look }: View): Line {
+  const { state, done, left } = phase
+  const { glyphs } = look
+  const name = phaseName(phase.phase).padEnd(9)
+  const isRunning = stepRun?.state === 'running' && stepRun.phase !== null
+  const running = isRunning && stepRun.phase === phase.phase ? stepRun : null
+  const share = (done.length + (running?.share ?? 0)) / Math.max(1, done.length + left.length)
+  const bar = (token: Token): Span[] => [...barSpans(share, cells, look, token), '  ']
+  if (running !== null || (state === 'current' && !isRunning)) {
+    const text =
+      running === null ? phaseSummary(phase) : headline(running.share === null ? running.title : running.text)
+    return [span('title', `${glyphs.current} ${name}`), ...bar('key'), span('title', text)]
+  }
+  if (state === 'done') return [span('ok', `${glyphs.ok} ${name}`), ...bar('ok'), `done: ${phaseSummary(phase)}`]
+  if (state === 'none') return [span('muted', `  ${name}${' '.repeat(lineWidth(bar('ok')))}not needed`)]
+  return [`  ${name}`, ...bar('ok'), span(steps.isCurrent ? 'plain' : 'muted', phaseSummary(phase))]
+}
+
+function totalsLine(totals: IncidentTotals | undefined): Line {
+  if (totals === undefined) return ''
+  const { cut, saved, produced, lostEntirely } = totals
+  const unknown = uncertainOf(totals).length
+  return [
+    span('muted', '  So far   '),
+    span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
+    span('unknown', unknown === 0 ? '' : `loss unknown in ${counted(unknown, 'partition')}, `),
+    span(cut > saved ? 'offline' : 'plain', `${count(cut)} truncated`),
+    cut === 0 ? '' : ` (${count(saved)} saved)`,
+    `, ${count(produced)} replayed`,
+  ]
+}
+
+/** Every step of the incident. The top panel explains the one under the cursor. */
+export function stepsPanel(view: View, width: number, height: number): PanelProps {
+  const { data, list, look } = view
+  const rows = stepRows(data)
+  const [columns, room] = [panelColumns(width), panelRows(height)]
+  const cursor = cursorOf(list, rows)
+  // What comes next matters more than what is done: one finished step stays in sight.
+  if (cursor.key === NEXT) list.window.top = cursor.index - (room > 2 ? 1 : 0)
+  const row = (one: StepRow): Line => stepLine(one, String(rows.length).length, columns - CURSOR_COLUMNS, view)
+  const lines = listLines({ rows, list, width: columns, height: room, empty: '', row }, look.glyphs)
+  const footer = rows.length > list.window.top + room ? [span('muted', `${look.glyphs.below} more`)] : ''
+  return { title: 'Steps', lines, footer, width, height }
+}
+
+function stepLine({ number, summary, step }: StepRow, digits: number, width: number, { data, look }: View): Line {
+  if (summary === null) return [span(data.steps.isCurrent ? 'ok' : 'muted', 'No step is left.')]
+  const [token, note] = step === null ? (['ok', `${look.glyphs.ok} done`] as const) : stepBadge(step, data)
+  const titleToken = step === null || !data.steps.isCurrent ? 'muted' : token === 'muted' ? 'plain' : token
+  const title = `${String(number).padStart(digits)}  ${headline(summary.title)}`
+  return withRight([span(titleToken, title)], [span(token, ` ${note}`)], width, look.glyphs.ellipsis)
+}
+
+function stepBadge(step: Step, { steps, stepRun }: ConsoleData): readonly [Token, string] {
+  if (stepRun?.state === 'running' && stepRun.title === step.title) return ['warning', 'running']
+  if (steps.isCurrent && step.state === 'ready') {
+    return step.kind === 'wait' ? ['warning', 'waiting'] : [step.isUrgent ? 'danger' : 'title', 'now']
+  }
+  return steps.isCurrent && step.isUrgent ? ['danger', 'urgent'] : ['muted', phaseName(phaseOf(step))]
+}
