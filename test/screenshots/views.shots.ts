@@ -1,169 +1,71 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, describe, inject, it } from 'vitest'
-import { type ScreenProgram, startProgram } from '../terminal/harness/screen-program.js'
-import { acknowledge, moveTo } from '../terminal/harness/simulated-console.js'
+import { writeFileSync } from 'node:fs'
+import { setTimeout } from 'node:timers/promises'
+import { it } from 'vitest'
+import { DEFAULT_SCENARIO_NAME } from '../../src/simulator/scenarios/named.js'
+import { pressOn, startDemo } from '../terminal/harness/played-demo.js'
+import type { ScreenProgram } from '../terminal/harness/screen-program.js'
 import { pngOf } from './png.js'
-import { rackNight } from './rack-night.js'
 import { SCHEMES, svgOf } from './svg.js'
 
-// Makes the pictures of screenshots/ (`npm run screenshots`): the real program in a pty, each picture taken when what it is about is there.
+// Makes the pictures of screenshots/ (`npm run screenshots`): `kafka-recovery demo --scenario NAME` in a pty of 80x24.
 // Ages, times and ports differ from run to run.
 
-const FOLDER = fileURLToPath(new URL('../../screenshots/', import.meta.url))
+type Shown = Parameters<ScreenProgram['waitFor']>[0]
 
-let scheme: keyof typeof SCHEMES
-let home: string
-let screen: ScreenProgram
-beforeEach(() => {
-  mkdirSync(join(FOLDER, 'light'), { recursive: true })
-  home = mkdtempSync(join(tmpdir(), 'screenshots-'))
-})
-afterEach(async () => {
-  await screen?.dispose()
-  rmSync(home, { recursive: true, force: true })
-})
-
-function start(...args: string[]): void {
-  screen = startProgram(process.execPath, [join(inject('packageRoot'), 'bin/kafka-recovery.js'), ...args], {
-    columns: 100,
-    rows: 30,
-    background: SCHEMES[scheme].reported,
-    cwd: home,
-    env: { KAFKA_RECOVERY_HOME: home },
-  })
-}
-
-/** The screen as it stands, as PNG, and the dark one as SVG too. A frame may arrive in pieces: it is waited for until no more of it comes. */
-async function shoot(name: string, title: string): Promise<void> {
-  for (let bytes = -1; bytes !== screen.bytes; ) {
-    bytes = screen.bytes
-    await new Promise((resolve) => setTimeout(resolve, 60))
+async function demo(scenario: string, scheme = SCHEMES.dark) {
+  const { screen, progress } = await startDemo(scenario, { background: scheme.reported })
+  /** A frame may arrive in pieces. */
+  const settled = async (): Promise<void> => {
+    for (let bytes = -1; bytes !== screen.bytes; await setTimeout(60)) bytes = screen.bytes
   }
-  const svg = svgOf(screen.cells(), `kafka-recovery: ${title}`, SCHEMES[scheme])
-  if (scheme === 'dark') writeFileSync(join(FOLDER, `${name}.svg`), svg)
-  writeFileSync(join(FOLDER, scheme === 'dark' ? '' : scheme, `${name}.png`), pngOf(svg))
+  const shoot = async (name: string): Promise<void> => {
+    await settled()
+    const svg = svgOf(screen.cells(), `kafka-recovery demo --scenario ${scenario}`, scheme)
+    writeFileSync(new URL(`../../screenshots/${name}.png`, import.meta.url), pngOf(svg))
+  }
+  /** Sends keys, waits for what they lead to, and takes the picture if it has a name. */
+  const press = async (keys: string, shown: Shown, name?: string): Promise<void> => {
+    screen.send(keys)
+    await screen.waitFor(shown)
+    if (name !== undefined) await shoot(name)
+  }
+  await screen.waitFor('enter do step 1')
+  return { screen, progress, shoot, press }
 }
 
-/** Sends keys, waits for what they lead to. */
-async function press(keys: string, shows: Parameters<ScreenProgram['waitFor']>[0]): Promise<void> {
-  screen.send(keys)
-  await screen.waitFor(shows)
-}
+it('the first screen, the dry run, and Auto with its form and its confirmation', async () => {
+  const { screen, shoot, press } = await demo(DEFAULT_SCENARIO_NAME)
+  await shoot('recovery')
+  await press('c', 'IF ELECTED', 'compare')
+  await press('0u', 'Type: stop broker 6')
+  await press('stop broker 6\r', 'Question 1 of', 'form')
+  await press('\r', 'Type: recover demo', 'confirmation')
+  await press('\x1b', 'enter do step')
+  await press('d', 'The whole path', 'dry-run')
+  await press('u', 'Type: recover demo')
+  await press('recover demo\r', /AUTO: Save.* [1-9]\d? %/s)
+  // The demo's steps are over in a moment, so the program is paused for the picture.
+  screen.signal('SIGSTOP')
+  await shoot('auto')
+})
 
-/** Saved beside the state, and given to `demo`. */
-function rackNightFile(): string {
-  const path = join(home, 'night.json')
-  writeFileSync(path, JSON.stringify(rackNight()))
-  return path
-}
+it('the first screen on a light terminal', async () => {
+  await (await demo(DEFAULT_SCENARIO_NAME, SCHEMES.light)).shoot('recovery-light')
+})
 
-const ALL_READ = / B .* 2,\d\d\d /
+it('the tabs, once the danger is contained', async () => {
+  const { screen, progress, press } = await demo(DEFAULT_SCENARIO_NAME)
+  await pressOn(screen, progress, { until: 'stop' })
+  await screen.waitFor('enter do step 2')
+  await press('1', /^> +\S+-\d+ /m, 'partitions')
+  await press('3', /^> +\d+ +DOWN/m, 'brokers')
+  await press('2', /^> +3 +\/data\/b +FAILED/m, 'log-dirs')
+  await press('\r', /─ Repair/, 'repair')
+})
 
-describe.each(['dark', 'light'] as const)('on a %s terminal', (name) => {
-  beforeEach(() => {
-    scheme = name
-  })
-
-  it('the first screen, a confirmation, and an alarm on another screen', async () => {
-    start('demo')
-    await screen.waitFor('enter do step 1')
-    await shoot('recovery', 'the first screen')
-    screen.resize(80, 24)
-    await screen.waitFor(/Partitions: 16 OFFLINE.*Brokers: 4 of 6 up/)
-    await shoot('recovery-80x24', 'the first screen at 80x24')
-    screen.resize(100, 30)
-    await press('\r', 'Type: stop broker 6')
-    await shoot('step', 'the confirmation of a step')
-    await press('\x1b', 'enter do step 1')
-    await press('1', 'DO NOW')
-    await shoot('alarm', 'an alarm, above everything')
-  })
-
-  it('what is wrong, a group, one partition, directories, brokers, help', async () => {
-    start('demo', '--scenario', rackNightFile())
-    await screen.waitFor('enter do step 1')
-    await press('1', ALL_READ)
-    await screen.waitFor('DO NOW')
-    await shoot('partitions', 'what is wrong')
-    await moveTo(screen, /^> +B /)
-    await press('\r', /^ waiting partitions/m)
-    await shoot('group', 'a group of partitions')
-    await press('\r', 'IF THIS LEADS')
-    await screen.waitFor(/broker [789] +\? not read/)
-    await shoot('compare', 'the logs of one partition, side by side')
-    await press('2', '>[2]Log dirs')
-    await shoot('log-dirs', 'log directories')
-    await press('3', '>[3]Brokers')
-    await shoot('brokers', 'brokers')
-    await press('?', /help/i)
-    await shoot('help', 'help')
-  })
-
-  it('plan, confirmation, run, report, activity', async () => {
-    start('demo', '--scenario', rackNightFile())
-    await screen.waitFor('enter do step 1')
-    await press('1', ALL_READ)
-    await press('b', 'gone 7 8 9')
-    await press('gone 7 8 9\r', /2,\d\d\d to elect/)
-    await shoot('plan', 'the plan')
-    screen.send('a')
-    await acknowledge(screen, 'elect')
-    const text = /Type: (elect \d+ demo)/.exec(screen.text())?.[1] ?? ''
-    screen.send(text)
-    await screen.waitFor(`> ${text}`)
-    await shoot('confirmation', 'the confirmation')
-    screen.send('\r')
-    await screen.waitFor('Type: read 5')
-    screen.send('read 5\r')
-    await screen.waitFor(/elect +█/)
-    await screen.waitFor(/ 1,000 done/)
-    await shoot('run', 'a recovery under way')
-    await screen.waitFor(/2,\d\d\d elected/)
-    await screen.waitFor('[1]Partitions 25')
-    await screen.waitFor('DO NOW')
-    await shoot('report', 'the report')
-    await press('5', '>[5]Activity')
-    await shoot('activity', 'what was sent and noticed')
-  })
-
-  it('the records where logs part', async () => {
-    start('demo', '--scenario', 'save-first')
-    await screen.waitFor('enter do step 1')
-    await press('o', /^ all offline/m)
-    await press('\r', 'same up to 4,000')
-    await press('v', 'Type y')
-    await press('y\r', /4,000 +7 /)
-    await shoot('records', 'the records where logs part')
-  })
-
-  it('the repair of a log directory', async () => {
-    start('demo', '--scenario', 'failing-directory')
-    await screen.waitFor('[2]Log dirs 1')
-    await press('2', /1 {2}\/data\/b +FAILED/)
-    await moveTo(screen, /1 {2}\/data\/b/)
-    await press('\r', /by hand +Read the log of broker 1/)
-    await shoot('repair', 'the repair of a log directory')
-  })
-
-  it('the saved clusters', async () => {
-    const profiles = {
-      'prod-eu': {
-        bootstrapServers: 'kafka-1.eu-a1:9092,kafka-4.eu-b1:9092',
-        label: 'prod-eu',
-        colour: 'red',
-        readOnly: true,
-      },
-      'prod-us': { bootstrapServers: 'kafka-1.us-a1:9092', label: 'prod-us', colour: 'yellow' },
-      staging: { bootstrapServers: 'kafka.staging:9092', label: 'staging', colour: 'green' },
-    }
-    writeFileSync(join(home, 'profiles.json'), JSON.stringify({ profiles }), { mode: 0o600 })
-    start()
-    await screen.waitFor('staging')
-    // The first frame comes before the terminal has reported its background.
-    await screen.waitFor(() => screen.cells().every((row) => row.every(({ inverse }) => !inverse)))
-    await shoot('clusters', 'the saved clusters')
-  })
+it('the records where logs part', async () => {
+  const { press } = await demo('save-first')
+  await press('c', 'IF ELECTED')
+  await press('v', 'y confirm')
+  await press('y', /4,000 +7 /, 'records')
 })

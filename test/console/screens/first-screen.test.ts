@@ -27,21 +27,30 @@ describe('the first screen of the default night', () => {
     [80, 24],
     [100, 30],
     [200, 60],
-  ])('shows the danger whole, the steps, the offline count and the failed disk at %ix%i', (columns, rows) => {
+  ])('shows the danger whole, the ways on, the phases, the offline count and the failed disk at %ix%i', (columns, rows) => {
     const text = shown(data, columns, rows)
     expect(text).toContain('DANGER: Stop broker 6 now')
     expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
     expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
-    expect(text).toMatch(/> 1 Stop broker 6.* now.* 2 Save /)
-    expect(text).toContain('16 OFFLINE of 74')
-    expect(text).toMatch(/ 3 (b )?✗ \/data\/b failed/)
+    expect(text).toContain('enter do step 1 u auto d dry run')
+    expect(text).toMatch(/▸ Contain ░+ Stop broker 6 .*Ask ░+ 3 questions .*Save .*Restore .*Replay /)
+    expect(text).toContain('16 OFFLINE')
+    expect(text).toMatch(/ 3 ✗ \/data\/b failed|FAILED: broker 3 \/data\/b/)
   })
 
-  it('draws the replicas of the partition at risk, and the progress, where there is room', () => {
-    const text = shown(data, 100, 30)
-    expect(text).toMatch(/Replicas of ledger-0 .* broker 6 empty 0 .* broker 4 █{16} 48,210 .* broker 5 █{15} 48,190/)
-    expect(text).toMatch(/Best live copy broker 4 .* Kafka's pick broker 6/)
-    expect(text).toMatch(/Online █+░+ 58 of 74 partitions Records 0 cut/)
+  it('draws the logs of the partition at risk at 80x24, and the empty one looks empty', () => {
+    const text = shown(data, 80, 24)
+    expect(text).toMatch(/Replicas of ledger-0 .* 4 \(best\) █+▒+ 48,210 .* 5 █+ 48,190 .* 6 EMPTY 0/)
+    expect(text).toContain('Kafka would elect broker 6')
+  })
+
+  it('offers z for the lines that a small terminal hides, and z shows them', () => {
+    const drawn = new DrawnConsole(data, { columns: 60, rows: 20 }, 'dry-run')
+    const risk = /You repair the disk yourself/
+    expect(drawn.drawn()).toMatch(/\d more lines: z shows all/)
+    expect(drawn.drawn()).not.toMatch(risk)
+    drawn.ui = { ...drawn.ui, overlay: { kind: 'help', top: 99, isWhole: true } }
+    expect(drawn.drawn()).toMatch(risk)
   })
 
   it('names for every offline partition the step that decides it', () => {
@@ -58,10 +67,6 @@ describe('the first screen of the default night', () => {
     const text = shown({ ...data, steps: { ...data.steps, isCurrent: false } }, 80, 24)
     expect(text).toContain(data.outage!.alarms[0]!.text)
     expect(text).not.toMatch(/do step|do this step|DANGER: Stop/)
-  })
-
-  it('names every tab in 80 columns', () => {
-    expect(shown(data, 80, 24)).toMatch(/\[0\]Recovery( \[\d\]\w[^[]*){5} \[6\]Saved/)
   })
 
   it('gives the verdict on records at 80x24, and the same on every screen', () => {
@@ -85,26 +90,21 @@ describe('the first screen of the default night', () => {
       },
       saved: { ...data.saved, account: { account, problems: [] } },
     }
-    expect(shown(over, 80, 24)).toMatch(/Recovered .* Cut: unknown\. Produced again: 0 records\./)
+    expect(shown(over, 80, 24)).toMatch(/Recovered .* Truncated: unknown\. Replayed: 0 records\./)
     expect(shown(over, 120, 40)).toContain('loss unknown in 2 partitions')
     const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
     for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
-      expect(text).toMatch(/what 2 partitions lost.*Check audit-0 ledger-0 for lost records/s)
+      expect(text).toMatch(/audit-0 ledger-0 may have lost their/)
     }
-    expect(drawn.show('account').text).toMatch(/what 2 partitions lost.*OFFSETS CUT.*ledger-0.*Timeline/s)
+    expect(drawn.show('account').text).toMatch(/may have lost their.*TRUNCATED.*ledger-0.*Timeline/s)
   })
 
-  it('shows a running step with its progress', () => {
-    const stepRun = {
-      title: 'Stop broker 6.',
-      phase: 'contain',
-      isAuto: false,
-      state: 'running',
-      text: 'Halfway.',
-      lines: [],
-      share: 0.5,
-    } as const
-    expect(shown({ ...data, stepRun }, 100, 30)).toMatch(/RUNNING: Stop broker 6.* Halfway\. Done █{20}░{20} 50 %/)
+  it('shows the progress, the rate and the time left of a running step in its phase', () => {
+    const text = '176 MiB of 293 MiB, 31 MiB/s, 4 s left.'
+    const stepRun = { title: 'Save.', phase: 'save', isAuto: true, state: 'running', text, lines: [], share: 0.5 } as const
+    expect(shown({ ...data, stepRun }, 80, 24)).toMatch(
+      /AUTO: Save.* █{20}░{20} 50 % .*ctrl-c stop.* ▸ Save █+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
+    )
   })
 })
 

@@ -79,13 +79,13 @@ describe('the steps of an alarm', () => {
       /DANGER: Stop broker 1 now.*Broker 1 has an emptied log of a-0 and a-1.*> 1 Stop broker 1 now/s,
     )
     expect(await now(() => stop(night))).toMatch(/1 Stop broker 1 ✓ done.*> 2 Elect [^\n]* now.*\d Start broker 1/s)
-    expect(await now(() => elect(night))).toMatch(/> \d Start broker 1 .* now/)
+    expect(await now(() => elect(night))).toMatch(/> \d Start broker 1 now/)
     const over = await now(() => {
       night.brokers.set(1, 'up')
       night.alter('a-0', { isr: [2, 1], offlineReplicas: [] }, { 1: 50, 2: 50 })
       night.alter('a-1', { isr: [3, 1], offlineReplicas: [] }, { 1: 50, 3: 50 })
     })
-    expect(over).toMatch(/Start broker 1 [^\n]* ✓ done.*> No step is left\./s)
+    expect(over).toMatch(/Start broker 1 ✓ done.*> No step is left\./s)
     expect(over).not.toMatch(/DANGER| now |do step/)
     // Made leader by the controller's timer, as the first of the assignment.
     expect(await now(() => night.alter('a-0', { leader: 1, leaderEpoch: 6 }))).toMatch(
@@ -157,7 +157,7 @@ describe('the steps of an alarm', () => {
     const { console } = await withAlarm(emptied())
     expect(console.keys.length).toBeGreaterThan(2)
     for (const index of console.keys.keys()) {
-      expect(shown(console, { columns: 60, rows })).toContain(`> ${index + 1} `)
+      expect(shown(console, { columns: 60, rows })).toMatch(new RegExp(`[Ss]tep ${index + 1}\\b`))
       await console.press('j')
     }
     await console.close()
@@ -179,7 +179,9 @@ describe('the keys of a step', () => {
     expect(shown(console)).toContain('The leader of a-0 was chosen by hand.')
     await console.press('\r')
     await expect.poll(() => console.wanted).toMatch(/^elect 2 /)
-    expect(JSON.stringify(console.ui.overlay)).toMatch(new RegExp(`a-0 +broker ${other}`))
+    const drawn = new DrawnConsole(console.data, { columns: 80, rows: 24 })
+    drawn.ui = console.ui
+    expect(drawn.frame().text).toMatch(new RegExp(`^a-0 +${other} `, 'm'))
     expect(console.data.steps.assessment?.verdicts.all[0]?.leader).toBe(other)
     await console.close()
   })
@@ -225,22 +227,7 @@ describe('the keys of a step', () => {
   })
 })
 
-describe('an alarm in the list', () => {
-  it('cannot be marked, by space or by a range; the groups can', async () => {
-    const night = emptied().add('b', 0, { 2: 5, 3: 5 })
-    const console = new NightConsole(night)
-    await console.read()
-    expect(console.list.cursor).toMatch(/^alarm /)
-    await console.press(' ')
-    expect(console.list.marks.size).toBe(0)
-    await console.press('V')
-    await console.press('j')
-    // Shift and down, from the alarm to group A.
-    await console.press('g\x1b[1;2B')
-    expect([...console.list.marks]).toEqual(['A'])
-    await console.close()
-  })
-
+describe('the list of steps', () => {
   it('offers no filter among steps, where there is nothing to look through', async () => {
     const { console } = await withAlarm(emptied())
     await console.press('/')
@@ -265,7 +252,7 @@ describe('the steps of an emptied leader', () => {
     const { console, now } = await withAlarm(night)
     expect(console.data.outage?.alarms).toMatchObject([{ code: 'emptyLogLeads', broker: 1 }])
     expect(shown(console)).toMatch(/DANGER.*Broker 1 serves an emptied log of a-0.*> 1 Stop broker 1 now/s)
-    expect(shown(console)).not.toMatch(/Start broker.* now /)
+    expect(shown(console)).not.toMatch(/Start broker \d now /)
     await now(() => {
       night.brokers.set(1, 'down')
       night.alter('a-0', { leader: null, leaderEpoch: 7, isr: [], lastKnownElr: [1], offlineReplicas: [1, 2, 3] })

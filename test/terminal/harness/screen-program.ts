@@ -22,6 +22,8 @@ export interface ScreenProgram {
   text(): string
   /** The same with colours and attributes: what a picture is made from. */
   cells(): ScreenCell[][]
+  /** A frame has arrived only in part, and `cells` shows that part. */
+  readonly isDrawing: boolean
   /** Bytes to its stdin: keys, as a terminal sends them. No one gets them once it has ended. */
   send(keys: string): void
   /** As a terminal pastes with bracketed paste on. */
@@ -176,6 +178,9 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     drawn,
     text: () => lines().join('\n'),
     cells: () => screenCells(screen),
+    get isDrawing() {
+      return shownFrame !== null
+    },
     send,
     paste: (text) => send(`\x1b[200~${text}\x1b[201~`),
     resize(nextColumns, nextRows) {
