@@ -190,7 +190,15 @@ export class Watch {
 
   /** An assessment that rests on nothing read earlier, for the check before a write. Rejects if the cluster cannot be read. */
   assessNow(): Promise<Assessment> {
-    return this.#inTurn(() => this.#read({}))
+    return this.#inTurn(async () => {
+      const assessment = await this.#read({})
+      // An automated recovery is busy from its first step to its last, and only these readings show how far it is.
+      if (this.#isBusy()) {
+        this.#advised = assessment
+        this.#tell()
+      }
+      return assessment
+    })
   }
 
   /** Resolves when it writes to the record no more. A reading in progress is not waited for. */

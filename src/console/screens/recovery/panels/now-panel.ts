@@ -15,6 +15,7 @@ import { moreLine } from '../../../components/section.js'
 import { alarmTexts } from '../../../model/alarm-texts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
+import { askingIn } from '../../../state/ui-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
 import { alarmsSentence, reachabilityIn } from '../../partitions/counts.js'
@@ -34,7 +35,8 @@ export function nowPanel(
   const { data, look } = view
   const { assessment, isCurrent } = data.steps
   const running = data.stepRun?.state === 'running' ? data.stepRun : null
-  const alarms = data.outage?.alarms ?? []
+  // The header has the alarms while a dialog is open.
+  const alarms = askingIn(view.ui) === null ? (data.outage?.alarms ?? []) : []
   const [next] = assessment?.steps ?? []
   const urgent = isCurrent ? assessment?.steps.find(({ isUrgent }) => isUrgent) : undefined
   const dangers = [
