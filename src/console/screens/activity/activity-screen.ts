@@ -3,10 +3,11 @@ import { errorText } from '../../../lib/text/error-text.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import { sentences } from '../../../views/document.js'
 import { clockText } from '../../../views/layout/amounts.js'
-import { type Line, lineWidth, span, type Token } from '../../../views/layout/line.js'
+import { cutLine, type Line, lineWidth, span, type Token } from '../../../views/layout/line.js'
 import { lastOf, rowsScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import { sparkline } from '../../components/levels.js'
+import { CURSOR_COLUMNS } from '../../components/list.js'
 import type { Look } from '../../components/look.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { offlineOver } from '../../model/offline-history.js'
@@ -43,7 +44,8 @@ export function activityScreen(): Screen<ConsoleData> {
       return { ...found, start: end, keyAt: (index) => (index === end ? NEWEST : found.keyAt(index)) }
     },
     columns: () => [],
-    line: ({ at, text, token }) => [span('muted', clockText(at, true)), '  ', span(token, text)],
+    line: ({ at, text, token }, { body, look }) =>
+      cutLine([span('muted', clockText(at, true)), '  ', span(token, text)], body.columns - CURSOR_COLUMNS, look.glyphs.ellipsis),
     head: ({ data, body, look }) => offlineLines(data, body.columns, look),
     empty({ data, list }) {
       if (list.filter !== '') return 'No row matches the filter.'
