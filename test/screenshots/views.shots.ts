@@ -12,7 +12,7 @@ import { SCHEMES, svgOf } from './svg.js'
 
 type Shown = Parameters<ScreenProgram['waitFor']>[0]
 
-async function demo(scenario: string, scheme = SCHEMES.dark) {
+async function demo(scenario: string, scheme: Parameters<typeof svgOf>[2] & { readonly reported: string } = SCHEMES.dark) {
   const { screen, progress } = await startDemo(scenario, { background: scheme.reported })
   /** A frame may arrive in pieces. */
   const settled = async (): Promise<void> => {

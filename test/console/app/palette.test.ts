@@ -14,7 +14,7 @@ const opened = async () => {
   await console.read()
   return console
 }
-const SCREENS = { partitions: '1', group: '\r', compare: '\r', plan: '4' } as const
+const SCREENS = { partitions: '1', compare: '\r', plan: '4' } as const
 
 describe('the palette', () => {
   it.each([
@@ -56,7 +56,6 @@ describe('the palette', () => {
     await fc.assert(
       fc.asyncProperty(text, fc.constantFrom(...Object.keys(SCREENS)), async (typed, on) => {
         const console = await opened()
-        if (on === 'group' || on === 'compare') await console.press('\r')
         if (on === 'compare') await console.press('\r')
         if (on === 'plan') await console.press('4')
         await console.press(`:${typed}\r`)
@@ -89,7 +88,7 @@ describe('the palette', () => {
     const console = await opened()
     await console.press(':compare\r')
     expect(console.ui.overlay?.kind).toBe('question')
-    await console.press('orders-1\r')
+    await console.press('\x15orders-1\r')
     expect(console.screen).toBe('compare')
     expect(console.view.view.params.partition).toBe('orders-1')
     await console.close()
@@ -99,7 +98,7 @@ describe('the palette', () => {
 describe('a filter that nothing passes', () => {
   it.each([
     ['first screen', [], 'partitions'],
-    ['list of a group', ['\r'], 'group'],
+    ['list of topics', ['t'], 'topics'],
     ['brokers', ['3'], 'brokers'],
   ])('says so and stays in its view: %s', async (_, keys, screen) => {
     const console = await opened()
@@ -116,10 +115,10 @@ describe('a filter that nothing passes', () => {
 
   it('is taken back by backspace, and no further: the view stays', async () => {
     const console = await opened()
-    await console.press('\r')
+    await console.press('t')
     await console.press('/xy')
     for (let count = 0; count < 5; count += 1) await console.press('\x7f')
-    expect(console.screen).toBe('group')
+    expect(console.screen).toBe('topics')
     await console.close()
   })
 })

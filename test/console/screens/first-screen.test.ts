@@ -27,16 +27,19 @@ describe('the first screen of the default night', () => {
     [80, 24],
     [100, 30],
     [200, 60],
-  ])('shows the danger whole, the ways on, the phases, the offline count and the failed disk at %ix%i', (columns, rows) => {
-    const text = shown(data, columns, rows)
-    expect(text).toContain('DANGER: Stop broker 6 now')
-    expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
-    expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
-    expect(text).toContain('enter do step 1 u auto d dry run')
-    expect(text).toMatch(/▸ Contain ░+ Stop broker 6 .*Ask ░+ 3 questions .*Save .*Restore .*Replay /)
-    expect(text).toContain('16 OFFLINE')
-    expect(text).toMatch(/ 3 ✗ \/data\/b failed|FAILED: broker 3 \/data\/b/)
-  })
+  ])(
+    'shows the danger whole, the ways on, the phases, the offline count and the failed disk at %ix%i',
+    (columns, rows) => {
+      const text = shown(data, columns, rows)
+      expect(text).toContain('DANGER: Stop broker 6 now')
+      expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
+      expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
+      expect(text).toContain('enter do step 1 u auto d dry run')
+      expect(text).toMatch(/▸ Contain ░+ Stop broker 6 .*Ask ░+ 3 questions .*Save .*Restore .*Replay /)
+      expect(text).toContain('16 OFFLINE')
+      expect(text).toMatch(/ 3 ✗ \/data\/b failed|FAILED: broker 3 \/data\/b/)
+    },
+  )
 
   it('draws the logs of the partition at risk at 80x24, and the empty one looks empty', () => {
     const text = shown(data, 80, 24)
@@ -101,7 +104,15 @@ describe('the first screen of the default night', () => {
 
   it('shows the progress, the rate and the time left of a running step in its phase', () => {
     const text = '176 MiB of 293 MiB, 31 MiB/s, 4 s left.'
-    const stepRun = { title: 'Save.', phase: 'save', isAuto: true, state: 'running', text, lines: [], share: 0.5 } as const
+    const stepRun = {
+      title: 'Save.',
+      phase: 'save',
+      isAuto: true,
+      state: 'running',
+      text,
+      lines: [],
+      share: 0.5,
+    } as const
     expect(shown({ ...data, stepRun }, 80, 24)).toMatch(
       /AUTO: Save.* █{20}░{20} 50 % .*ctrl-c stop.* ▸ Save █+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
     )

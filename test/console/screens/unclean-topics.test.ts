@@ -13,9 +13,8 @@ describe('unclean elections on, the last leader down', () => {
     const { header, body } = drawn.frame()
     expect(joined(header)).toMatch(/unclean\.leader\.election\.enable is on for 2 topics with 4 partitions/)
     expect(joined(body)).toMatch(
-      /DO NOW Switch unclean leader election off for 2 topics\..* Do NOT start brokers 1 and 3 yet/,
+      /DO NOW: Switch unclean leader election off for 2 topics\. Do NOT start brokers 1 and 3 yet/,
     )
-    expect(joined(body)).toContain('ALARM, unclean elections: enter: steps')
     const steps = joined(drawn.show('recovery').body)
     expect(steps).toMatch(/DANGER: .*With unclean election on.*> 1 Switch unclean leader election off for 2 topics now/)
     expect(steps).not.toMatch(/Start broker [^│]* now/)
@@ -25,10 +24,10 @@ describe('unclean elections on, the last leader down', () => {
     const data = await dataOf(checkScenario(uncleanNight(), 'test'))
     const drawn = new DrawnConsole(data, SIZE)
     expect(drawn.show('compare', { partition: 'orders-0' }).text).toMatch(
-      /IF 1 STARTS +old disk +DO NOT: unclean leader election is on/,
+      /Do NOT start broker 1 with its old disk: unclean leader election is on/,
     )
     expect(new DrawnConsole(data, SIZE).show('compare', { partition: 'kept-0' }).text).toMatch(
-      /IF 3 STARTS +old disk .*the steps do not start it yet/,
+      /starting broker 3 with its old disk, but the steps do not start it yet/,
     )
   })
 
@@ -36,7 +35,10 @@ describe('unclean elections on, the last leader down', () => {
     const refuse = [{ resource: 'TOPIC', operation: 'DESCRIBE_CONFIGS' }]
     const data = await dataOf(checkScenario(uncleanNight({ more: { refuse } }), 'test'))
     expect(joined(new DrawnConsole(data, SIZE).frame().body)).toMatch(
-      /DO NOW Switch unclean leader election off for 3 topics\. The controllers' setting cannot be read.*Do NOT start/,
+      /DO NOW: Switch unclean leader election off for 3 topics\. Do NOT start/,
+    )
+    expect(joined(new DrawnConsole(data, SIZE).show('recovery').body)).toContain(
+      "The controllers' setting cannot be read",
     )
   })
 })

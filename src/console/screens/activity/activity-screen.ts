@@ -45,7 +45,11 @@ export function activityScreen(): Screen<ConsoleData> {
     },
     columns: () => [],
     line: ({ at, text, token }, { body, look }) =>
-      cutLine([span('muted', clockText(at, true)), '  ', span(token, text)], body.columns - CURSOR_COLUMNS, look.glyphs.ellipsis),
+      cutLine(
+        [span('muted', clockText(at, true)), '  ', span(token, text)],
+        body.columns - CURSOR_COLUMNS,
+        look.glyphs.ellipsis,
+      ),
     head: ({ data, body, look }) => offlineLines(data, body.columns, look),
     empty({ data, list }) {
       if (list.filter !== '') return 'No row matches the filter.'

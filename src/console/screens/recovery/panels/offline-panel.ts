@@ -8,9 +8,7 @@ import { type PanelProps, panelColumns, panelRows } from '../../../components/pa
 import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf } from '../../../state/list-state.js'
 import { needText } from '../../../steps/step-lines.js'
-
-const replicaBarLines = (..._: unknown[]): Line[] => ['a', 'b', 'c', 'Kafka']
-
+import { replicaBarLines } from '../../compare/compared.js'
 import { countsOf } from '../../partitions/counts.js'
 import { healthLines } from '../../partitions/health-lines.js'
 import { type OfflineRow, offlineList, offlineRows, selectedOffline } from './offline-rows.js'
