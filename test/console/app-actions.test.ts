@@ -5,8 +5,10 @@ import { everywhereActions } from '../../src/console/screens/everywhere.js'
 
 it('a key that works everywhere, as the header suggests it, means nothing else on any screen', () => {
   const services = {} as never
-  const everywhere = [...everywhereActions(services), ...appActions(services, {} as never)].flatMap(({ keys }) => keys)
-  expect(everywhere).toEqual(expect.arrayContaining(['!', 'R', 'W', 'Y']))
+  const everywhere = [...everywhereActions(services), ...appActions(services, {} as never)]
+    .filter(({ scope }) => scope === 'global')
+    .flatMap(({ keys }) => keys)
+  expect(everywhere).toEqual(expect.arrayContaining(['!', 'R', 'W']))
   const elsewhere = createScreens(services).flatMap(({ actions = [] }) => actions)
   expect(elsewhere.length).toBeGreaterThan(50)
   expect(elsewhere.filter(({ keys }) => keys.some((key) => everywhere.includes(key))).map(({ id }) => id)).toEqual([])

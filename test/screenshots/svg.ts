@@ -13,7 +13,7 @@ export const SCHEMES = {
   dark: { ink: '#d8dee9', paper: '#14181f', reported: 'rgb:14/18/1f' },
   light: { ink: '#1f2328', paper: '#ffffff', reported: 'rgb:ff/ff/ff' },
 } as const
-type Scheme = (typeof SCHEMES)[keyof typeof SCHEMES]
+export type Scheme = (typeof SCHEMES)[keyof typeof SCHEMES]
 
 const PALETTE = [
   '#3b4252',

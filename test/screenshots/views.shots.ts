@@ -5,14 +5,14 @@ import { DEFAULT_SCENARIO_NAME } from '../../src/simulator/scenarios/named.js'
 import { pressOn, startDemo } from '../terminal/harness/played-demo.js'
 import type { ScreenProgram } from '../terminal/harness/screen-program.js'
 import { pngOf } from './png.js'
-import { SCHEMES, svgOf } from './svg.js'
+import { SCHEMES, type Scheme, svgOf } from './svg.js'
 
 // Makes the pictures of screenshots/ (`npm run screenshots`): `kafka-recovery demo --scenario NAME` in a pty of 80x24.
 // Ages, times and ports differ from run to run.
 
 type Shown = Parameters<ScreenProgram['waitFor']>[0]
 
-async function demo(scenario: string, scheme: Parameters<typeof svgOf>[2] & { readonly reported: string } = SCHEMES.dark) {
+async function demo(scenario: string, scheme: Scheme = SCHEMES.dark) {
   const { screen, progress } = await startDemo(scenario, { background: scheme.reported })
   /** A frame may arrive in pieces. */
   const settled = async (): Promise<void> => {

@@ -30,11 +30,11 @@ function palette(index: number, width: number, height: number): string[] {
 }
 
 describe('the palette', () => {
-  it('tells the whole reason of the command under the cursor, in lines of its own where it must', () => {
+  it('tells the whole reason of the command under the cursor, below it', () => {
     const lines = palette(0, 80, 12)
     expect(lines.join(' ').replace(/ +/g, ' ')).toContain(`(${WHY})`)
     expect(lines.at(-2)).toMatch(/^ {2}other/)
-    expect(palette(0, 160, 12).filter((line) => line.includes('ALARM'))).toEqual([`> apply this plan  a  (${WHY})`])
+    expect(palette(0, 160, 12).filter((line) => line.includes('ALARM'))).toEqual([`    (${WHY})`])
   })
 
   it('keeps within its height', () => {

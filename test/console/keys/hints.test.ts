@@ -49,7 +49,8 @@ async function at(keys: readonly string[]): Promise<NightConsole> {
 
 /** Of what the console itself remembers: what the cluster shows may change at any moment, and counts for nothing. */
 function remembered({ ui, data: { plan, draft, restore, repairs, command } }: NightConsole) {
-  return structuredClone([ui, plan, draft, restore, repairs, command])
+  // The table of a question holds functions, which cannot be cloned.
+  return structuredClone([{ ...ui, overlay: ui.overlay?.kind }, plan, draft, restore, repairs, command])
 }
 
 const BYTES: Readonly<Record<string, string>> = { enter: '\r', space: ' ', esc: '\x1b' }
