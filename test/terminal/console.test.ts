@@ -23,7 +23,7 @@ describe('the confirmation', () => {
     const text = await upToConfirmation(started, screen)
     screen.send(`${text.replace('13', '12')}\r`)
     await screen.waitFor('Cancelled')
-    // The acknowledgement of this very set is kept; the question is asked again each time.
+    // The question is asked again each time.
     screen.send('a')
     await screen.waitFor('Type: elect')
     screen.paste(`${text}\r`)

@@ -35,7 +35,7 @@ it.each(others)('the demo %s is finished by %s', async (name, way) => {
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: UNREADABLE[name] ?? [] })
 })
 
-it('saved records are browsed, produced after their step was skipped, and accounted for', async () => {
+it('saved records are browsed, replayed after their step was skipped, and accounted for', async () => {
   const { screen, progress } = await startDemo('save-first')
   const press = async (keys: string, shown: string | RegExp): Promise<void> => {
     screen.send(keys)
@@ -45,9 +45,9 @@ it('saved records are browsed, produced after their step was skipped, and accoun
   await press('6', 'No records are saved')
   await press('0', 'do this step')
   await pressOn(screen, progress, { until: 'elect' })
-  await screen.waitFor(/Step 3: Produce[\s\S]*do this step/)
+  await screen.waitFor(/Step 3: Replay[\s\S]*enter do step/)
   await press('S', 'Type: skip')
-  await press('skip\r', 'No step is left')
+  await press('skip\r', 'Recovered')
 
   await press('6', /salvage-\w+ +2 +601 .*complete/)
   await press('\r', /orders-1 +1 +4,000 to 4,300 +301/)
@@ -56,8 +56,8 @@ it('saved records are browsed, produced after their step was skipped, and accoun
   await press('4,250\r', /> +4,250 /)
   await press('N', /> +4,000 /)
   await press('h', 'Partitions in salvage-')
-  await press('p', 'Type: produce 2 demo')
-  await press('produce 2 demo\r', /Produced 601 records again[\s\S]*> +No step is left/)
+  await press('p', 'Type: replay 2 demo')
+  await press('replay 2 demo\r', /Produced 601 records again[\s\S]*> +No step is left/)
   await press('A', /Cut +601 offsets[\s\S]*Produced again +601 records[\s\S]*PARTITION +OFFSETS CUT/)
   await press('/offline\r', 'Partitions offline: 2 of 3')
   await press('6', /Produced again: 601 records[\s\S]*p produce again/)

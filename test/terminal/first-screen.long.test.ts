@@ -21,14 +21,14 @@ it.each([
   ['rgb:ff/ff/ff', 160, 254],
 ])('keeps its panels in place when the terminal reports the background %s', async (background, red, shade) => {
   const screen = await night.open({ ...OPEN, background })
-  await screen.waitFor(/Steps: 0 of \d+ done.*\n│ > +1 +Stop broker 6 .* now ││ 1 .* down/)
+  await screen.waitFor(/> +1 +Stop broker 6 .* now/)
   expect(
     screen
-      .lines()
+      .drawn()
       .slice(2, -1)
       .filter((line) => !/^[╭│╰].{98}[╮│╯]$/.test(line)),
   ).toEqual([])
-  const row = screen.cells()[screen.lines().findIndex((line) => line.startsWith('│ >'))] ?? []
+  const row = screen.cells()[screen.drawn().findIndex((line) => line.startsWith('│ >'))] ?? []
   expect(row.find(({ text }) => text === 'S')).toMatchObject({
     foreground: { index: red },
     background: { index: shade },
@@ -42,7 +42,7 @@ it.each([
 it('says the same in ASCII without colours, and does not ask for the background', async () => {
   const screen = await night.open({ ...OPEN, env: { NO_COLOR: '1', LANG: 'C' } })
   await screen.waitFor(READY)
-  expect(screen.text()).toMatch(/^\+- +DANGER: Stop broker 6 .* -+\+$.*broker 4 #+ 48,210/ms)
+  expect(screen.text()).toMatch(/^\+- +DANGER: Stop broker 6 .* -+\+$.*4 \(best\) +#+=+ +48,210/ms)
   expect(screen.raw).not.toMatch(/[^\0-\x7f]|38;5;|\]11;/)
   await screen.dispose()
 })
@@ -54,7 +54,8 @@ it('is spoken as headings and lines, without borders or bars', async () => {
     /DANGER: Stop broker 6/,
     /> +1 +Stop broker 6 .*now\r/,
     /\/data\/b failed\r/,
-    /broker 4 ends at +48,210/,
+    /Contain +Stop broker 6\r/,
+    /Broker 4 \(best\) of ledger-0/,
   ]) {
     expect(screen.raw).toMatch(line)
   }

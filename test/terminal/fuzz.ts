@@ -53,8 +53,8 @@ export async function pressRandomKeys(seed: number, number: number): Promise<voi
     const before = started.assignments()
     const place = started.simulator.clusterId
     const pastes = [
-      `elect 13 ${place}\r`,
-      `elect 12 ${place}\r`,
+      'elect 13 partitions\r',
+      'elect 12 partitions\r',
       'accept internalTopic 1\r',
       'jjjq\r',
       `restore 13 ${place}\r`,
@@ -63,7 +63,7 @@ export async function pressRandomKeys(seed: number, number: number): Promise<voi
     const open = () => started.open({ env: { EDITOR: 'true', VISUAL: 'true' } })
     // The first one stands before the last question when the keys begin: else it were luck whether anything is proven.
     let screen = await open()
-    await screen.waitFor(/ A .* 13\b/)
+    await screen.waitFor('13 ready to elect')
     screen.send('a')
     await screen.waitFor('13 to elect')
     screen.send('a')
@@ -99,7 +99,7 @@ export async function pressRandomKeys(seed: number, number: number): Promise<voi
 
 /** The shortest way up to the last question, as far as it leads from here: what is pressed next is pressed before that. */
 async function march(screen: ScreenProgram, isLeft: () => boolean): Promise<void> {
-  for (const keys of ['\x1b', '\x1b', '1', 'a', 'a', 'accept internalTopic 1\r', 'a']) {
+  for (const keys of ['\x1b', '\x1b', '1', 'a', 'a']) {
     if (isLeft() || screen.text().includes('Type: elect 1')) return
     screen.send(keys)
     await settled(screen, isLeft)

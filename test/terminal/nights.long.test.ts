@@ -30,7 +30,7 @@ async function night(scenario: Scenario): Promise<SimulatedConsoles> {
 }
 
 /** Everything in one line, as a reader takes it. */
-const flat = (screen: ScreenProgram) => unboxed(screen.lines()).join(' ').replace(/\s+/g, ' ')
+const flat = (screen: ScreenProgram) => screen.lines().join(' ').replace(/\s+/g, ' ')
 const marked = (screen: ScreenProgram) => screen.lines().flatMap((line) => /^[> ]\* (\S+)/.exec(line)?.[1] ?? [])
 const wholeNumber = (number: number) => number.toLocaleString('en-US')
 
@@ -55,7 +55,6 @@ function expectHarmlessWrites(started: SimulatedConsoles, elected: ReadonlySet<s
 describe('a rack outage', () => {
   const kinds = partitionKinds()
   const of = (...wanted: string[]) => [...kinds].filter(([, { kind }]) => wanted.includes(kind)).map(([name]) => name)
-  const internal = (names: readonly string[]) => names.filter((name) => name.startsWith('__')).length
   const lost = (names: readonly string[]) =>
     wholeNumber(names.reduce((sum, name) => sum + lossOf(name, kinds.get(name)!.kind), 0))
 
@@ -64,22 +63,19 @@ describe('a rack outage', () => {
     const before = started.assignments()
     const screen = await started.open()
     await screen.waitFor('1,200 OFFLINE of 1,800, in 4 topics')
-    await screen.waitFor((lines) => lines.join('\n').includes('6 of 9 up, DOWN 7 8 9'))
+    await screen.waitFor('6/9 brokers up')
     // Each has a replica on a missing broker, which the steps start first.
-    await screen.waitFor(/ B .* 1,200 /)
-    await screen.waitFor(/DO NOW +Save /)
+    await screen.waitFor('1,200 after a start')
+    await screen.waitFor('DO NOW: Save ')
 
     // Marked: some that wait for 8, and some for 7.
-    await moveTo(screen, /^> +B /)
-    screen.send('\r')
-    await screen.waitFor(/waiting partitions .* of 1,200/)
     screen.send('/payments\r')
     await screen.waitFor('(filter payments)')
     for (const row of [
-      /^> +\S+ +wait for broker 8 /,
-      /^> +\S+ +wait for broker 7 /,
-      /^> +\S+ +wait for broker 8 /,
-      /^> +\S+ +wait for broker 7 /,
+      /^> +\S+ +start 8\b/,
+      /^> +\S+ +start 7\b/,
+      /^> +\S+ +start 8\b/,
+      /^> +\S+ +start 7\b/,
     ]) {
       await moveTo(screen, row)
       const count = marked(screen).length + 1
@@ -97,29 +93,27 @@ describe('a rack outage', () => {
     await screen.waitFor('Type "gone 7 8 9"')
     screen.send('gone 7 8 9\r')
     await screen.waitFor('1,190 to elect')
-    await screen.waitFor('[4]Plan')
+    await screen.waitFor('>4 Plan')
     const [here = ''] = of('waitFor7')
     await moveTo(screen, new RegExp(`^> +\\S+-${here.slice(here.lastIndexOf('-') + 1)} `))
-    await screen.waitFor((lines) => lines.join('\n').includes(`── ${here} `))
+    await screen.waitFor((lines) => lines.join('\n').includes(`─ ${here} `))
     expect(started.writes()).toEqual([])
 
     await started.simulator.apply({ brokerUp: 8 })
     await screen.waitFor('650 to elect')
     await screen.waitFor('240 CHANGED')
     await screen.waitFor((lines) => lines.join('\n').includes('300 not offline any more'))
-    await screen.waitFor((lines) => lines.join('\n').includes('[1]Partitions 900'))
+    await screen.waitFor((lines) => lines.join('\n').includes(' 900 OFFLINE'))
     // What changed stands on top now: the cursor went down with its partition.
-    await screen.waitFor((lines) => lines.join('\n').includes(`── ${here} `))
+    await screen.waitFor((lines) => lines.join('\n').includes(`─ ${here} `))
 
     // Told, and left alone by everything else.
     screen.send('1')
     await screen.waitFor('900 OFFLINE of 1,800')
-    await screen.waitFor('7 of 9 up, DOWN 7 9')
-    await screen.waitFor(/ B .* 660 /)
-    await screen.waitFor(/ A .* 240 /)
-    await screen.waitFor(/^> {2}B /m)
-    screen.send('\r')
-    await screen.waitFor(/of 660 \(filter payments\).* 4 marked/)
+    await screen.waitFor('7/9 brokers up')
+    await screen.waitFor('660 after a start')
+    await screen.waitFor('240 ready to elect')
+    await screen.waitFor(/\(filter payments\).* 4 marked/)
     expect(marked(screen)).toEqual(stays)
     expect(screen.text()).toMatch(new RegExp(`^>\\* ${stays[1]} `, 'm'))
     screen.send('p')
@@ -129,22 +123,20 @@ describe('a rack outage', () => {
     screen.send('5')
     await screen.waitFor('Broker 8 is up, was down.')
     screen.send('g')
-    await screen.waitFor((lines) => /300 partitions\)? have a leader again, broker 8, by itself/.test(lines.join(' ')))
+    await screen.waitFor((lines) => /Online again, by itself, on broker 8: /.test(lines.join(' ')))
 
     // What is left of the plan, as it was seen.
     const first = of('electable', 'waitFor7')
     screen.send('4')
     await screen.waitFor('650 to elect')
     screen.send('a')
-    await screen.waitFor(`Type: accept internalTopic ${internal(first)}`)
-    screen.send(`accept internalTopic ${internal(first)}\r`)
-    await acknowledge(screen, `elect 650 ${placeOf(started)}`)
-    await screen.waitFor(() => flat(screen).includes('240 changed since they were seen'))
+    await acknowledge(screen, 'elect 650 partitions')
+    await screen.waitFor(() => flat(screen).includes('250 more on the Plan screen are NOT elected'))
     expect(started.writes()).toEqual([])
-    screen.send(`elect 650 ${placeOf(started)}\r`)
+    screen.send('elect 650 partitions\r')
     await screen.waitFor('650 elected')
-    await screen.waitFor(`predicted at least ${lost(first)} + ?, measured ${lost(first)} + ?`)
-    await screen.waitFor('[1]Partitions 250')
+    await screen.waitFor(`${lost(first)} + ? offsets, as predicted`)
+    await screen.waitFor(' 250 OFFLINE')
 
     // Then what changed, once it was looked at: 8 is read now, and would lose records.
     const second = of('electableWith8')
@@ -153,13 +145,11 @@ describe('a rack outage', () => {
     screen.send('c')
     await screen.waitFor('240 to elect')
     screen.send('a')
-    await screen.waitFor(`Type: accept internalTopic ${internal(second)}`)
-    screen.send(`accept internalTopic ${internal(second)}\r`)
-    await acknowledge(screen, `elect 240 ${placeOf(started)}`)
-    screen.send(`elect 240 ${placeOf(started)}\r`)
+    await acknowledge(screen, 'elect 240 partitions')
+    screen.send('elect 240 partitions\r')
     await screen.waitFor('240 elected')
-    await screen.waitFor(`predicted at least ${lost(second)}, measured ${lost(second)}`)
-    await screen.waitFor('[1]Partitions 10')
+    await screen.waitFor(`${lost(second)} offsets, as predicted`)
+    await screen.waitFor(' 10 OFFLINE')
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
     await screen.waitFor(() => flat(screen).includes('10 of 1,800 partitions offline'))
@@ -189,31 +179,31 @@ describe('state Z', () => {
     const before = started.assignments()
     const logs = ends(started)
     const screen = await started.open()
-    const lines = await screen.waitFor('ALARM, broker 4')
-    expect(lines[0]).toMatch(/^! Broker 4 \(127\.0\.0\.1\) is up with an EMPTY log of 15 partitions/)
+    const lines = await screen.waitFor('Press ! for the steps')
+    expect(lines[2]).toMatch(/^! Broker 4 \(127\.0\.0\.1\) is up with an EMPTY log of 15 partitions/)
     // No broker is to be started while it stands.
-    await screen.waitFor(/^> +! +ALARM, broker 4: enter: steps/m)
-    expect(screen.text()).not.toMatch(/DO NOW +Start/)
+    await screen.waitFor(/^> +ledger-0 +stop 4 first/m)
+    expect(screen.text()).not.toMatch(/DO NOW: Start/)
 
-    screen.send('\r')
-    await screen.waitFor(/> +1 +Stop broker 4 +now/)
+    screen.send('!')
+    await screen.waitFor('DANGER: Stop broker 4 now')
     // Too early: nothing is sent for what would make 4 the leader.
     screen.send('p')
     await screen.waitFor('nothing to elect')
-    await screen.waitFor((lines) => lines.join('\n').includes('15 need your decision: blocked 15'))
+    await screen.waitFor((lines) => lines.join('\n').includes('15 need your decision'))
     screen.send('a')
     await screen.waitFor('There is nothing to elect')
     screen.send('\x1b')
-    await screen.waitFor(/> +1 +Stop broker 4 +now/)
+    await screen.waitFor('DANGER: Stop broker 4 now')
     expect(started.writes()).toEqual([])
 
     await started.simulator.apply({ brokerDown: 4 })
-    await screen.waitFor(/Stop broker 4 +✓ done/)
+    await screen.waitFor('done: Stop broker 4')
     screen.send('p')
     await screen.waitFor('15 to elect')
     await screen.waitFor((lines) => lines.join('\n').includes('Plan for the 15 of the alarm about broker 4'))
     screen.send('a')
-    const text = `elect 15 ${placeOf(started)}`
+    const text = 'elect 15 partitions'
     await acknowledge(screen, text)
     screen.send(`${text}\r`)
     await screen.waitFor('15 elected')
@@ -222,13 +212,13 @@ describe('state Z', () => {
     expect(started.leaderOf('audit', 0)).toBe(-1)
 
     screen.send('1')
-    await screen.waitFor(/^\W+B .*waiting: a broker has to start/m)
+    await screen.waitFor('after a start')
     screen.send('!')
     await screen.waitFor(/Start broker 4/)
     await screen.waitFor((lines) => !/DANGER|Elect .* (15 partitions|ledger)/.test(lines.join('\n')))
     await started.simulator.apply({ brokerUp: 4 })
-    await screen.waitFor('[1]Partitions 0')
-    await screen.waitFor('3 of 4 up, DOWN 3')
+    await screen.waitFor((lines) => !lines[0]?.includes('OFFLINE'))
+    await screen.waitFor('3/4 brokers up')
     expect(started.leaderOf('audit', 0)).toBe(4)
 
     const ledger = Array.from({ length: 15 }, (_, partition) => `ledger-${partition}`)
@@ -249,8 +239,8 @@ describe('a plan that two consoles share', () => {
     const started = await night(sharedNight())
     const before = started.assignments()
     const small = await started.open({ columns: 60, rows: 20 })
-    await small.waitFor(/ A .* 13\b/)
-    await small.waitFor(/ B .* 6\b/)
+    await small.waitFor('13 ready to elect')
+    await small.waitFor('6 after a start')
     small.send('b')
     await small.waitFor('Type "gone 4"')
     small.send('gone 4\r')
@@ -269,7 +259,7 @@ describe('a plan that two consoles share', () => {
     // 4 is back: it leads what it led last, and loses records of what it is a mere replica of.
     await started.simulator.apply({ brokerUp: 4 })
     const wide = await started.open({ columns: 120, rows: 40 })
-    await wide.waitFor(/ A .* 18\b/)
+    await wide.waitFor('18 ready to elect')
     wide.send(':open plan night.json\r')
     await wide.waitFor('13 to elect')
     await wide.waitFor('5 CHANGED')
@@ -279,18 +269,16 @@ describe('a plan that two consoles share', () => {
       expect(wide.text()).toMatch(new RegExp(`stock-${partition} +- .*CHANGED`))
     }
     wide.send('g')
-    await wide.waitFor(/── stock-0 /)
+    await wide.waitFor(/─ stock-0 /)
     await wide.waitFor(() =>
       flat(wide).includes('CHANGED since it was planned, and skipped: broker 4 was unread, and would lose records'),
     )
     await wide.waitFor(/refunds-0 .*led by 4 now/)
     wide.send('a')
-    await wide.waitFor('Type: accept internalTopic 1')
-    wide.send('accept internalTopic 1\r')
-    await acknowledge(wide, `elect 13 ${placeOf(started)}`)
-    await wide.waitFor(() => flat(wide).includes('5 changed since they were seen'))
+    await acknowledge(wide, 'elect 13 partitions')
+    await wide.waitFor(() => flat(wide).includes('5 more on the Plan screen are NOT elected'))
     expect(started.writes()).toEqual([])
-    wide.send(`elect 13 ${placeOf(started)}\r`)
+    wide.send('elect 13 partitions\r')
     await wide.waitFor('13 elected')
 
     const orders = Array.from({ length: 12 }, (_, partition) => `orders-${partition}`)

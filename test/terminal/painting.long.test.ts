@@ -146,7 +146,7 @@ describe('sizes', () => {
     const screen = await open()
     for (let turn = 0; turn < 40; turn += 1) screen.resize(60 + ((turn * 7) % 60), 20 + ((turn * 5) % 20))
     screen.resize(90, 25)
-    await screen.waitFor((lines) => (lines[24] ?? '').includes('quit') && (lines[23] ?? '').startsWith('1 of 200'))
+    await screen.waitFor((lines) => (lines[24] ?? '').includes('quit') && (lines[23] ?? '').includes('1 of 200'))
     expect(screen.lines().filter((line) => line.includes('quit'))).toHaveLength(1)
   })
 })
@@ -278,7 +278,7 @@ describe('what counts as a key', () => {
     screen.send('pelect 2 prod-eu\r')
     await screen.waitFor('Type: elect 2 prod-eu')
     // All of it was dropped: the question stands, its line is empty, and it can be answered.
-    await screen.waitFor(/^│ > +│$/m)
+    await screen.waitFor(/^>$/m)
     screen.send('elect 2 prod-eu\r')
     await screen.waitFor('ELECTED')
   })

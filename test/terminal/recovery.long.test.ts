@@ -10,7 +10,7 @@ import { type SimulatedConsoles, simulatedConsoles, unboxed } from './harness/si
 
 // The Recovery screen in a pty: Enter and the typed texts alone finish a recovery, and nothing is sent without them.
 
-const flat = (lines: readonly string[]) => unboxed(lines).join(' ').replace(/\s+/g, ' ')
+const flat = (lines: readonly string[]) => lines.join(' ').replace(/\s+/g, ' ')
 const ends: (() => Promise<unknown>)[] = []
 afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end()
@@ -25,7 +25,7 @@ async function night(name: string): Promise<SimulatedConsoles> {
 
 /** Presses Enter once the step is next. */
 async function take(screen: ScreenProgram, title: string): Promise<void> {
-  await screen.waitFor(new RegExp(`> +\\d+ +${title}[^│]* now │`))
+  await screen.waitFor(new RegExp(`(Step \\d+|DANGER): ${title}.*enter do step`, 's'))
   screen.send('\r')
 }
 
@@ -59,7 +59,7 @@ it("finishes a recovery with Enter, the typed texts and the profile's commands",
 
 it('says what to do on the host, and sends nothing that is unconfirmed or outdated', async () => {
   const started = await night('emptied-leader')
-  const phrase = `elect 1 ${started.simulator.clusterId}`
+  const phrase = 'elect 1 partition'
   const screen = await started.open({ columns: 100, rows: 30 })
   screen.send('!')
   await take(screen, 'Stop broker 1')
@@ -68,7 +68,7 @@ it('says what to do on the host, and sends nothing that is unconfirmed or outdat
 
   await take(screen, 'Save')
   await take(screen, 'Elect')
-  await screen.waitFor(/PARTITION +LEADER +CUT/)
+  await screen.waitFor(/PARTITION +LEADER +TRUNCATED/)
   await screen.waitFor((lines) => flat(lines).includes(`Type: ${phrase}`))
   screen.send('elect\r')
   await screen.waitFor('Cancelled')
@@ -80,18 +80,16 @@ it('says what to do on the host, and sends nothing that is unconfirmed or outdat
   expect(started.writes()).toEqual([])
 })
 
-it('records a declaration, refuses another word, and writes nothing when read-only', async () => {
+it('records a declaration, takes no answer by default, and writes nothing when read-only', async () => {
   const started = await night('longest-is-not-best')
   const screen = await started.open({ args: ['--bootstrap-server', started.simulator.bootstrapServers, '--read-only'] })
   screen.send('!')
   await take(screen, 'Save')
   await take(screen, 'Declare the state of the disks of broker 3')
   await screen.waitFor(/gone +neither broker nor data will return/)
-  screen.send('lost\r')
-  await screen.waitFor('Nothing was recorded')
-  await take(screen, 'Declare')
-  await screen.waitFor('Type one of')
-  screen.send('gone\r')
+  screen.send('x\r')
+  await screen.waitFor('This needs an answer.')
+  screen.send('g\r')
   await screen.waitFor('Recorded: broker 3 gone.')
   await take(screen, 'Elect')
   await screen.waitFor(/read-only/)

@@ -1,18 +1,18 @@
 import type { ScreenProgram } from './screen-program.js'
-import { acknowledge, placeOf, type SimulatedConsoles } from './simulated-console.js'
+import { acknowledge, type SimulatedConsoles } from './simulated-console.js'
 
-/** Group A on the Plan screen. */
+/** The ready partitions on the Plan screen. */
 export async function planA(screen: ScreenProgram, elect = 13): Promise<void> {
-  await screen.waitFor(/ A .* 13\b/)
+  await screen.waitFor('13 ready to elect')
   screen.send('a')
   await screen.waitFor(`${elect} to elect`)
 }
 
 /** Up to the question with the last word; nothing but that is missing. */
-export async function upToConfirmation(started: SimulatedConsoles, screen: ScreenProgram): Promise<string> {
+export async function upToConfirmation(_started: SimulatedConsoles, screen: ScreenProgram): Promise<string> {
   await planA(screen)
   screen.send('a')
-  const text = `elect 13 ${placeOf(started)}`
+  const text = 'elect 13 partitions'
   await acknowledge(screen, text)
   return text
 }

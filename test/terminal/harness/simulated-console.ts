@@ -11,7 +11,7 @@ import { type ShellJob, startJob } from './shell-job.js'
 import { unboxed } from './unboxed.js'
 
 /** On every first screen on which something is offline. */
-const FIRST_SCREEN = 'OFFLINE of'
+const FIRST_SCREEN = ' OFFLINE'
 
 const WRITING = new Set(['AlterPartitionReassignments', 'ElectLeaders', 'IncrementalAlterConfigs'])
 
@@ -129,19 +129,7 @@ export function placeOf({ simulator }: Pick<SimulatedConsoles, 'simulator'>): st
   return simulator.clusterId
 }
 
-/** Types each acknowledgement that is asked for, until the question that begins with `last` is there. */
-export async function acknowledge(screen: ScreenProgram, last: string): Promise<void> {
-  const typed = new Set<string>()
-  for (;;) {
-    const asked = (lines: string[]) => {
-      const text = lines.join(' ').replace(/\s+/g, ' ')
-      if (text.includes(`Type: ${last}`)) return last
-      const [, code] = /Type: (accept \w+ [\d,]+)/.exec(text) ?? []
-      return code === undefined || typed.has(code) ? null : code
-    }
-    const text = asked(await screen.waitFor((lines) => asked(lines) !== null))
-    if (text === null || text === last) return
-    typed.add(text)
-    screen.send(`${text}\r`)
-  }
+/** Waits for the confirmation whose phrase begins so. */
+export async function acknowledge(screen: ScreenProgram, phrase: string): Promise<void> {
+  await screen.waitFor(`Type: ${phrase}`)
 }
