@@ -53,7 +53,7 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true)
   return {
     summary: [
       ...facts(['Recovers', counted(totals.recovers, 'partition')], ...totalFacts(totals)),
-      ...riskSentences(risks),
+      ...riskSentences([...risks, ...unreplicatedText(effects)]),
       ...sentences(
         [
           isOpen ? 'This assumes that undeclared disks are intact, and none of them is mounted.' : null,
@@ -67,6 +67,15 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true)
       ...section('Leaders, worst first', isExplained ? table([stepColumn, ...EFFECT_COLUMNS], effects) : []),
     ],
   }
+}
+
+function unreplicatedText(effects: readonly PartitionEffect[]): string[] {
+  const passed = effects.filter(({ unreplicatedOn }) => unreplicatedOn !== null)
+  const brokers = [...new Set(passed.flatMap(({ unreplicatedOn }) => unreplicatedOn ?? []))].sort((a, b) => a - b)
+  if (passed.length === 0) return []
+  return [
+    `Any records of ${partitionsText(passed)} that ${brokerList(brokers)} had not replicated (acks=1) can be lost. To save them, stop here and declare the disk with --log-dir.`,
+  ]
 }
 
 /** "Recovers 9; truncates 1,083: 1,000 saved, 83 LOST; unknown in 2 partitions." Null: the step has no figures. */
@@ -122,7 +131,7 @@ export const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
   {
     title: 'LEADER',
     align: 'right',
-    cell: ({ leader, recovers }) => (leader === null ? (recovers ? 'best' : 'stays') : String(leader)),
+    cell: ({ leader }) => String(leader ?? 'best'),
   },
   {
     title: 'TRUNCATED',

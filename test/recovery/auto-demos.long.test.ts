@@ -17,7 +17,7 @@ async function totalsOf(night: Played) {
 
 const NAMES = listNamedScenarios().map(({ name }) => name)
 
-test.each(NAMES)('%s costs the same by Auto as by single steps, after one dry run', async (name) => {
+test.each(NAMES)('%s costs the same by Auto as by single steps, and its dry run holds', async (name) => {
   const single = await started(name)
   await single.walk()
   const expected = await totalsOf(single)
@@ -27,5 +27,7 @@ test.each(NAMES)('%s costs the same by Auto as by single steps, after one dry ru
   const confirm = async (request: Confirmation) => (asked.push(request) ? 'yes' : 'no')
   expect((await night.auto({ deliberates: true, confirm })).turn).toBe('next')
   expect(await totalsOf(night)).toEqual(expected)
-  expect(asked.flatMap((request) => (request.kind === 'dryRun' ? [request.beyond] : []))).toEqual([null])
+  // The answer about a copy is given after an election, and brings steps that no dry run could show.
+  const again = name === 'keep-offsets' ? [expect.stringMatching(/^Stop broker 1 for the copy/)] : []
+  expect(asked.flatMap((request) => (request.kind === 'dryRun' ? [request.beyond] : []))).toEqual([null, ...again])
 })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { Confirmation, Operator } from '../../src/recovery/drive/operator.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { dryRunView } from '../../src/views/dry-run.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
 const log = (end: number) => ({
@@ -70,6 +71,8 @@ describe('ceremony', () => {
     expect(forms).toEqual([['Broker 1', 'Broker 2']])
     expect(asked.map(({ kind }) => kind)).toEqual(['dryRun'])
     expect(phrases()).toEqual([])
+    const shown = asked.flatMap((request) => (request.kind === 'dryRun' ? dryRunView(request).summary : []))
+    expect(JSON.stringify(shown)).toContain('records of orders-1 that broker 2 had not replicated')
     expect(unwrapped(said)).toMatch(/Start broker 1.*Start broker 2/)
     expect(night.writes).toEqual([])
   })

@@ -219,10 +219,15 @@ export function acceptText(code: AcknowledgedCode, partitions: number): string {
 /** A longer name of a cluster is shown above the question, and not typed. */
 const SHORT_NAME = 16
 
-/** What has to be typed to elect: "elect 178 partitions", and "on prod" for a cluster that is saved under a short name. */
-export function electText(partitions: number, savedAs: string | null): string {
-  const place = savedAs === null || savedAs.length > SHORT_NAME ? '' : ` on ${savedAs}`
-  return `elect ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}${place}`
+/** The name of a saved cluster, if it is short enough to be typed. */
+export function typedName(savedAs: string | null): string | null {
+  return savedAs === null || savedAs.length > SHORT_NAME ? null : savedAs
+}
+
+/** What has to be typed: "elect 178 partitions", and "on prod" for a cluster that is saved under a short name. */
+export function electText(partitions: number, savedAs: string | null, verb = 'elect'): string {
+  const name = typedName(savedAs)
+  return `${verb} ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}${name === null ? '' : ` on ${name}`}`
 }
 
 /** What a confirmation calls the cluster: the name that it is saved under, else its id. `check` prints both. */

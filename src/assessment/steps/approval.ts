@@ -2,7 +2,7 @@ import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
-import type { Step } from './step.js'
+import type { Step, StepCode } from './step.js'
 
 const RISKY: ReadonlySet<Step['kind']> = new Set(['stop', 'elect', 'copy', 'recreate', 'reassign', 'produce'])
 
@@ -48,16 +48,20 @@ interface Allowance {
   replayed: number
   isUnknown: boolean
   isLostEntirely: boolean
+  /** The start that passes over a last leader, whose unreplicated records were shown as given up. */
+  passing: PartitionEffect | null
 }
 
 /** The steps that the operator has confirmed: one, or a whole dry run. Each fresh step is checked against them. */
 export class Approval {
   /** A stop or a start is approved once: a broker that fails again is news. */
   #steps: readonly ForecastStep[]
+  readonly #hasCommittedLoss: boolean
   readonly #allowances = new PartitionMap<Allowance>()
 
   constructor(steps: readonly ForecastStep[]) {
     this.#steps = steps
+    this.#hasCommittedLoss = steps.some(({ risks }) => risks.includes('committedLoss'))
     for (const { effects, replays } of steps) {
       for (const effect of effects) {
         const allowance = this.#allowanceOf(effect)
@@ -65,6 +69,7 @@ export class Approval {
         allowance.lost += effect.lost
         allowance.isUnknown ||= effect.unknownOn.length > 0
         allowance.isLostEntirely ||= effect.isLostEntirely
+        if (effect.unreplicatedOn !== null) allowance.passing = effect
       }
       for (const replay of replays) this.#allowanceOf(replay).replayed += replay.offsets
     }
@@ -75,10 +80,14 @@ export class Approval {
     const { step, risks, effects, replays } = fresh
     const { action } = step
     const isFree = ['wait', 'inspect', 'save'].includes(step.kind) && risks.length === 0
-    if (isFree) return null
+    if (isFree || this.#givesUpAsShown(fresh)) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
-    if (alike.length === 0 || !this.#covers(alike, step)) return 'the dry run did not have this step'
-    if (risks.some((code) => !alike.some((approved) => approved.risks.includes(code)))) return 'it has a new risk'
+    if (step.kind === 'declare' || alike.length === 0 || !this.#covers(alike, step))
+      return 'the dry run did not have this step'
+    // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
+    const isShown = (code: StepCode): boolean =>
+      code === 'committedLoss' ? this.#hasCommittedLoss : alike.some((approved) => approved.risks.includes(code))
+    if (!risks.every(isShown)) return 'it has a new risk'
     const goOffline = ({ step: { action: shown } }: ForecastStep): number =>
       shown.kind === 'stop' && shown.broker === step.broker ? shown.goOffline : 0
     if (action.kind === 'stop' && !step.isUrgent && action.goOffline > Math.max(...alike.map(goOffline))) {
@@ -99,6 +108,16 @@ export class Approval {
   spend({ kind, broker }: Step): void {
     const index = this.#steps.findIndex(({ step }) => step.kind === kind && step.broker === broker)
     if (index >= 0 && (kind === 'start' || kind === 'stop')) this.#steps = this.#steps.toSpliced(index, 1)
+  }
+
+  /** Whether the step asks for a disk, or gives it up, only for unreplicated records that the dry run named. */
+  #givesUpAsShown({ step, effects }: ForecastStep): boolean {
+    const isShown = (effect: PartitionEffect): boolean => {
+      const { passing } = this.#allowanceOf(effect)
+      return passing?.unreplicatedOn === step.broker && passing.leader === effect.leader
+    }
+    const isAboutDisk = step.kind === 'giveUp' || step.kind === 'declare'
+    return isAboutDisk && effects.length > 0 && effects.length === step.partitions.length && effects.every(isShown)
   }
 
   #covers(alike: readonly ForecastStep[], step: Step): boolean {
@@ -126,7 +145,7 @@ export class Approval {
   #allowanceOf(partition: Pick<PartitionEffect, 'topic' | 'partition'>): Allowance {
     const known = this.#allowances.get(partition)
     if (known !== undefined) return known
-    const none = { truncated: 0, lost: 0, replayed: 0, isUnknown: false, isLostEntirely: false }
+    const none = { truncated: 0, lost: 0, replayed: 0, isUnknown: false, isLostEntirely: false, passing: null }
     this.#allowances.set(partition, none)
     return none
   }

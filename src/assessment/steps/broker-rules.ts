@@ -136,7 +136,11 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       recovers: led.length,
       electable: electable.length,
       emptied: emptied.map((partition) => partition.state),
-      followsUnread: !isWiped && disks.mounts.length === 0 && world.incident.progress.unreadBrokers.includes(broker),
+      followsUnread:
+        !isWiped &&
+        !disks.isGivenUp &&
+        disks.mounts.length === 0 &&
+        world.incident.progress.unreadBrokers.includes(broker),
       truncates: led.reduce((sum, partition) => sum + movedIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
         const leaders = leadersAfter(partition, broker)

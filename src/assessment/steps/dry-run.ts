@@ -1,6 +1,6 @@
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { hasRole, INTERNAL_TOPICS, lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { hasRole, INTERNAL_TOPICS, knownLeader, lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -29,7 +29,7 @@ interface Amounts {
 /** What one step does to one partition. */
 export interface PartitionEffect extends TopicPartition, Amounts {
   readonly step: Step
-  /** The leader that it gets. Null: it has one, or the best replica is known only once it has been read. */
+  /** The leader that it gets or keeps. Null: the best replica is known only once it has been read. */
   readonly leader: number | null
   /** Whether it comes online. */
   readonly recovers: boolean
@@ -37,6 +37,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly unknownOn: readonly number[]
   /** Those of them whose data is lost, so that no reading can settle it. */
   readonly lostOn: readonly number[]
+  /** The unread last leader, if a start makes a leader of another replica that has all committed records. */
+  readonly unreplicatedOn: number | null
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
 }
@@ -142,7 +144,7 @@ class Ledgers {
 }
 
 /** What a step does to a partition, before it is set against what is saved. */
-interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownOn'> {
+interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownOn' | 'unreplicatedOn'> {
   readonly before: Partition
   readonly truncated: readonly LostRange[]
   /** The leader's log is empty, although the partition had records or may have had. */
@@ -154,7 +156,7 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
   for (const [index, partition] of partitions.entries()) named.set(partition, index)
   const changes = world.cases.map((before, place): Change | null => {
     const index = named.get(before.state)
-    const kept = { before, leader: null, recovers: false, truncated: NONE, unknownOn: NONE, beginsAgain: false }
+    const kept = unchanged(before)
     const leader = next.cases[place]?.state.leader
     switch (action.kind) {
       case 'elect':
@@ -163,7 +165,11 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
       case 'start': {
         const started = replicaOn(before.replicas, action.broker)
         if (started?.access !== 'away' || typeof leader !== 'number') return null
-        if (before.state.leader === null) return takeover(before, replicaOn(before.replicas, leader))
+        if (before.state.leader === null)
+          return {
+            ...takeover(before, replicaOn(before.replicas, leader)),
+            unreplicatedOn: passedLastLeader(before, leader),
+          }
         const truncated = lostByFollowing(before, started)
         const unknownOn = started.isOwed ? [started.broker] : NONE
         return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
@@ -173,19 +179,34 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
         const truncated = before.replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
         const unknownOn = before.replicas.flatMap(({ broker, isExact }) => (isExact ? [] : [broker]))
         const [first = null] = action.moves[index]?.to ?? []
-        return { before, leader: first, recovers: true, truncated, unknownOn, beginsAgain: true }
+        return { ...kept, leader: first, recovers: true, truncated, unknownOn, beginsAgain: true }
       }
       case 'copy': {
         const log = index === undefined ? undefined : action.logs[index]
         return log === undefined ? null : { ...kept, truncated: missingFrom(log.source, rangesOf(log.displaced)) }
       }
+      case 'declare':
       case 'giveUp':
+        if (action.kind === 'declare' && (action.question !== 'mount' || before.state.leader === null)) return null
         return index === undefined ? null : { ...kept, unknownOn: [action.broker] }
       default:
         return null
     }
   })
   return changes.filter((change) => change !== null)
+}
+
+function unchanged(before: Partition): Change {
+  const leader = knownLeader(before.state.leader)
+  return { before, leader, recovers: false, truncated: NONE, unknownOn: NONE, unreplicatedOn: null, beginsAgain: false }
+}
+
+/** Kafka elects a member of the ELR only after a clean stop, so only records that the last leader had alone can be missing. */
+function passedLastLeader({ state, replicas }: Partition, leader: number): number | null {
+  const last = replicaOn(replicas, lastLeader(state))
+  const isEligible = state.elr?.includes(leader) === true && replicaOn(replicas, leader)?.isSuspect === false
+  const isUnread = last?.access === 'away' && last.fate === 'kept' && last.returns && last.held === null
+  return isEligible && isUnread && last.broker !== leader ? last.broker : null
 }
 
 /** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
@@ -218,7 +239,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
         losses.some(({ broker, offsets }) => broker === replica.broker && offsets === null)
   const truncated = losses.flatMap(({ ranges }) => ranges)
   return {
-    before,
+    ...unchanged(before),
     leader: leader?.broker ?? null,
     recovers: true,
     truncated,
@@ -228,7 +249,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
 }
 
 function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
-  const { before, leader, recovers, unknownOn } = change
+  const { before, leader, recovers, unknownOn, unreplicatedOn } = change
   const { state, replicas } = before
   const truncated = withoutRanges(mergeRanges(change.truncated), ledger.counted)
   ledger.counted = ledger.counted.concat(truncated)
@@ -248,6 +269,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     savedBySteps: open - lost,
     lost,
     unknownOn,
+    unreplicatedOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOn(replicas, broker))),
     isLostEntirely: change.beginsAgain && (all === 0 || lost > 0),
   }

@@ -130,6 +130,7 @@ class Dialogs {
   }
 
   async confirm(request: Confirmation): Promise<Answer> {
+    if (request.kind === 'step' && request.phrase === null && !request.changes) return 'yes'
     this.#pause()
     if (request.kind === 'command') {
       const limit = `, for at most ${request.timeLimitMs / 1000} s`

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { electText, typedName } from '../../assessment/plan/election-policy.js'
 import { isRisky } from '../../assessment/steps/approval.js'
 import { dryRunning, type ForecastStep } from '../../assessment/steps/dry-run.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
@@ -41,8 +42,11 @@ export function* previewingPath(
   return { dryRun: yield* dryRunning(assessment), onHosts: new Map(onHosts) }
 }
 
-/** What the operator types to confirm a previewed step on the cluster of this name. Null: it has no risk. */
-export function phraseOf({ step, assessment, forecast, replay, command }: Preview, clusterName: string): string | null {
+/** What the operator types to confirm a previewed step on the cluster that is saved under this name. Null: it has no risk. */
+export function phraseOf(
+  { step, assessment, forecast, replay, command }: Preview,
+  savedAs: string | null,
+): string | null {
   const { kind, partitions, accept } = step
   const isRepeated = command !== null && awaitedCommand(step, assessment) !== null
   // Only the preview of a replay shows whether anything is left to send: producers may have sent the records again.
@@ -50,10 +54,10 @@ export function phraseOf({ step, assessment, forecast, replay, command }: Previe
   if (kind === 'stop' || kind === 'start')
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
   if (!writesToCluster(step)) return `accept ${counted(accept.length, 'risk')}`
-  return `${kind === 'produce' ? 'replay' : kind} ${partitions.length} ${clusterName}`
+  return electText(partitions.length, savedAs, kind === 'produce' ? 'replay' : kind)
 }
 
 /** The same for a whole dry run. */
-export function phraseOfPath({ dryRun }: PathPreview, clusterName: string): string | null {
-  return dryRun.steps.some(isRisky) ? `recover ${clusterName}` : null
+export function phraseOfPath({ dryRun }: PathPreview, savedAs: string | null): string | null {
+  return dryRun.steps.some(isRisky) ? `recover ${typedName(savedAs) ?? 'cluster'}` : null
 }

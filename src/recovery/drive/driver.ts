@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
-import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { Approval } from '../../assessment/steps/approval.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import { openInquiries } from '../../assessment/steps/phases.js'
@@ -30,7 +29,7 @@ export interface Read {
 
 /** A cluster that is followed through a recovery, in which any broker may stop. */
 export interface DriveSession<R extends Read> extends HostAccess {
-  /** The name that the cluster is saved under. Null: confirmations name its id. */
+  /** The name that the cluster is saved under. Null: it is not saved. */
   readonly savedAs: string | null
   /** Of a profile's command, and of a wait without a person. ms */
   readonly timeLimitMs: number
@@ -110,7 +109,8 @@ export class Driver<R extends Read> {
     const goesFirst = first?.isUrgent === true || first?.kind === 'restoreQuorum'
     if (goesFirst || step.kind === 'wait' || this.#awaited.has(step.id)) return this.take(step, reading, false)
     const beyond = this.#approved?.approval.exceededBy(await forecastOf(assessment, step))
-    if (beyond === null && step.kind !== 'declare') return this.take(step, reading, false)
+    if (beyond === null)
+      return step.kind === 'declare' ? this.#answerAsShown(step, reading) : this.take(step, reading, false)
     const inquiries = openInquiries(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, reading)
@@ -118,10 +118,18 @@ export class Driver<R extends Read> {
     return this.#approve(reading, beyond == null ? null : `${step.title} That needs your approval: ${beyond}.`)
   }
 
+  /** The form gave no path for this disk, and the dry run said what that costs. */
+  async #answerAsShown(step: Step, reading: R): Promise<Turn> {
+    const question = questionOf(step, reading.assessment)
+    if (question === null) return 'decision'
+    await declare(reading.assessment, statementOf(question, { disks: null, paths: [] }), this.session.portsAt(reading))
+    return 'next'
+  }
+
   async #approve({ assessment }: R, beyond: string | null): Promise<Turn> {
     const { operator, session } = this
     const path = await runInSlices(previewingPath(assessment, session, operator.onHost !== undefined), sharedSlices)
-    const phrase = phraseOfPath(path, confirmedName(session.savedAs, assessment.view.snapshot.clusterId))
+    const phrase = phraseOfPath(path, session.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     const commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')
     this.#approved = answer === 'yes' ? { approval: new Approval(path.dryRun.steps), commands } : null
@@ -262,13 +270,17 @@ export class Driver<R extends Read> {
     const { operator, session } = this
     const { step, forecast, command } = preview
     const isApproved = this.#isApproved(preview)
-    const name = confirmedName(session.savedAs, reading.assessment.view.snapshot.clusterId)
     // An approval accepts the risks, but cannot say that the work on a host is finished.
     const followsWork = command !== null && (step.accept.includes('supervised') || this.#followsRepair(step))
     const answer =
       isApproved && !followsWork
         ? 'yes'
-        : await operator.confirm({ kind: 'step', step, phrase: isApproved ? null : phraseOf(preview, name), changes })
+        : await operator.confirm({
+            kind: 'step',
+            step,
+            phrase: isApproved ? null : phraseOf(preview, session.savedAs),
+            changes,
+          })
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, reading)
     if (!changes && !operator.deliberates) return { step, reading }
     const fresh = await this.#read()
