@@ -9,6 +9,7 @@ import { colourToken } from './engine/terminal/theme.js'
 import { alarmTexts } from './model/alarm-texts.js'
 import type { ConsoleData } from './model/console-data.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
+import { isUnreported } from '../views/log-dirs.js'
 import { dirRows, failedDirRows } from './screens/cluster/log-dirs-screen.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
 import { countsOf, missingBrokers } from './screens/partitions/counts.js'
@@ -65,7 +66,7 @@ export function headerCounts(data: Pick<ConsoleData, 'watched' | 'noted' | 'outa
   const { brokers } = snapshot
   const up = brokers.filter(({ state }) => state === 'up').length
   const failed = failedDirRows(data).length
-  const isPartial = snapshot.logDirs !== null && dirRows(data).some(({ standing }) => standing === 'untold')
+  const isPartial = snapshot.logDirs !== null && dirRows(data).some(isUnreported)
   const offline = data.outage?.partitions.length ?? 0
   return [
     // Without a connection, the last known number would be taken for the current one.

@@ -10,6 +10,7 @@ import { CUT_SEGMENTS_ADVICE } from '../incident/detectors/alarm-lines.js'
 import type { Directory, HeldPartitions } from '../incident/directories.js'
 import { partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
+import { standingText } from './log-dirs.js'
 
 /** A sentence about a repair. Each front end decides how many of its partitions fit. */
 export interface RepairLine {
@@ -75,31 +76,7 @@ export function diagnosisLines(repair: RepairFacts, timeText: (at: Date) => stri
   ]
 }
 
-/** One directory in words: what it is, and what to do first. Neither says more than is known. */
-export function standingText({ broker, path, standing }: Pick<Directory, 'broker' | 'path' | 'standing'>): string {
-  const name = path ?? 'its log directories'
-  const stand = path === null ? 'stand' : 'stands'
-  switch (standing.kind) {
-    case 'online':
-      return standing.cordoned
-        ? `${name} is online, and cordoned: it takes no new replicas; that is no failure`
-        : `${name} is online`
-    case 'failed':
-      return `broker ${broker} reports ${name} offline: read that broker's log first, it says why (a full disk, permissions, a bad disk)`
-    case 'answersError':
-      return `broker ${broker} answers ${standing.error} for ${name}: is it still there, and mounted? Read that broker's log first`
-    case 'missing':
-      return `broker ${broker} does not name ${name} any more: it was taken out of log.dirs`
-    case 'brokerDown':
-      return `broker ${broker} is down: how ${name} ${stand} cannot be known from here`
-    case 'notAllowed':
-      return `broker ${broker}: how ${name} ${stand} is hidden from this user: ${standing.reason}`
-    case 'notTold':
-      return `broker ${broker}: the state of ${name} is unknown: ${standing.reason}`
-  }
-}
-
-export function rebuiltLines({ broker, path, madeAnew, ledFromFailed }: Directory): RepairLine[] {
+function rebuiltLines({ broker, path, madeAnew, ledFromFailed }: Directory): RepairLine[] {
   const from = [...new Set(madeAnew.map((one) => one.from))].join(', ')
   const rebuilt = `${counted(madeAnew.length, 'replica')} that ${madeAnew.length === 1 ? 'was' : 'were'} in ${from}`
   const led = `Led by broker ${broker} from a failed directory, though the metadata shows no error`

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { describeDirectories } from '../../src/incident/directories.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
-import { standingText } from '../../src/views/repair-lines.js'
+import { standingText } from '../../src/views/log-dirs.js'
 import { failed, logDir, partition, snapshotOf } from './night.js'
 
 const good = logDir({ path: '/data/a', holds: [[9, 10]] })

@@ -1,9 +1,10 @@
 import type { Directory } from '../../incident/directories.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
+import { logDirsReport } from '../../views/log-dirs.js'
+import { documentText } from '../../views/render.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
 import { runLines } from '../../views/text/command-line.js'
-import { logDirsText } from '../../views/text/log-dirs-text.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/text/steps-text.js'
 import { logDirToJson } from '../json/status-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
@@ -26,7 +27,7 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
     }
     output.text([
       clusterHeading(snapshot, name, readOnly),
-      ...logDirsText(directories, { width: output.columns, all: options.all === true }),
+      ...documentText(logDirsReport(directories, options.all === true), { width: output.columns, all: true }),
     ])
     const failed = directories.find(({ standing }) => standing.kind === 'failed')
     if (failed?.path != null) {

@@ -3,7 +3,6 @@ import { levelCell, sparkline } from '../../../src/console/components/levels.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { offlineOver, withOffline } from '../../../src/console/model/offline-history.js'
 import { offlineLines } from '../../../src/console/screens/activity/activity-screen.js'
-import { type MappedBroker, rackMap } from '../../../src/console/screens/cluster/brokers-screen.js'
 import { plainText } from '../../../src/views/layout/line.js'
 
 // Pictures: each says what its numbers say, in ASCII, and in words where it is spoken.
@@ -31,32 +30,4 @@ it('the number of offline partitions is kept where it changed, and drawn with th
   expect(line).toHaveLength(80)
   expect(offlineLines(data, 80, look(true)).map(plainText)).toEqual(['Offline partitions: 0 now, 8 at most (03:00)'])
   expect(offlineLines({ offlineHistory: seen.slice(0, 1), now: at(1) }, 80, look())).toEqual([])
-})
-
-const broker = (id: number, rack: string | null, rest: Partial<MappedBroker> = {}): MappedBroker => ({
-  id,
-  rack,
-  state: 'up',
-  failedDirs: false,
-  ...rest,
-})
-
-it('the map has each broker once, in its rack, with its state', () => {
-  const brokers = [broker(10, 'b', { failedDirs: true }), broker(2, 'a', { state: 'down' })]
-  const all = [...brokers, broker(1, 'a'), broker(3, null)]
-  expect(rackMap(all, 80).map(plainText)).toEqual([
-    ' No rack: broker 3 up',
-    ' Rack a: broker 1 up, broker 2 down',
-    ' Rack b: broker 10 disk failed',
-  ])
-  expect(rackMap([broker(1, null)], 80)).toEqual([])
-})
-
-it('a rack that is wider than the screen goes on in the next line', () => {
-  const lines = rackMap(
-    Array.from({ length: 30 }, (_, id) => broker(id, 'a')),
-    40,
-  ).map(plainText)
-  expect(lines.length).toBeGreaterThan(3)
-  expect(lines.every((line) => line.length <= 40)).toBe(true)
 })

@@ -7,7 +7,9 @@ import type { ConsoleData } from '../../model/console-data.js'
 import { openCompare } from '../compare/open-compare.js'
 import { openRow } from '../listing/open-row.js'
 import { repairKey } from '../repair/repair-state.js'
-import { DIR_SCREEN, dirRows } from './log-dirs-screen.js'
+import { dirRows } from './log-dirs-screen.js'
+
+const DIR_SCREEN = 'dir'
 
 /** The partitions whose replica is offline because of one directory. */
 export function dirScreen(): Screen<ConsoleData> {

@@ -1,6 +1,6 @@
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../../lib/text/wording.js'
-import { type Document, sentences } from '../../../views/document.js'
+import { sentences } from '../../../views/document.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
@@ -28,7 +28,8 @@ export function savedRecordsScreen(): Screen<ConsoleData> {
       ),
     columns: (shown) => (shown.length === 0 ? [] : recordColumns(shown)),
     heading: ({ data }) => titleOf(data.saved.page),
-    head: ({ data: { saved } }) => sentences([typeof saved.page?.read === 'string' ? saved.page.read : null], 'offline'),
+    head: ({ data: { saved } }) =>
+      sentences([typeof saved.page?.read === 'string' ? saved.page.read : null], 'offline'),
     empty({ data: { saved }, list }) {
       if (saved.page?.read == null) return 'Checking and reading the file.'
       if (typeof saved.page.read === 'string') return 'No record is shown.'
