@@ -162,7 +162,8 @@ function unknownTexts(totals: IncidentTotals): string[] {
     const brokers = [...new Set(some.flatMap(brokersOf))].sort((a, b) => a - b)
     const cause = (brokers.length === 1 ? one : many).replace('%', brokerList(brokers))
     const whose = some.length === 1 ? 'its' : 'their'
-    return some.length === 0 ? [] : [`${someNames(some)} may have lost ${whose} newest records${cause}`]
+    const named = some.length > 2 ? ` (${someNames(some)})` : ''
+    return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
   const unread = `${brokerList(unreadBrokers)}, never read, may have held records that the leaders lack`
   return [

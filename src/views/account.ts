@@ -4,7 +4,7 @@ import { electedOf } from '../election/note-election.js'
 import { newlyWatched } from '../incident/observe-partitions.js'
 import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../incident/record.js'
 import { type IncidentTotals, totalsOf } from '../incident/totals.js'
-import { byTopicPartition, partitionName } from '../kafka/cluster/snapshot.js'
+import { byTopicPartition, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { mergeRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
@@ -70,14 +70,23 @@ function recordedEntries(timeline: readonly TimelineEntry[]): AccountEntry[] {
     const hasEnded = step?.result === 'begun' && (nextResult.get(step.id) ?? 'begun') !== 'begun'
     if (step !== null) nextResult.set(step.id, step.result)
     if (hasEnded) continue
-    entries.push({ at, source: step === null ? 'observed' : 'step', text, result: step?.result ?? null, report: null })
+    // A stop or a start is recorded by its title, which is an order.
+    const said = step?.result === 'done' && text === step.title ? `Done: ${text}` : text
+    entries.push({
+      at,
+      source: step === null ? 'observed' : 'step',
+      text: said,
+      result: step?.result ?? null,
+      report: null,
+    })
   }
   return entries.reverse()
 }
 
 function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport): AccountEntry {
   const who = by === null ? '' : ` by ${by.user ?? 'an unknown user'} on ${by.host}`
-  const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}.`
+  const elected = report.outcome.filter(({ result }) => result === 'elected')
+  const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}${elected.length === 0 ? '' : ` (${someNames(elected)})`}.`
   return { at: endedAt, source: 'election', text, result: null, report: path }
 }
 

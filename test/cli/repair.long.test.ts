@@ -195,9 +195,7 @@ describe('the safe order', () => {
       standing: 'missing',
     })
     expect(watched.exit).toBe(0)
-    expect(watched.stdout).toMatch(
-      /orders-0: \[#*-*\] \d+% \(\d+ of 900 of broker 2\), \d+ offsets\/s, some \d+ s to go, not in ISR yet/,
-    )
+    expect(watched.stdout).toMatch(/^orders-0 +#*\.+ +\d+% +\d+ +900 +\d+ +\d+ s +no$/m)
   })
 })
 
@@ -238,8 +236,8 @@ describe('several failed directories of one broker', () => {
     for (const path of ['/data/b', '/data/c']) await simulator.apply({ failLogDir: { broker: 1, path } })
     expect((await recovery('log-dirs', ...server)).stdout).toMatch(/repair --broker 1 --bootstrap-server/)
     const { stdout } = await recovery('repair', '--broker', '1', ...server)
-    expect(stdout).toMatch(/^\/data\/b +OFFLINE +2 +1 +SHUT by 1 partition$/m)
-    expect(stdout).toMatch(/^\/data\/c +OFFLINE +1 +1 +SHUT by 1 partition$/m)
+    expect(stdout).toMatch(/^\/data\/b +FAILED +2 +1 +BLOCKED by 1 partition$/m)
+    expect(stdout).toMatch(/^\/data\/c +FAILED +1 +1 +BLOCKED by 1 partition$/m)
     expect(stdout).not.toMatch(/^\/data\/a/m)
     expect(stdout).toMatch(/Not safe to start broker 1 with an empty \/data\/b: orders-0 /)
     expect(stdout).toMatch(/Not safe to start broker 1 with an empty \/data\/c: orders-4 /)
@@ -257,10 +255,12 @@ describe('several failed directories of one broker', () => {
     ])
     // Its own gate is open, the other one's is not: one start brings both back.
     expect(await startOf('/data/b')).toBe('blocked')
-    expect((await one('/data/b')).stdout).toMatch(/broker 1 is down; orders-4 would get a leader with less/)
+    expect((await one('/data/b')).stdout).toMatch(
+      /NOT YET safe to start broker 1 this way: orders-4 would get a leader with less/,
+    )
     expect((await one('/data/c', '--run', 'elect', '--yes')).exit).toBe(0)
     expect(await startOf('/data/b')).toBe('now')
-    expect((await recovery('repair', '--broker', '1', ...server)).stdout).not.toMatch(/SHUT|Not safe .* empty/)
+    expect((await recovery('repair', '--broker', '1', ...server)).stdout).not.toMatch(/BLOCKED|Not safe .* empty/)
   })
 })
 
@@ -382,7 +382,7 @@ describe('bad input', () => {
     const ran = await recovery('repair', '--broker', '3', '--log-dir', '/data/b', ...server)
     expect(ran.exit).toBe(0)
     expect(ran.stdout).toMatch(/NOT seen to fail: broker 3 is down/)
-    expect(ran.stdout).toMatch(/STEPS: keep the directory/)
+    expect(ran.stdout).toMatch(/Method +keep the directory/)
   })
 
   test('directories hidden from this user are not called healthy', async () => {

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, vi } from 'vitest'
-import type { RepairMethod } from '../../src/assessment/repair/checklist.js'
+import type { RepairMethod } from '../../src/assessment/repair/method.js'
 import { repair } from '../../src/cli/commands/repair.js'
 import { status } from '../../src/cli/commands/status.js'
 import type { RepairCommandOptions, RUNNABLE } from '../../src/cli/options/repair.js'
@@ -13,9 +13,8 @@ import type { ConsoleControl } from '../../src/console/app/screen.js'
 import type { ConsoleData, RepairState } from '../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../src/console/model/services.js'
 import { createRuns } from '../../src/console/screens/plan/run/runs.js'
-import { planForGate } from '../../src/console/screens/repair/repair-actions.js'
+import { chooseMethod, planForGate, runRepairCommand } from '../../src/console/screens/repair/repair-actions.js'
 import { readRepairNow, repairKey } from '../../src/console/screens/repair/repair-state.js'
-import { runRepairCommand } from '../../src/console/screens/repair/run-command.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import type { RepairCommands } from '../../src/kafka/config/profile-schema.js'
 import { Profiles } from '../../src/kafka/config/profiles.js'
@@ -102,7 +101,7 @@ export async function byCommandLine(asked: AskedStep): Promise<Refusal> {
   return null
 }
 
-/** The same step on the Repair screen; whatever it asks is typed. */
+/** The same command from the Repair screen; whatever it asks is typed. */
 export async function byConsole(asked: AskedStep): Promise<Refusal> {
   const { servers, folder, commands, hasRun } = await prepare(asked)
   const { step, method, writtenOff = [], readOnly = false } = asked
@@ -149,7 +148,7 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
       data = change(data)
     },
     notice: (text: string) => void notices.push(text),
-    ask: async ({ expected }: { readonly expected: string }) => expected,
+    ask: async ({ expected }: { readonly expected?: string }) => expected ?? method,
     open: () => {},
     changeList: () => {},
   } as unknown as ConsoleControl<ConsoleData>
@@ -160,12 +159,15 @@ export async function byConsole(asked: AskedStep): Promise<Refusal> {
     runs: createRuns(),
     stepTools: { demo: null },
   } as unknown as ConsoleServices
-  await readRepairNow(control, services, { choices: opened })
-  const state = () => data.repairs.get(repairKey(TARGET)) ?? opened
+  const first = await readRepairNow(control, services, { choices: opened })
+  // An earlier command may have declared another method.
+  if (first.method !== method) await chooseMethod(control, services, first)
+  const found = await readRepairNow(control, services, first)
+  expect(found.method).toBe(method)
   if (step === 'elect') {
-    planForGate(control, services, state())
+    planForGate(control, services, found)
     return data.plan === null ? (notices.at(-1) ?? 'nothing was planned') : null
   }
-  await runRepairCommand(control, services, state(), step)
+  await runRepairCommand(control, services, found, step)
   return hasRun() ? null : (notices.at(-1) ?? 'neither refused nor run')
 }

@@ -1,20 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import { assess } from '../../src/assessment/assessment.js'
 import { affectedPartitions, maybeWiped, onlyCopies } from '../../src/assessment/repair/affected-partitions.js'
-import {
-  costText,
-  nextStep,
-  type RepairChoices,
-  repairSteps,
-  type StepId,
-  type StepsInput,
-} from '../../src/assessment/repair/checklist.js'
 import { toElect } from '../../src/assessment/repair/gate.js'
 import { takeMethod } from '../../src/assessment/repair/method.js'
 import { shareCaughtUp, writtenOffIn } from '../../src/assessment/repair/progress.js'
-import { type Repair, repairOf } from '../../src/assessment/repair/repair.js'
+import { type Repair, type RepairChoices, repairOf } from '../../src/assessment/repair/repair.js'
 import { fillCommand } from '../../src/assessment/repair/repair-commands.js'
-import { nothingText, returnedText } from '../../src/assessment/repair/run-refusal.js'
+import { nothingText, returnedText, runRefusal } from '../../src/assessment/repair/run-refusal.js'
+import { costText, repairChecklist, type StepsInput } from '../../src/cli/json/repair-checklist.js'
 import { progressToJson } from '../../src/cli/json/repair-json.js'
 import type { Remembered } from '../../src/incident/detectors/remembered.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
@@ -25,11 +18,14 @@ import { NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import { update } from '../../src/incident/update.js'
 import { reportedLog } from '../../src/kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../src/kafka/cluster/snapshot.js'
-import { impactLines } from '../../src/views/repair-lines.js'
-import { progressText } from '../../src/views/text/repair-text.js'
+import { documentText } from '../../src/views/render.js'
+import { restartCost } from '../../src/views/repair.js'
+import { returnReport } from '../../src/views/repair-progress.js'
+import { plainText } from '../../src/views/text/lines.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
 import { observedNight } from './night-guide.js'
 
+const PAGE = { width: null, all: false }
 const CHOICES: RepairChoices = { broker: 1, path: '/data/b', method: null, writtenOff: new Set() }
 
 /** The record after /data/b has failed with these partitions. */
@@ -145,7 +141,9 @@ describe('the impact of a restart', () => {
       expect.stringMatching(/^unclean.leader.election.enable is on for topic orders: .* Switch it off before/),
       expect.stringMatching(/^ {2}kafka-configs.sh .*--entity-name orders /),
     ])
-    expect(impactLines(unclean).map(({ text }) => text)).toEqual(expect.arrayContaining([...unclean.uncleanFirst]))
+    expect(documentText(restartCost(unclean, false), PAGE).map(plainText)).toEqual(
+      expect.arrayContaining([...unclean.uncleanFirst]),
+    )
   })
 
   test('min ISR that was not read is unknown, not fine; of a broker that is away nothing is counted again', () => {
@@ -198,8 +196,8 @@ describe('the impact of a restart', () => {
   })
 })
 
-describe('the steps', () => {
-  type Part = Partial<StepsInput> & StepsInput['choices'] & Pick<Partial<DirectoryReading>, 'mode' | 'config'>
+describe('the checklist of the JSON', () => {
+  type Part = Partial<StepsInput> & Pick<Partial<DirectoryReading>, 'mode' | 'config'>
 
   /** The repair of /data/b, which failed with these partitions. `part` replaces what follows from that. */
   function stepsFor(partitions: readonly PartitionState[], ends: Record<number, number | null>, part: Part = {}) {
@@ -215,11 +213,11 @@ describe('the steps', () => {
     const logs = partitions.map((state) => evidenceOf(state, ends))
     const read = { seen: lostWith(partitions), mode, config }
     const repair = repairOf(observedNight(snapshot, logs, { ...NOTHING_REMEMBERED, unreadDisks }, read), CHOICES)
-    const input: StepsInput = { ...repair, method: 'replace', isStarted: false, phase, choices: part, ...rest }
-    return { ...input, steps: repairSteps(input), input }
+    const input: Repair = { ...repair, method: 'replace', phase, ...rest }
+    return { ...input, steps: repairChecklist(input), input }
   }
   const offline = partition({ offlineReplicas: [1] })
-  const statuses = (steps: ReturnType<typeof repairSteps>) =>
+  const statuses = (steps: ReturnType<typeof repairChecklist>) =>
     Object.fromEntries(steps.map(({ id, status }) => [id, status]))
 
   test.each([
@@ -244,7 +242,7 @@ describe('the steps', () => {
         { ...NOTHING_REMEMBERED, unreadDisks },
         { seen: lostWith([elected]) },
       )
-      const { steps } = repairOf(assessment, { ...CHOICES, method })
+      const steps = repairChecklist(repairOf(assessment, { ...CHOICES, method }))
       const text = (of: string) => JSON.stringify(steps.find((step) => step.id === of)?.how)
       expect(text(id)).toMatch(/Only the old disk may hold records of 1 partition.*"salvage","take"/)
       expect(text(id)).not.toContain('other-0')
@@ -257,36 +255,6 @@ describe('the steps', () => {
     const { steps } = stepsFor([elected], { 2: 90 }, { phase: 'away', method: 'keep', unreadDisks })
     expect(statuses(steps)).toMatchObject({ save: 'now', start: 'blocked' })
     expect(JSON.stringify(steps.find(({ id }) => id === 'save')?.how)).toMatch(/"salvage","take".*"--report","\/r"/)
-  })
-
-  describe('steps done by hand', () => {
-    const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    const steps = (...ticked: readonly StepId[]) =>
-      stepsFor([elected], { 2: 90 }, { phase: 'away', ticked: new Set(ticked) }).steps
-    const next = (...ticked: readonly StepId[]) => nextStep(steps(...ticked))?.id
-
-    test('are not passed over: each is next until it is ticked off, then the one after it', () => {
-      expect(next()).toBe('swapDisk')
-      expect(next('swapDisk')).toBe('format')
-      expect(next('swapDisk', 'format')).toBe('start')
-      expect(statuses(steps('swapDisk'))).toMatchObject({ swapDisk: 'ticked', format: 'byHand', start: 'now' })
-    })
-
-    test('open no gate and hide no danger when they are ticked off', () => {
-      const all = new Set<StepId>(['readLog', 'checkDisk', 'swapDisk', 'format', 'start', 'gate', 'elect', 'stop'])
-      const held = [partition({ offlineReplicas: [1] })]
-      for (const method of ['keep', 'replace', 'remove'] as const) {
-        for (const phase of ['failed', 'away', 'emptyBack'] as const) {
-          const plain = statuses(stepsFor(held, { 2: 90 }, { phase, method }).steps)
-          const ticked = statuses(stepsFor(held, { 2: 90 }, { phase, method, ticked: all }).steps)
-          for (const [id, status] of Object.entries(ticked)) {
-            // Also once it is behind us.
-            const isOpen = plain[id] === 'byHand' || plain[id] === 'unseen'
-            expect(status, `${method} ${phase} ${id}`).toBe(isOpen ? 'ticked' : plain[id])
-          }
-        }
-      }
-    })
   })
 
   test('what cannot be seen is not called done because no election was needed after it', () => {
@@ -307,14 +275,17 @@ describe('the steps', () => {
 
   describe('a fenced broker', () => {
     const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
+    const end = { kind: 'exited', code: 0 } as const
+    const start = { ...CHOICES, step: 'start', argv: [], startedAt: new Date(0), durationMs: 1, end }
     const fenced = (method: StepsInput['method'], started: boolean, partitions = [elected]) =>
-      stepsFor(partitions, { 2: 90 }, { phase: 'away', brokerState: 'fenced', method, isStarted: started }).steps
+      stepsFor(partitions, { 2: 90 }, { phase: 'away', brokerState: 'fenced', method, runs: started ? [start] : [] })
+        .steps
 
     test.each(['keep', 'replace', 'remove'] as const)(
       'that was started registers: the next step is to watch (%s)',
       (method) => {
         const steps = fenced(method, true)
-        expect(nextStep(steps)?.id).toBe('watch')
+        expect(steps.find(({ status }) => status === 'now' || status === 'byHand')?.id).toBe('watch')
         expect(steps.find(({ id }) => id === 'watch')?.seen).toMatch(/^broker 1 was started and is still fenced: wait/)
       },
     )
@@ -416,16 +387,19 @@ describe('the steps', () => {
   })
 
   test('to keep what was seen emptied is refused until the operator says that the old disk is back, and then it goes through the gate', () => {
-    const kept = { phase: 'away', method: 'keep', seenEmptiedAt: new Date(5) } as const
     const elected = partition({ leader: 2, isr: [2], elr: [], lastKnownElr: [] })
-    const start = (states: readonly PartitionState[], part: Part) =>
-      stepsFor(states, { 2: 90 }, { ...kept, ...part }).steps.find(({ id }) => id === 'start')!
-    expect(start([elected], {})).toMatchObject({
+    const kept = (state: PartitionState) =>
+      stepsFor([state], { 2: 90 }, { phase: 'away', method: 'keep', seenEmptiedAt: new Date(5) })
+    expect(kept(elected).steps.find(({ id }) => id === 'start')).toMatchObject({
       status: 'blocked',
       seen: expect.stringMatching(/EMPTY log.*not the old disk/),
     })
-    expect(start([offline], { oldDiskBack: true }).status).toBe('blocked')
-    expect(start([elected], { oldDiskBack: true }).status).toBe('now')
+    const asked = { method: 'keep', readOnly: false, words: { step: '', keep: '', replace: '', elect: '' } } as const
+    const refusal = (state: PartitionState, oldDiskBack: boolean) =>
+      runRefusal('start', { ...kept(state).input, choices: { ...CHOICES, oldDiskBack } }, asked)
+    expect(refusal(elected, false)).toMatch(/not the old one/)
+    expect(refusal(offline, true)).toMatch(/the gate is shut/)
+    expect(refusal(elected, true)).toBeNull()
   })
 })
 
@@ -559,7 +533,7 @@ describe('a return with partitions that were written off', () => {
   const texts = (repair: Repair) => [
     returnedText(repair.progress),
     nothingText(repair),
-    progressText(repair.progress, { all: false }).join('\n'),
+    documentText(returnReport(repair.progress), PAGE).join('\n'),
   ]
 
   test('is waited for until it is written off, and then named as still without a leader, nowhere as done or in sync', () => {
@@ -579,7 +553,6 @@ describe('a return with partitions that were written off', () => {
   })
 
   test('is done where nothing was', () => {
-    for (const text of texts(repairWith(new Set(), [back])))
-      expect(text).toMatch(/: done$|[Aa]ll that was in it is in sync/)
+    for (const text of texts(repairWith(new Set(), [back]))) expect(text).toMatch(/[Aa]ll that was in it is in sync/)
   })
 })

@@ -1,4 +1,4 @@
-import type { RepairChoices } from '../../src/assessment/repair/checklist.js'
+import type { RepairChoices } from '../../src/assessment/repair/repair.js'
 import { type Repair, type RepairTarget, repairOf } from '../../src/assessment/repair/repair.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'

@@ -7,7 +7,7 @@ import type { Room } from '../../src/incident/seen-placements.js'
 import { findSeen, NOTHING_SEEN } from '../../src/incident/seen-placements.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import type { PartitionState } from '../../src/kafka/cluster/snapshot.js'
-import { methodReasonText } from '../../src/views/repair-lines.js'
+import { methodText } from '../../src/views/repair.js'
 import { evidenceOf, failed, logDir, partition, snapshotOf } from './night.js'
 import { observedNight } from './night-guide.js'
 
@@ -197,9 +197,7 @@ describe('a directory that failed', () => {
     }
     const taken = takeMethod(null, null, facts)
     expect(taken).toEqual({ method: 'replace', reason: 'unread', changedFrom: null })
-    expect(methodReasonText({ ...taken, seenEmptiedAt: null }, String)).not.toContain(
-      'is not known to hold the only copy',
-    )
+    expect(methodText(taken)).not.toContain('is not known to hold the only copy')
     // Whatever was advised before that election.
     const kept = takeMethod(null, null, { ...facts, unreadOnDisk: [] })
     expect(takeMethod(null, kept, facts)).toEqual({ method: 'replace', reason: 'unread', changedFrom: 'keep' })

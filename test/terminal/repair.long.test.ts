@@ -6,7 +6,7 @@ import { startControl } from '../../src/simulator/control/control-server.js'
 import type { Scenario } from '../../src/simulator/scenario/scenario-schema.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import type { ScreenProgram } from './harness/screen-program.js'
-import { moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
+import { type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // Proves, in a real pty at 80x24, on the demo's cluster: a directory that fails while the console is open is reported of within two refreshes; its repair is
 // guided from there to all in sync, with nothing lost that another broker has; and a command of a repair leaves neither processes nor a broken
@@ -100,30 +100,47 @@ const host = (control: string, folder: string): Commands => {
 
 const failing = { failLogDir: { broker: 1, path: '/data/b' } }
 
-async function openRepairScreen(screen: ScreenProgram): Promise<void> {
+/** A console on the Repair screen of a directory that has just failed. */
+async function onRepair(started: Night, options: { readonly readOnly?: boolean } = {}): Promise<ScreenProgram> {
+  const screen = await started.openSaved(options)
+  await screen.waitFor('brokers up')
+  await started.simulator.apply(failing)
+  // Two refreshes, and as much again for two busy cores to draw it.
+  await screen.waitFor('1 disk FAILED', 2 * REFRESH_MS + 3_000)
+  screen.send('3')
+  await screen.waitFor(/Log directory \/data\/b on broker 1 FAILED: press 2/)
   screen.send('2')
-  await screen.waitFor(/1 {2}\/data\/b +FAILED/)
-  await moveTo(screen, /1 {2}\/data\/b/)
+  await screen.waitFor(/> +1 {2}\/data\/b +FAILED/)
   screen.send('\r')
   await screen.waitFor('/data/b on broker 1 (127.0.0.1): FAILED')
-  // It led clicks-0 last: keeping the directory is proposed. The operator knows that the disk is bad.
-  await screen.waitFor('Method: keep the directory')
-  screen.send('w')
-  await screen.waitFor('Method: replace the disk (your choice)')
-  screen.send('n')
-  await screen.waitFor(/> +2 +by hand +Read the log/)
-  screen.send('\r')
-  await screen.waitFor(/2. ticked +Read the log/)
-  await screen.waitFor(/> +3 +by hand +Check the disk/)
-  screen.send('x')
-  await screen.waitFor(/> +4. NOW +Stop broker 1/)
+  return screen
 }
 
-/** Enter on the step under the cursor, and the text that it wants. */
-async function runStep(screen: ScreenProgram, text: string): Promise<void> {
-  screen.send('\r')
+/** Presses a key, and types the text that it wants. */
+async function confirmed(screen: ScreenProgram, key: string, text: string): Promise<void> {
+  screen.send(key)
   await screen.waitFor(`Type: ${text}`)
   screen.send(`${text}\r`)
+}
+
+/** A command that changes something has to be chosen with an arrow key. */
+const STOP_BY_NAME = ':stop the broker\x1b[B\r'
+
+const flat = (lines: readonly string[]): string => lines.join(' ').replace(/\s+/g, ' ')
+
+/** Enter on each step that is ready, with whatever it asks, until one with this title is. */
+async function stepsUntil(screen: ScreenProgram, title: RegExp): Promise<void> {
+  const next = (lines: readonly string[]) => /> +(\d+ +NOW .*)/.exec(lines.join('\n'))?.[1]
+  const question = (lines: readonly string[]) => /Type: (.*\S)|\b(y) (?:confirm|yes)/.exec(lines.join('\n'))
+  for (;;) {
+    const step = next(await screen.waitFor((lines) => next(lines) !== undefined && flat(lines).includes('enter ')))
+    if (title.test(step ?? '')) return
+    const isOver = (lines: readonly string[]) => ![undefined, step].includes(next(lines))
+    screen.send('\r')
+    const asked = question(await screen.waitFor((lines) => question(lines) !== null || isOver(lines)))
+    if (asked !== null) screen.send(asked[1] === undefined ? 'y' : `${asked[1]}\r`)
+    await screen.waitFor(isOver)
+  }
 }
 
 const endsOf = ({ simulator }: SimulatedConsoles, topic: string, partition: number) =>
@@ -137,41 +154,35 @@ const endsOf = ({ simulator }: SimulatedConsoles, topic: string, partition: numb
 describe('a log directory that fails while the console is open', () => {
   it('is told of within two refreshes, and its repair is guided to all in sync: nothing is lost that another has', async () => {
     const started = await night(host)
-    const screen = await started.openSaved()
-    await screen.waitFor('[2]Log dirs 0')
-    await started.simulator.apply(failing)
-    // Two refreshes, and as much again for two busy cores to draw it.
-    await screen.waitFor('[2]Log dirs 1', 2 * REFRESH_MS + 3_000)
-    await screen.waitFor(/Log directory \/data\/b on broker 1 FAILED: press 2/)
-    screen.send('5')
-    await screen.waitFor('Broker 1: a log directory FAILED: /data/b')
-
-    await openRepairScreen(screen)
-    screen.send('kkkkk')
-    await screen.waitFor('> ')
-    screen.send('g')
-    await screen.waitFor(/> +What is known: 3 partitions, 1 without a leader, 2 led by other brokers/)
+    const screen = await onRepair(started)
+    await screen.waitFor('would ERASE clicks-0')
+    await screen.waitFor('3 partitions, 1 without a leader, 2 led by other brokers')
+    // It led clicks-0 last, so keeping the directory is advised.
+    await screen.waitFor(/Method +keep the directory/)
+    screen.send('i')
     await screen.waitFor("Broker 1 reports /data/b offline: read that broker's log first")
-    await screen.waitFor(/clicks-0: this broker is in (ISR|ELR)/)
-    screen.send('j')
-    await screen.waitFor(/go offline, since no other broker is in sync: 1:\s+audit-0/)
-    await screen.waitFor('DANGER: if broker 1 starts with this directory empty')
-    await screen.waitFor('all that the others hold is lost: 59,000')
+    screen.send('h')
 
     // The disk is looked at: what it says is shown, and that it failed.
-    await moveTo(screen, /Check the disk/)
-    await runStep(screen, 'checkDisk broker 1')
+    await confirmed(screen, 'c', 'checkDisk broker 1')
     await screen.waitFor('127.0.0.1 /data/b is mounted, and full of I/O errors')
-    await screen.waitFor(/exit 7 after/)
-    screen.send('h')
-    await screen.waitFor(/ran .*exit 7 after/)
+    await screen.waitFor(/FAILED: checkDisk of broker 1: exit 7 after/)
 
-    // While the broker is up nothing is elected for the gate.
-    await moveTo(screen, /Elect other leaders/)
-    screen.send('\r')
+    // While the broker is up, no plan is made for what blocks its start.
+    screen.send('t')
+    await screen.waitFor('NOT safe to start broker 1')
+    await screen.waitFor(/clicks-0 .*others have a copy: elect/)
+    screen.send('p')
     await screen.waitFor('Broker 1 is up: stop it first')
-    screen.send('n')
-    await screen.waitFor(/> +4. NOW +Stop broker 1/)
+    screen.send('hw')
+    await screen.waitFor('Type one of: keep, replace, remove')
+    screen.send('replace\r')
+    await screen.waitFor('replace the disk (your choice); declared emptied')
+    expect(started.writes()).toEqual([])
+
+    await stepsUntil(screen, /Stop broker 1/)
+    screen.send('x')
+    await screen.waitFor('The cluster does not show this step as done yet')
     // Pasted text is no confirmation.
     screen.send('\r')
     await screen.waitFor('Type: stop broker 1')
@@ -180,59 +191,30 @@ describe('a log directory that fails while the console is open', () => {
     screen.send('\x1b')
     await screen.waitFor((lines) => !lines.join('\n').includes('Type: stop'))
     expect(started.simulator.inspect().partition('audit', 0)?.leader).toBe(1)
-    await runStep(screen, 'stop broker 1')
-    await screen.waitFor('the host says')
-    await screen.waitFor(/exit 0 after/)
-    screen.send('h')
-    await screen.waitFor('(127.0.0.1): the broker is down')
 
-    // The gate is shut, and says by which broker; exactly those are planned.
-    screen.send('n')
-    await screen.waitFor(/> +5. NOW +Elect other leaders/)
-    screen.send('t')
-    await screen.waitFor('NOT safe to start broker 1')
-    await screen.waitFor(/clicks-0 .*others have a copy: elect/)
-    screen.send('h')
-    await screen.waitFor(/> +5. NOW +Elect other leaders/)
-    screen.send('\r')
-    await screen.waitFor('1 to elect')
-    expect(started.writes()).toEqual([])
-    screen.send('a')
-    await screen.waitFor('Type: elect 1 prod-eu')
-    screen.send('elect 1 prod-eu\r')
-    await screen.waitFor('1 elected')
+    // Exactly what the directory led last is elected before the start.
+    await stepsUntil(screen, /Start broker 1/)
+    await screen.waitFor('(127.0.0.1): the broker is down')
     expect(new Set(started.writes().flatMap(({ named }) => named))).toEqual(new Set(['clicks-0']))
     expect(started.leaderOf('clicks', 0)).toBe(2)
     expect(started.leaderOf('audit', 0)).toBe(-1)
-
-    screen.send('hh')
-    await screen.waitFor(/6. done +Gate/)
-    // What is done by hand is not passed over: it is ticked off, and the next step follows.
-    screen.send('n')
-    await screen.waitFor(/> +7 +by hand +Replace the disk/)
-    screen.send('\r')
-    await screen.waitFor(/> +8 +by hand +Format the new directory/)
-    screen.send('\r')
-    await screen.waitFor(/> +9. NOW +Start broker 1/)
-    await runStep(screen, 'start broker 1')
-    await screen.waitFor(/exit 0 after/)
-    screen.send('h')
+    await confirmed(screen, '\r', 'start broker 1')
     await screen.waitFor('back, catching up')
     screen.send('v')
     await screen.waitFor('the broker is up, the directory is online')
-    await screen.waitFor(/clicks-0 +\[.*\] +\d+%/)
-    await screen.waitFor(/log end\s+[\d,]+\s+of\s+59,000\s+on\s+broker\s+2,\s+[\d,]+\s+offsets\s+a\s+second,\s+about/)
+    await screen.waitFor(/clicks-0 +\S+ +\d+% +[\d,]+ +59,000 +\d+ s +no/)
     await screen.waitFor('all that was in it is in sync again')
     screen.send('h')
     await screen.waitFor('/data/b on broker 1 (127.0.0.1): nothing to repair')
+    screen.send('o')
+    await screen.waitFor('the host says')
     expect(endsOf(started, 'clicks', 0)).toEqual({ 1: 59_000, 2: 59_000, 3: 59_000 })
     expect(endsOf(started, 'clicks', 1)).toEqual({ 1: 41_000, 2: 41_000, 3: 41_000 })
     expect(endsOf(started, 'audit', 0)).toEqual({ 1: 900 })
 
     screen.send('5')
     await screen.waitFor('Broker 1: a log directory is online again: /data/b')
-    await screen.waitFor(/RAN: Repair of \/data\/b: start of broker 1: exit 0/)
-    await screen.waitFor(/SENT: Elected 1 of 1/)
+    await screen.waitFor(/RAN: Start broker 1/)
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
     expect(screen.state).toMatchObject({ alternateScreen: false, cursorVisible: true })
@@ -259,14 +241,8 @@ describe('a command of a repair', () => {
   })
 
   async function running(started: Night): Promise<{ screen: ScreenProgram; pid: number }> {
-    const screen = await started.openSaved()
-    await screen.waitFor('[2]Log dirs 0')
-    await started.simulator.apply(failing)
-    await screen.waitFor('[2]Log dirs 1')
-    await openRepairScreen(screen)
-    screen.send('k')
-    await screen.waitFor(/> +3. (?:by hand|ticked) +Check the disk/)
-    await runStep(screen, 'checkDisk broker 1')
+    const screen = await onRepair(started)
+    await confirmed(screen, 'c', 'checkDisk broker 1')
     const lines = await screen.waitFor(/pid \d+ waits/)
     return { screen, pid: Number(/pid (\d+) waits/.exec(lines.join('\n'))?.[1]) }
   }
@@ -288,15 +264,13 @@ describe('a command of a repair', () => {
     const { screen, pid } = await running(started)
     screen.send('\x1a')
     await screen.waitFor('A step is running: ctrl-c stops it')
-    screen.send('h')
-    await screen.waitFor('RUNNING: checkDisk of broker 1')
-    screen.send('n')
-    await screen.waitFor(/> +4. NOW +Stop broker 1/)
     screen.send('\r')
-    await screen.waitFor('Not now: checkDisk of broker 1 runs')
+    await screen.waitFor(/a step is running: ctrl-c stops it$/im)
+    screen.send('h')
+    await screen.waitFor('RUNNING: Repair of /data/b')
     expect(isAlive(pid)).toBe(true)
     screen.send('\x03')
-    await screen.waitFor(/checkDisk: stopped by you after/)
+    await screen.waitFor((lines) => !flat(lines).includes('RUNNING'))
     expect(isAlive(pid)).toBe(false)
     expect(readFileSync(join(started.home, 'ended'), 'utf8')).toContain('told to end')
     expect(await recordsOf(started)).toMatchObject([{ step: 'checkDisk', broker: 1, end: { kind: 'stopped' } }])
@@ -319,15 +293,15 @@ describe('a command of a repair', () => {
 
   it('may print what it likes: nothing of it reaches the terminal as it is, and of very much the last lines show', async () => {
     const started = await night(hanging)
-    const screen = await started.openSaved()
-    await screen.waitFor('[2]Log dirs 0')
-    await started.simulator.apply(failing)
-    await screen.waitFor('[2]Log dirs 1')
-    await openRepairScreen(screen)
-    await runStep(screen, 'stop broker 1')
+    const screen = await onRepair(started)
+    await confirmed(screen, STOP_BY_NAME, 'stop broker 1')
     await screen.waitFor(/exit 0 after/)
-    await screen.waitFor(/were not shown/)
+    screen.send('o')
+    await screen.waitFor('Output of the last command')
+    screen.send('G')
     await screen.waitFor('the end')
+    screen.send('/were not\r')
+    await screen.waitFor(/iB were not shown/)
     expect(screen.raw).not.toContain('\x1b[31m0000')
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
@@ -335,16 +309,10 @@ describe('a command of a repair', () => {
 
   it('is refused where it is read-only, but for looking at the disk', async () => {
     const started = await night(host)
-    const screen = await started.openSaved({ readOnly: true })
-    await screen.waitFor('[2]Log dirs 0')
-    await started.simulator.apply(failing)
-    await screen.waitFor('[2]Log dirs 1')
-    await openRepairScreen(screen)
-    screen.send('\r')
-    await screen.waitFor('stop: this is read-only; nothing was run')
-    screen.send('k')
-    await screen.waitFor(/> +3. (?:by hand|ticked) +Check the disk/)
-    await runStep(screen, 'checkDisk broker 1')
+    const screen = await onRepair(started, { readOnly: true })
+    screen.send(STOP_BY_NAME)
+    await screen.waitFor('this is read-only; nothing was run')
+    await confirmed(screen, 'c', 'checkDisk broker 1')
     await screen.waitFor(/exit 7 after/)
     expect(started.writes()).toEqual([])
   })

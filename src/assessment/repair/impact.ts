@@ -13,7 +13,7 @@ import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
 import { effectOfReturn, emptyLog, isHarmful } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
-import { counted } from '../../lib/text/wording.js'
+import { count, counted } from '../../lib/text/wording.js'
 import type { Assessment } from '../assessment.js'
 import { countVoters, endsQuorum, votersOf } from '../steps/quorum-rules.js'
 import { CONTROLLER_ONLY } from '../steps/text.js'
@@ -202,4 +202,9 @@ function whyNoGoAhead(
     return `No go-ahead: broker ${broker} is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them alive, and ${quorum.needed} are needed: without it nothing can be elected. Bring back another controller first, or let recover restart this one as a controller only. ${CONTROLLER_ONLY.replace(/\.$/, '')}`
   }
   return null
+}
+
+/** How many partitions are in which case while the broker is down. */
+export function costNumbers({ goesOffline, underMinIsr, minIsrUnknown, changesLeader }: RestartImpact): string {
+  return `${count(goesOffline.length)} more offline, ${count(underMinIsr.length)}${minIsrUnknown.length > 0 ? ' or more' : ''} under min ISR, ${count(changesLeader.length)} change their leader`
 }

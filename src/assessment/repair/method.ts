@@ -1,5 +1,4 @@
 import { mayHaveRole, onlyCopies } from './affected-partitions.js'
-import type { RepairMethod } from './checklist.js'
 import { hasFailed } from './contents.js'
 import type { RepairFacts } from './facts.js'
 
@@ -83,3 +82,8 @@ export function takeMethod(chosen: RepairMethod | null, before: TakenMethod | nu
   if (!refused && !CHANGES[last.reason].has(advised.reason)) return last
   return { ...advised, changedFrom: last.method === advised.method ? last.changedFrom : last.method }
 }
+
+/** keep: the cause is removed, the old directory stays as it is. replace: an empty disk in its place. remove: taken out of log.dirs. */
+export type RepairMethod = 'keep' | 'replace' | 'remove'
+
+export const REPAIR_METHODS: readonly RepairMethod[] = ['keep', 'replace', 'remove']

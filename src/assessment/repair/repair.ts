@@ -1,8 +1,11 @@
+import type { DiskState } from '../../incident/detectors/declarations.js'
+import { disksIn } from '../../incident/disks.js'
 import type { Assessment } from '../assessment.js'
-import { type RepairChoices, type RepairStep, repairSteps } from './checklist.js'
+import type { Step } from '../steps/step.js'
 import { type Contents, contentsOf, hasFailed } from './contents.js'
 import { factsOf, type RepairFacts } from './facts.js'
-import { type TakenMethod, takeMethod } from './method.js'
+import { isEmptied } from './host-work.js'
+import { type RepairMethod, type TakenMethod, takeMethod } from './method.js'
 
 /** A log directory of a broker. */
 export interface RepairTarget {
@@ -10,12 +13,20 @@ export interface RepairTarget {
   readonly path: string
 }
 
-/** With the checklist of one method. */
+/** What the operator has said about a repair. */
+export interface RepairChoices extends RepairTarget {
+  /** Null: the declared one, else the advised one. */
+  readonly method: RepairMethod | null
+  /** partitionName of the partitions that are given up. */
+  readonly writtenOff: ReadonlySet<string>
+  /** The old disk is back in place, after the directory was seen emptied. */
+  readonly oldDiskBack?: boolean
+}
+
 export interface Repair extends RepairFacts, TakenMethod {
   readonly choices: RepairChoices
-  /** The broker was down in an earlier assessment, and has not been up since. */
-  readonly wasDown: boolean
-  readonly steps: readonly RepairStep[]
+  /** The declared state of the directory, which the steps follow. Null: none is declared. */
+  readonly declared: DiskState | null
 }
 
 /**
@@ -27,7 +38,11 @@ export function repairOf(assessment: Assessment, choices: RepairChoices, previou
   const all = contentsOf(assessment, choices.broker, choices.path)
   const own = all.find(({ path }) => path === choices.path)
   if (own === undefined) throw noSuchDirectory(assessment, choices.broker, choices.path, all)
-  return withChecklist(factsOf(assessment, own, all, choices.writtenOff, previous?.progress ?? null), choices, previous)
+  const facts = factsOf(assessment, own, all, choices.writtenOff, previous?.progress ?? null)
+  const taken = takeMethod(choices.method, previous, facts)
+  const instead = choices.method === null ? declaredInstead(taken.method, facts) : null
+  const { method, reason, changedFrom } = instead === null ? taken : takeMethod(instead, null, facts)
+  return { ...facts, method, reason, changedFrom, choices, declared: declaredState(facts) }
 }
 
 /** The directories of a broker that need a repair, by path. @throws one line if none of its directories is known */
@@ -41,15 +56,23 @@ export function repairsOf(assessment: Assessment, broker: number, writtenOff: Re
     )
 }
 
-/** The same facts with another method, or other steps ticked off. */
-export function withChecklist(facts: RepairFacts, choices: RepairChoices, previous: Repair | null): Repair {
-  const { brokerState, runs } = facts
-  const wasDown = brokerState === 'down' || (previous?.wasDown === true && brokerState !== 'up')
-  const last = runs.findLast(({ step }) => step !== 'checkDisk')
-  const hasRunStart = last !== undefined && last.step !== 'stop' && last.end.kind === 'exited' && last.end.code === 0
-  const { method, reason, changedFrom } = takeMethod(choices.method, previous, facts)
-  const steps = repairSteps({ ...facts, method, choices, isStarted: wasDown || hasRunStart })
-  return { ...facts, method, reason, changedFrom, choices, wasDown, steps }
+/** The steps that concern the broker, with all that have to come before them. */
+export function stepsUpTo({ steps }: Pick<Assessment, 'steps'>, broker: number): readonly Step[] {
+  return steps.slice(0, steps.findLastIndex((step) => step.broker === broker) + 1)
+}
+
+/** A statement that all of a broker's disks are lost outweighs one about this directory. */
+function declaredState({ assessment, broker, path }: RepairFacts): DiskState | null {
+  const stated = disksIn(assessment.incident)(broker).pending.filter(({ by }) => by === 'operator')
+  const whole = stated.find(({ logDir }) => logDir === null)?.disks ?? null
+  return whole !== null && whole !== 'intact' ? whole : (stated.find(({ logDir }) => logDir === path)?.disks ?? whole)
+}
+
+/** The method that the declaration implies, where it rules this one out. A log that was seen empty outweighs both. */
+export function declaredInstead(method: RepairMethod, facts: RepairFacts): RepairMethod | null {
+  const declared = declaredState(facts)
+  if (declared === null || isEmptied(facts) || (declared === 'intact') === (method === 'keep')) return null
+  return declared === 'intact' ? 'keep' : 'replace'
 }
 
 function noSuchDirectory({ view }: Assessment, broker: number, path: string | null, all: readonly Contents[]): Error {
@@ -69,4 +92,13 @@ function noSuchDirectory({ view }: Assessment, broker: number, path: string | nu
 
 class NoSuchDirectoryError extends Error {
   override readonly name = 'NoSuchDirectoryError'
+}
+
+/** The command for a repair. It repeats the write-offs, without which the gate would be shut again. */
+export function repairWords({ broker, path, writtenOff, method }: RepairChoices): string[] {
+  return [
+    ...['repair', '--broker', String(broker), '--log-dir', path],
+    ...[...writtenOff].flatMap((name) => ['--write-off', name]),
+    ...(method === null ? [] : ['--method', method]),
+  ]
 }

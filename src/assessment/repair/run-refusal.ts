@@ -1,10 +1,9 @@
 import { someNames } from '../../kafka/cluster/snapshot.js'
 import { capitalized, counted } from '../../lib/text/wording.js'
 import { upRefusal } from '../plan/election-refusal.js'
-import type { RepairMethod } from './checklist.js'
-import { gateFor } from './checklist.js'
 import type { RepairFacts } from './facts.js'
-import { gateLines, toElect } from './gate.js'
+import { type Gate, gateLines, toElect } from './gate.js'
+import type { RepairMethod } from './method.js'
 import { type ReturnProgress, writtenOffIn } from './progress.js'
 import type { Repair } from './repair.js'
 import type { RepairCommandName } from './repair-commands.js'
@@ -105,4 +104,13 @@ export function returnedText(progress: ReturnProgress): string {
   if (off.length === 0) return 'all that was in it is in sync again'
   const still = off.length === 1 ? 'still has no leader' : 'still have no leader'
   return `${counted(off.length, 'partition')} (${someNames(off)}) ${still} and ${off.length === 1 ? 'was' : 'were'} written off: elect ${off.length === 1 ? 'it' : 'them'} empty (kafka-recovery plan --accept empty), or create the topic again. All others are in sync again`
+}
+
+/** The gate of a start by this method. Where it is unknown which disk is in place, both have to be open. */
+export function gateFor(
+  { starts, seenEmptiedAt }: Pick<RepairFacts, 'starts' | 'seenEmptiedAt'>,
+  method: RepairMethod | null,
+): Gate {
+  if (method === 'keep' && seenEmptiedAt === null) return starts.intact
+  return (method === null || method === 'keep') && starts.emptied.open ? starts.intact : starts.emptied
 }

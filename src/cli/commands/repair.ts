@@ -1,12 +1,14 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { type RepairChoices, repairWords } from '../../assessment/repair/checklist.js'
 import { writtenOffIn } from '../../assessment/repair/progress.js'
-import { type Repair, repairOf, repairsOf } from '../../assessment/repair/repair.js'
+import { type Repair, type RepairChoices, repairOf, repairsOf, repairWords } from '../../assessment/repair/repair.js'
 import { nothingText } from '../../assessment/repair/run-refusal.js'
 import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import { type Document, sentences } from '../../views/document.js'
+import { programOn } from '../../views/program.js'
+import { documentText } from '../../views/render.js'
+import { repairReport, repairSummary } from '../../views/repair.js'
+import { repairsReport, returnReport } from '../../views/repair-progress.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
-import { runLines } from '../../views/text/command-line.js'
-import { diagnosisText, progressText, repairsText, stepsText } from '../../views/text/repair-text.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/text/steps-text.js'
 import { progressToJson, repairInShort, repairToJson } from '../json/repair-json.js'
 import type { RepairGiven } from '../options/repair.js'
@@ -68,13 +70,18 @@ async function list(
     output.document({ broker, repairs: repairs.map(repairInShort), unreadDisks })
     return EXIT.done
   }
+  const paths = view.directories?.all.map(({ path }) => path).join(', ')
+  const nothing = `Nothing to repair: no log directory of broker ${broker} is known to have failed (${paths}).`
+  const report: Document = [
+    ...(repairs.length === 0 ? sentences([nothing]) : repairsReport(broker, repairs)),
+    ...repairs.flatMap(({ path }) => [
+      { sentence: `How ${path} is repaired:` },
+      { command: programOn(connection)(repairWords({ broker, path, writtenOff, method: null })) },
+    ]),
+  ]
   output.text([
     clusterHeading(view.snapshot, name, readOnly),
-    ...repairsText(broker, repairs, view.directories?.all.map(({ path }) => path) ?? [], output.columns),
-    ...repairs.flatMap(({ path }) => [
-      `How ${path} is repaired:`,
-      ...runLines(connection, repairWords({ broker, path, writtenOff, method: null }), output.columns),
-    ]),
+    ...documentText(report, { width: output.columns, all: true }),
     ...nextStepLines(assessment, connection, output.columns),
   ])
   return EXIT.done
@@ -83,15 +90,14 @@ async function list(
 function show({ output }: CommandContext, connected: Connected, found: Repair, options: RepairGiven): number {
   const { assessment, phase, impact } = found
   const nothing = phase === 'nothing' ? nothingText(found) : null
-  const shown = { width: output.columns, all: options.all === true }
+  const page = { width: output.columns, all: options.all === true }
   if (output.json) {
     if (nothing !== null) output.note(nothing)
     output.document({ repair: repairToJson(found) })
   } else {
     output.text([
       clusterHeading(assessment.view.snapshot, connected.name, connected.readOnly),
-      ...diagnosisText(found, shown),
-      ...(nothing === null ? stepsText(found, options, connected.repairCommands, shown) : [nothing]),
+      ...documentText(repairReport(found, programOn(connected.connection), page.all), page),
       ...nextStepLines(assessment, connected.connection, output.columns),
     ])
   }
@@ -120,12 +126,12 @@ function watchReturn(
     if (output.json) output.document({ broker, logDir: path, phase, progress: progressToJson(progress), wiped })
     else {
       const urgent = phase === 'emptyBack' ? nextStepLines(assessment, connection, output.columns) : []
-      const lines = [...urgent, ...progressText(progress, { all })]
+      const page = { width: output.columns, all }
+      const lines = [...urgent, ...documentText(returnReport(progress), page)]
       if (previous === null) output.text([clusterHeading(assessment.view.snapshot, name, readOnly)])
       if (JSON.stringify(lines) !== shown) output.text(lines)
       shown = JSON.stringify(lines)
-      if (phase === 'wiped') output.text(diagnosisText(found, { width: output.columns, all }))
-      if (phase === 'nothing') output.text([nothingText(found)])
+      if (phase === 'wiped' || phase === 'nothing') output.text(documentText(repairSummary(found), page))
     }
     previous = found
     if (phase !== 'nothing' && phase !== 'wiped' && !output.closed) return null

@@ -1,15 +1,16 @@
-import { gateFor } from '../../assessment/repair/checklist.js'
 import type { RepairFacts } from '../../assessment/repair/facts.js'
 import type { Gate } from '../../assessment/repair/gate.js'
 import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
 import type { Repair } from '../../assessment/repair/repair.js'
+import { gateFor } from '../../assessment/repair/run-refusal.js'
 import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { CommandResult } from '../../recovery/drive/run-command.js'
+import { repairChecklist } from './repair-checklist.js'
 
 /** One directory's repair as a document. Offsets are numbers; what is not known is null with a reason beside it. */
 export function repairToJson(repair: Repair) {
   const { broker, path, brokerState, directory, phase, held, affected, impact, gate, wiped, progress } = repair
-  const { method, reason, steps, runs } = repair
+  const { method, reason, runs } = repair
   const { view } = repair.assessment
   const start = gateFor(repair, method)
   return {
@@ -58,7 +59,7 @@ export function repairToJson(repair: Repair) {
     way: method,
     wayReason: reason,
     seenEmptiedAt: repair.seenEmptiedAt?.toISOString() ?? null,
-    steps: steps.map(({ id, title, status, why, how, check, seen, seenAt, command, partitions }) => ({
+    steps: repairChecklist(repair).map(({ id, title, status, why, how, check, seen, seenAt, command, partitions }) => ({
       id,
       title,
       status,

@@ -1,4 +1,4 @@
-import type { RepairMethod } from '../../assessment/repair/checklist.js'
+import type { RepairMethod } from '../../assessment/repair/method.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
 import type { AllOption, JsonOption } from './connection.js'
 import type { AcceptOption } from './recovery.js'

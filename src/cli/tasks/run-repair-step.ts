@@ -1,6 +1,6 @@
-import { repairWords } from '../../assessment/repair/checklist.js'
 import { toElect } from '../../assessment/repair/gate.js'
 import type { Repair } from '../../assessment/repair/repair.js'
+import { repairWords } from '../../assessment/repair/repair.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../assessment/repair/run-refusal.js'
 import { planToJson } from '../../election/files/plan-json.js'
@@ -15,7 +15,7 @@ import {
   refuseCommand,
 } from '../../recovery/drive/repair-command.js'
 import { endText, succeeded } from '../../recovery/drive/run-command.js'
-import { gateText } from '../../views/repair-lines.js'
+import { gateText } from '../../views/repair-progress.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { nextLines } from '../../views/text/command-line.js'
 import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'

@@ -1,8 +1,7 @@
 import type { Draft } from '../../assessment/plan/draft.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import type { RepairChoices } from '../../assessment/repair/checklist.js'
-import type { Repair } from '../../assessment/repair/repair.js'
+import type { Repair, RepairChoices } from '../../assessment/repair/repair.js'
 import type { FoundJournal } from '../../election/journal/found.js'
 import type { RestorePreview } from '../../election/restore/plan-restore.js'
 import type { RestoreReport } from '../../election/restore/restore.js'
@@ -53,6 +52,8 @@ export interface RepairState extends RepairChoices {
   readonly repair: Repair | null
   /** Why the last assessment has no such directory, one line. Null: it has. */
   readonly failure: string | null
+  /** The last lines that a command printed, not escaped. Absent: none has printed any. */
+  readonly output?: readonly string[]
 }
 
 /** What the Restore screen shows. */

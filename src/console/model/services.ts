@@ -1,6 +1,6 @@
 import type { DraftStorage } from '../../assessment/plan/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
-import type { RepairMethod } from '../../assessment/repair/checklist.js'
+import type { RepairMethod } from '../../assessment/repair/method.js'
 import type { RepairTarget } from '../../assessment/repair/repair.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'

@@ -20,10 +20,7 @@ import { rehearsalScreen } from './plan/rehearsal-screen.js'
 import { reportScreen } from './plan/report-screen.js'
 import { whatIfScreen } from './plan/what-if-screen.js'
 import { recoveryScreen } from './recovery/recovery-screen.js'
-import { commandScreen } from './repair/command-screen.js'
-import { gateScreen } from './repair/gate-screen.js'
-import { repairScreen, repairTextScreen } from './repair/repair-screen.js'
-import { returnScreen } from './repair/return-screen.js'
+import { repairScreens } from './repair/repair-screen.js'
 import { restoreScreen } from './restore/restore-screen.js'
 import { savedScreen } from './saved/folders-screen.js'
 import { savedPartitionsScreen } from './saved/partitions-screen.js'
@@ -49,11 +46,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
 
     logDirsScreen(),
     dirScreen(),
-    repairScreen(services),
-    repairTextScreen(),
-    gateScreen(services),
-    returnScreen(),
-    commandScreen(),
+    ...repairScreens(services),
     brokersScreen(),
     ...planScreens(services),
     consumersScreen(),

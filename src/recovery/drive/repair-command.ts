@@ -1,6 +1,6 @@
-import type { RepairMethod } from '../../assessment/repair/checklist.js'
 import type { RepairFacts } from '../../assessment/repair/facts.js'
 import { hasLostAllDisks } from '../../assessment/repair/gate.js'
+import type { RepairMethod } from '../../assessment/repair/method.js'
 import type { Repair } from '../../assessment/repair/repair.js'
 import { type RunAsked, runCondition, runConfirmation, runRefusal } from '../../assessment/repair/run-refusal.js'
 import { disksIn } from '../../incident/disks.js'

@@ -2,7 +2,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { runRefusal } from '../../../src/assessment/repair/run-refusal.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import type { ConsoleData, RepairState } from '../../../src/console/model/console-data.js'
-import { chooseNextMethod } from '../../../src/console/screens/repair/repair-actions.js'
+import { createRuns } from '../../../src/console/screens/plan/run/runs.js'
+import { chooseMethod } from '../../../src/console/screens/repair/repair-actions.js'
 import {
   REPAIR_SCREEN,
   readRepairNow,
@@ -13,14 +14,13 @@ import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.j
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
-import { clockText } from '../../../src/views/layout/amounts.js'
 import { memoryStore } from '../../memory-store.js'
 import { memoryPorts } from '../../repair/memory-ports.js'
 import { watchedCluster } from '../../repair/watched-cluster.js'
 import { DrawnConsole, dataOf } from '../screens/shown-scenario.js'
 
-// Proves, on the demo's emptied leader, read as the console reads it: from the alarm to the return the method does not change unless the operator
-// changes it, nothing is ticked off that no one saw, and the old disk is taken for back only by the operator's own text, and past no gate.
+// On the demo's emptied leader, read as the console reads it: the method changes only by the operator, and the old disk
+// counts as back only by the operator's own text, and opens no gate.
 
 const target = { broker: 1, path: '/data/a' }
 let simulator: RunningSimulator
@@ -28,8 +28,8 @@ let data: ConsoleData
 const memory = memoryStore(NOTHING_REMEMBERED)
 const ports = memoryPorts(memory)
 const notices: string[] = []
-/** What the operator answers; null: escape. */
-let answer: string | null = null
+/** What the operator answers, in turn; null: escape. */
+let answers: (string | null)[] = []
 let asked: string | null = null
 
 beforeAll(async () => {
@@ -63,9 +63,9 @@ const control = {
     data = change(data)
   },
   notice: (text: string) => void notices.push(text),
-  ask: async ({ expected }: { readonly expected: string }) => {
-    asked = expected
-    return answer
+  ask: async ({ expected }: { readonly expected?: string }) => {
+    asked = expected ?? null
+    return answers.shift() ?? null
   },
 } as unknown as ConsoleControl<ConsoleData>
 
@@ -82,17 +82,22 @@ async function connect(readOnly: boolean): Promise<ConnectedCluster> {
 
 const state = () => data.repairs.get(repairKey(target))!
 
-async function look() {
+/** Reads the repair. Given answers, presses w and types them. */
+async function look(...typed: (string | null)[]) {
   const cluster = await connect(true)
   const { live, stop } = watchedCluster(cluster, ports)
-  const repair = await readRepairNow(control, { live }, { choices: state() })
+  const read = await readRepairNow(control, { live }, { choices: state() })
+  answers = typed
+  const recordPorts = { ...ports, identify: () => Promise.reject(new Error('no disk is mounted')) }
+  if (typed.length > 0) await chooseMethod(control, { live, recordPorts, runs: createRuns() }, read)
   await stop()
   await cluster.close()
   expect(state().failure).toBeNull()
+  const repair = state().repair!
+  const shown = { ...data, steps: { ...data.steps, assessment: repair.assessment } }
   return {
     ...repair,
-    statuses: Object.fromEntries(repair.steps.map(({ id, status }) => [id, status])),
-    text: new DrawnConsole(data, { columns: 120, rows: 60 }).show(REPAIR_SCREEN, repairParams(target)).text,
+    text: new DrawnConsole(shown, { columns: 120, rows: 60 }).show(REPAIR_SCREEN, repairParams(target)).text,
   }
 }
 
@@ -103,39 +108,22 @@ it('the method stays, the evidence is named, and the old disk needs its own text
     return runRefusal('start', repair, { method: repair.method, readOnly: false, words })
   }
   const emptied = await look()
-  const at = emptied.seenEmptiedAt
-  expect(emptied.phase).toBe('emptyBack')
-  expect(emptied).toMatchObject({ method: 'replace', reason: 'emptied', changedFrom: null })
-  expect(emptied.text).toContain(`its log was seen empty at ${clockText(at!)}`)
-  expect(emptied.statuses).toMatchObject({ stop: 'now', swapDisk: 'already' })
-  // Empty at this moment: "keep" is passed over, and nothing is asked.
-  await chooseNextMethod(control, state())
-  await chooseNextMethod(control, state())
-  expect(state().repair?.method).toBe('replace')
+  expect(emptied).toMatchObject({ phase: 'emptyBack', method: 'replace', reason: 'emptied', changedFrom: null })
+  expect(emptied.text).toMatch(/its log was seen empty.*NOW +Stop broker 1/s)
+  // Empty at this moment: "keep" is refused, and nothing more is asked.
+  expect((await look('keep')).method).toBe('replace')
   expect(asked).toBeNull()
-  expect(notices.join()).toMatch(/seen EMPTY at \d\d:\d\d, so it is not the old disk. Stop broker 1 first/)
-  data = { ...data, repairs: new Map([[repairKey(target), { ...state(), method: null }]]) }
+  expect(notices.join()).toContain('was seen EMPTY, so it is not the old disk. Stop broker 1 first')
 
   await simulator.apply({ brokerDown: 1 })
-  expect(await look()).toMatchObject({
-    method: 'replace',
-    statuses: { stop: 'done', elect: 'now', swapDisk: 'already' },
-  })
-  // With the old disk, as the operator types it: its steps are shown, and the gate is as shut as before.
-  await chooseNextMethod(control, state())
-  answer = null
-  await chooseNextMethod(control, state())
-  expect(asked).toBe('the old disk of broker 1 is back')
-  expect(state().repair?.method).toBe('replace')
-  await chooseNextMethod(control, state())
-  answer = asked
-  await chooseNextMethod(control, state())
-  expect(state()).toMatchObject({ method: 'keep', oldDiskBack: true })
-  expect(await look()).toMatchObject({ method: 'keep', statuses: { swapDisk: 'blocked', start: 'blocked' } })
+  expect((await look('keep', null)).method).toBe('replace')
+  const back = 'the old disk of broker 1 is back'
+  expect(asked).toBe(back)
+  const kept = await look('keep', back)
+  expect(kept).toMatchObject({ method: 'keep', choices: { oldDiskBack: true } })
+  expect(kept.text).not.toMatch(/NOW +Start broker 1/)
   expect(mayStart()).toMatch(/the gate is shut/)
-  await chooseNextMethod(control, state())
-  expect(state()).toMatchObject({ method: 'replace', oldDiskBack: false })
-  data = { ...data, repairs: new Map([[repairKey(target), { ...state(), method: null }]]) }
+  expect(await look('replace')).toMatchObject({ method: 'replace', choices: { oldDiskBack: false } })
 
   const writing = await connect(false)
   const partitions = state().repair!.gate.holds
@@ -143,34 +131,16 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   await writing.elect({ kind: 'unclean', partitions }, 2_000)
   await writing.close()
   // What the alarm noted is no danger since the election; that its disk is not the old one is known.
-  const elected = await look()
+  const { seenEmptiedAt } = emptied
+  expect(await look()).toMatchObject({ method: 'replace', phase: 'away', seenEmptiedAt, changedFrom: null })
   expect(memory.kept.seenEmpty).toMatchObject([{ broker: 1, partitions: [] }])
-  expect(elected).toMatchObject({
-    method: 'replace',
-    phase: 'away',
-    seenEmptiedAt: at,
-    statuses: { gate: 'done', swapDisk: 'already', start: 'now' },
-  })
-  expect(elected.changedFrom).toBeNull()
-  expect(elected.text).not.toMatch(/done +(Replace|Format|Read the log|Check the disk)/)
   expect(mayStart()).toBeNull()
   // No one has typed that the old disk is back.
   data = { ...data, repairs: new Map([[repairKey(target), { ...state(), method: 'keep' }]]) }
-  const kept = await look()
-  expect(kept.statuses.start).toBe('blocked')
+  await look()
   expect(mayStart()).toMatch(/its disk is not the old one/)
-  data = { ...data, repairs: new Map([[repairKey(target), { ...state(), method: 'replace' }]]) }
+  await look('replace')
 
-  // Started, and not unfenced yet: there is nothing to stop, and nothing to start again.
-  await simulator.apply({ brokerFenced: 1 })
-  const registering = await look()
-  expect(registering.brokerState).toBe('fenced')
-  expect(registering.statuses).toMatchObject({ stop: 'done', start: 'done', watch: 'now' })
-  expect(registering.text).toContain('broker 1 was started and is still fenced')
   await simulator.apply({ brokerUp: 1 })
-  const back = await look()
-  expect(back.method).toBe('replace')
-  expect(back.phase).toBe('catchingUp')
-  expect(back.text).not.toMatch(/done +(Replace|Format|Read the log|Check the disk)/)
-  expect(back.statuses).toMatchObject({ swapDisk: 'already', start: 'done', watch: 'now' })
+  expect(await look()).toMatchObject({ method: 'replace', phase: 'catchingUp' })
 }, 60_000)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { emptyLeaderLine, wipedLine } from '../../../src/incident/detectors/alarm-lines.js'
-import { wipedLines } from '../../../src/views/repair-lines.js'
+import { wipedLines } from '../../../src/views/repair.js'
 
 const leader = { broker: 1, partitions: [{ topic: 'p', partition: 0 }], directories: [], whole: [4], writtenSince: 0 }
 const line = (cut: readonly number[]) => emptyLeaderLine({ ...leader, cut }, { host: null, cost: null })

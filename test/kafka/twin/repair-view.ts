@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
-import type { RepairMethod } from '../../../src/assessment/repair/checklist.js'
-import { repairSteps } from '../../../src/assessment/repair/checklist.js'
+import type { RepairMethod } from '../../../src/assessment/repair/method.js'
+import { repairChecklist } from '../../../src/cli/json/repair-checklist.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../../src/incident/seen-placements.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import type { ClusterStore } from '../../../src/lib/files/cluster-store.js'
@@ -67,11 +67,10 @@ function viewOf(reading: Repair, topics: ReadonlySet<string>) {
   const { phase, brokerState, held, affected, impact, gate, wiped, progress, directories } = reading
   const { method } = reading
   const steps = (wanted: RepairMethod) =>
-    repairSteps({
+    repairChecklist({
       ...reading,
       starts: { intact: withoutUnsaved(reading.starts.intact), emptied: withoutUnsaved(reading.starts.emptied) },
       method: wanted,
-      isStarted: false,
     }).map(({ id, status }) => `${id}: ${status}`)
   return {
     phase,

@@ -55,7 +55,8 @@ export function brokersScreen(): Screen<ConsoleData> {
     empty: ({ list }) => (list.filter === '' ? 'Reading the cluster.' : 'No broker matches the filter.'),
     headTitle: () => 'Cluster',
     head: ({ data }) => clusterFacts(data),
-    detailsTitle: (row) => (row === null ? 'Details' : `Broker ${row.id}: ${addressOf(row)}`),
+    detailsTitle: (row, { data }) =>
+      row === null ? 'Details' : `Broker ${row.id}: ${addressOf(row)}, ${row.state} ${sinceText(row.id, data)}`,
     details: (row, { data }) => (row === null ? [] : brokerDetails(row, data)),
     detailRows: () => 4,
     actions: () => [
@@ -155,21 +156,20 @@ function clusterFacts({ watched: { snapshot }, outage }: ConsoleData): Document 
 function brokerDetails(row: BrokerRow, data: ConsoleData): Document {
   const { id, state, alarms, failed, declared, replaced, error } = row
   return [
-    ...sentences(
-      alarms.map(({ text }) => `ALARM: ${text}`),
-      'danger',
-    ),
-    ...sentences([`${stateText(row)} ${brokerStepsText(data.steps, id, state === 'up')}`]),
-    ...sentences(replaced.slice(0, 1).map(replacedDiskText), 'warning'),
     ...facts(
       failed?.length ? ['FAILED', `${failed.join(', ')} (2: Log dirs)`, 'danger'] : null,
       ...declared.map(({ disks, logDir, at, contradiction }): Fact => {
         const text = `${logDir ?? 'all disks'} ${disks}, at ${clockText(at)}`
         return contradiction ? ['Declared', `${text}; but ${contradiction}`, 'danger'] : ['Declared', text]
       }),
-      ['Since', sinceText(id, data)],
-      error === null ? null : ['Error', error],
     ),
+    ...sentences(
+      alarms.map(({ text }) => `ALARM: ${text}`),
+      'danger',
+    ),
+    ...sentences([`${stateText(row)} ${brokerStepsText(data.steps, id, state === 'up')}`]),
+    ...sentences(replaced.slice(0, 1).map(replacedDiskText), 'warning'),
+    ...sentences([error], 'muted'),
   ]
 }
 
@@ -185,6 +185,6 @@ function stateText({ id, state, host, leads }: BrokerRow): string {
 /** Since when the broker has been in its state, as far as this console saw. */
 function sinceText(id: number, { notices, firstReadAt }: ConsoleData): string {
   const change = notices.findLast((notice) => notice.kind === 'broker' && notice.broker === id)
-  if (change !== undefined) return clockText(change.at)
-  return firstReadAt === null ? 'unknown' : `before ${clockText(firstReadAt)}`
+  if (change !== undefined) return `since ${clockText(change.at)}`
+  return firstReadAt === null ? '' : `since before ${clockText(firstReadAt)}`
 }

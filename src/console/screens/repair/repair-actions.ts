@@ -1,120 +1,208 @@
-import { REPAIR_METHODS, type RepairMethod, type RepairStep } from '../../../assessment/repair/checklist.js'
 import { type GateHold, toElect, writeOffCosts } from '../../../assessment/repair/gate.js'
+import { isEmptied } from '../../../assessment/repair/host-work.js'
+import { REPAIR_METHODS, type RepairMethod } from '../../../assessment/repair/method.js'
+import { declaredInstead, type Repair, type RepairTarget } from '../../../assessment/repair/repair.js'
+import {
+  COMMAND_TIME_LIMIT_MS,
+  fillCommand,
+  type RepairCommandName,
+} from '../../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../../assessment/repair/run-refusal.js'
+import type { Step } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/text.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import { clockText } from '../../../views/layout/amounts.js'
-import { type Line, span } from '../../../views/layout/line.js'
-import type { Sentence } from '../../../views/layout/sentence.js'
-import type { ConsoleControl } from '../../app/screen.js'
-import { type ConsoleData, confirmedIn, type RepairState } from '../../model/console-data.js'
+import { bytesText } from '../../../lib/text/bytes.js'
+import { declareMethod, driveRepairCommand } from '../../../recovery/drive/repair-command.js'
+import { endText, succeeded } from '../../../recovery/drive/run-command.js'
+import { facts, sentences, table } from '../../../views/document.js'
+import { methodText } from '../../../views/repair.js'
+import type { ActionContext, ConsoleControl } from '../../app/screen.js'
+import { drive } from '../../drive/operator.js'
+import type { Action } from '../../engine/keys/registry.js'
+import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { openPlan } from '../plan/draft/open-plan.js'
-import { changeRepair, withAssessment, withChoices } from './repair-state.js'
+import { changeChoices, changeRepair, readRepairNow, repairIn } from './repair-state.js'
 
 type Control = ConsoleControl<ConsoleData>
+type Context = ActionContext<ConsoleData>
 
-/**
- * The next method, by the operator. To keep a directory that was seen emptied is refused: an emptied log is not the old disk. Once its broker is
- * stopped the operator may type that the old disk is back, which opens no gate.
- */
-export async function chooseNextMethod(control: Control, state: RepairState): Promise<void> {
-  const { repair, broker, path } = state
-  if (repair === null) return
-  const next = after(repair.method)
-  const { seenEmptiedAt, brokerState, phase } = repair
-  if (next !== 'keep' || (seenEmptiedAt === null && phase !== 'emptyBack')) return take(control, state, next, false)
-  const at = clockText(seenEmptiedAt ?? repair.assessment.view.snapshot.readAt)
-  const seen = `${path} cannot be kept: it was seen EMPTY at ${at}, so it is not the old disk`
-  if (brokerState !== 'down') {
-    control.notice(`${seen}. Stop broker ${broker} first`, 'warning')
-    return take(control, state, after(next), false)
+/** An action on the repair that the screen shows, once that is read. */
+export function repairAction(
+  scope: string,
+  id: string,
+  label: string,
+  run: (repair: Repair, context: Context) => unknown,
+): Omit<Action<Context>, 'keys'> {
+  return {
+    id: `${scope}.${id}`,
+    label,
+    scope,
+    enabled: (context) => repairIn(context) !== null || 'the directory has not been read yet',
+    run(context) {
+      const repair = repairIn(context)
+      return repair && run(repair, context)
+    },
   }
-  const text = `the old disk of broker ${broker} is back`
+}
+
+/** Asks for the method, and declares the state of the directory that it implies, so that the steps follow it. */
+export async function chooseMethod(
+  control: Control,
+  services: Pick<ConsoleServices, 'live' | 'recordPorts' | 'runs'>,
+  shown: Repair,
+): Promise<void> {
+  if (services.runs.isBusy(control)) return
   const typed = await control.ask({
-    label: `Type: ${text}`,
-    expected: text,
+    title: `Repair of ${shown.path}`,
+    label: `Type one of: ${REPAIR_METHODS.join(', ')}`,
     body: [
-      {
-        sentence: `Confirm only if you have put the ORIGINAL disk back at ${path}, which cannot be checked from here. The directory was seen EMPTY at ${at}. The start of broker ${broker} is still checked for safety.`,
-      },
-    ],
-  })
-  if (typed === null) control.notice(seen, 'warning')
-  take(control, state, typed === null ? after(next) : next, typed !== null)
-}
-
-function after(method: RepairMethod): RepairMethod {
-  return REPAIR_METHODS[(REPAIR_METHODS.indexOf(method) + 1) % REPAIR_METHODS.length] ?? method
-}
-
-function take(control: Control, target: RepairState, method: RepairMethod, oldDiskBack: boolean): void {
-  changeRepair(control, target, (now) => {
-    // The broker may have started again while the operator was typing.
-    if (oldDiskBack && now.repair?.brokerState !== 'down') return now
-    // Only the look at the log and the disk counts for every method.
-    const ticked = new Set([...(now.ticked ?? [])].filter((id) => id === 'readLog' || id === 'checkDisk'))
-    return withChoices(now, { method, oldDiskBack, ticked })
-  })
-}
-
-/** Whether the operator may say that it is done, or take that back: the cluster does not show it. */
-export function mayTick({ status }: RepairStep): boolean {
-  return status === 'byHand' || status === 'ticked'
-}
-
-/** Ticks a step off, or takes that back. No gate depends on it. */
-export function tickStep(control: Control, target: RepairState, { id }: RepairStep): void {
-  changeRepair(control, target, (now) => {
-    const ticked = new Set(now.ticked)
-    if (!ticked.delete(id)) ticked.add(id)
-    return withChoices(now, { ticked })
-  })
-}
-
-/** Opens the plan of exactly those partitions that keep the gate shut; the preview and what has to be typed are those of every plan. */
-export function planForGate(
-  control: ConsoleControl<ConsoleData>,
-  services: ConsoleServices,
-  { broker, repair }: RepairState,
-): void {
-  const refusal = repair === null ? 'The directory has not been read yet.' : electRefusal(repair)
-  if (repair === null || refusal !== null) {
-    control.notice(refusal ?? '', 'warning')
-    return
-  }
-  const partitions = toElect(repair.gate)
-  openPlan(control, services, {
-    title: `${partitionsText(partitions)}, so that broker ${broker} can start safely`,
-    partitions,
-    // What it led last could come back to it in the middle.
-    whileDown: broker,
-  })
-}
-
-/** The operator gives these up: they keep the gate shut no longer. Wants the name typed, or how many of which place. */
-export async function writeOff(control: Control, state: RepairState, partitions: readonly GateHold[]): Promise<void> {
-  const [first] = partitions
-  if (first === undefined) return
-  const text =
-    partitions.length === 1
-      ? `write off ${partitionName(first)}`
-      : `write off ${partitions.length} ${confirmedIn(control.data)}`
-  const typed = await control.ask({
-    label: `Type: ${text}`,
-    expected: text,
-    body: [
-      ...writeOffCosts(partitions).map((cost): Sentence => ({ sentence: `${cost}.`, token: 'danger' })),
-      { sentence: `Broker ${state.broker} may then start with an empty ${state.path}, at the cost of:` },
-      ...partitions.map((one): Line => [span('danger', partitionName(one))]),
+      ...sentences([`Now: ${methodText(shown)}. The steps follow your answer.`]),
+      ...facts(
+        ['keep', 'the cause is fixed, and the data stays (declares it intact)'],
+        ['replace', 'a new, empty disk: the data is lost (declares it emptied)'],
+        ['remove', 'it is taken out of log.dirs: the data is lost (the same)'],
+      ),
     ],
   })
   if (typed === null) return
-  setWrittenOff(control, state, [...state.writtenOff, ...partitions.map(partitionName)])
+  const method = REPAIR_METHODS.find((one) => one === typed.trim())
+  if (method === undefined)
+    return control.notice(`Nothing was changed. The methods are: ${REPAIR_METHODS.join(', ')}.`, 'warning')
+  const oldDiskBack =
+    method === 'keep' && isEmptied(shown) && shown.brokerState === 'down' && (await isOldDiskBack(control, shown))
+  // The broker may have started while the operator was typing.
+  const repair = await readRepairNow(control, services, shown)
+  const refusal = methodRefusal(repair, method, oldDiskBack)
+  if (refusal !== null) return control.notice(`Nothing was changed: ${refusal}.`, 'warning')
+  await declareMethod(repair, method, services.recordPorts)
+  services.live.outdate()
+  const after = await readRepairNow(control, services, shown)
+  if (declaredInstead(method, after) !== null) {
+    return control.notice(
+      `Nothing was changed: all disks of broker ${after.broker} are declared ${after.declared}.`,
+      'warning',
+    )
+  }
+  changeChoices(control, after, { method, oldDiskBack })
 }
 
-export function setWrittenOff(control: Control, target: RepairState, names: readonly string[]): void {
-  changeRepair(control, target, (now) =>
-    now.repair === null ? now : withAssessment({ ...now, writtenOff: new Set(names) }, now.repair.assessment),
-  )
+function methodRefusal(repair: Repair, method: RepairMethod, oldDiskBack: boolean): string | null {
+  const { path, broker, brokerState, gate } = repair
+  if (method !== 'keep') {
+    const only = gate.blockers.flatMap(({ code, partition }) => (code === 'onlyCopy' ? (partition ?? []) : []))
+    return only.length === 0 ? null : `${path} has the only copy of ${partitionsText(only)}. Write that off first (t)`
+  }
+  if (!isEmptied(repair) || (oldDiskBack && brokerState === 'down')) return null
+  const stop = brokerState === 'down' ? '' : `. Stop broker ${broker} first`
+  return `${path} was seen EMPTY, so it is not the old disk${stop}`
+}
+
+/** The operator's word declares nothing, so the steps and the checks of a start stay as strict as they were. */
+async function isOldDiskBack(control: Control, { broker, path }: Repair): Promise<boolean> {
+  const expected = `the old disk of broker ${broker} is back`
+  const body = sentences([
+    `${path} was seen EMPTY. Confirm only if you have put the ORIGINAL disk back, which cannot be checked from here.`,
+    `The steps still treat it as emptied, and the start of broker ${broker} is still checked for safety.`,
+  ])
+  return (await control.ask({ label: `Type: ${expected}`, expected, body })) !== null
+}
+
+/** Only the cluster can show that a step on a host is done. */
+export async function checkByHand(control: Control, { live }: ConsoleServices, step: Step): Promise<void> {
+  const { steps, done } = await live.assessNow()
+  if (done.some(({ id }) => id === step.id)) control.notice(`Done: ${step.title}`, 'ok')
+  else if (steps.some(({ id }) => id === step.id))
+    control.notice('The cluster does not show this step as done yet.', 'warning')
+  else control.notice('The cluster has changed: read the steps again.', 'warning')
+}
+
+/** Opens the plan of exactly the partitions that block the start, to be previewed and confirmed like every plan. */
+export function planForGate(control: Control, services: ConsoleServices, repair: Repair): void {
+  const refusal = electRefusal(repair)
+  if (refusal !== null) {
+    control.notice(refusal, 'warning')
+    return
+  }
+  const partitions = toElect(repair.gate)
+  const title = `${partitionsText(partitions)}, so that broker ${repair.broker} can start safely`
+  // What the broker led last could come back to it during the election.
+  openPlan(control, services, { title, partitions, whileDown: repair.broker })
+}
+
+/** Gives these partitions up, so that they no longer block an empty disk. */
+export async function writeOff(control: Control, repair: Repair, holds: readonly GateHold[]): Promise<void> {
+  const { broker, path, choices } = repair
+  const names = holds.map(partitionName)
+  const expected = `write off ${names.length === 1 ? names[0] : `${names.length} ${confirmedIn(control.data)}`}`
+  const body = [
+    ...sentences(
+      writeOffCosts(holds).map((cost) => `${cost}.`),
+      'danger',
+    ),
+    ...sentences([`They then no longer block a start of broker ${broker} with an empty ${path}.`]),
+    ...table([{ title: 'PARTITION', cut: 'middle', cell: partitionName }], holds),
+  ]
+  if ((await control.ask({ label: `Type: ${expected}`, expected, body })) === null) return
+  changeChoices(control, repair, { writtenOff: new Set([...choices.writtenOff, ...names]) })
+  control.notice('Written off. On Repair, w declares the empty disk. The steps still elect what has a copy.', 'warning')
+}
+
+export function undoWriteOffs(control: Control, repair: Repair): void {
+  const { path, declared } = repair
+  changeChoices(control, repair, { writtenOff: new Set() })
+  if (declared !== null && declared !== 'intact') {
+    control.notice(`${path} is still declared ${declared}. To keep its data, press w on Repair.`, 'warning')
+  }
+}
+
+/** Lines of a command's output that are kept. */
+const OUTPUT_LINES = 1_000
+
+/** Takes the lines of one command, in place of those of the last one. */
+export function keepOutput(control: Control, target: RepairTarget | null): (line: string) => void {
+  let output: readonly string[] = []
+  return (line) => {
+    output = [...output.slice(1 - OUTPUT_LINES), line]
+    if (target !== null) changeRepair(control, target, (state) => ({ ...state, output }), 'soon')
+  }
+}
+
+const WORDS = { keep: '"keep" (w)', replace: '"replace" (w)', elect: 'elect the best of the others' }
+
+/** Runs one of the profile's commands outside the steps, under the checks of `repair --run`. */
+export async function runRepairCommand(
+  control: Control,
+  services: ConsoleServices,
+  repair: Repair,
+  name: RepairCommandName,
+): Promise<void> {
+  const { broker, path, host, method, brokerState } = repair
+  const { repairCommands, readOnly } = control.data.place
+  const filled = fillCommand(repairCommands, name, { broker, host, logDir: path })
+  if (filled.kind === 'impossible') return control.notice(`${filled.reason}; nothing was run`, 'danger')
+  if (filled.kind === 'none') {
+    return control.notice(`The profile has no repair.commands.${name}. Do it by hand: i shows how.`, 'warning')
+  }
+  const demo = name === 'start' && brokerState === 'down' ? services.stepTools.demo : null
+  const onOutput = keepOutput(control, repair)
+  await drive(control, services, { title: `Repair of ${path}:`, onOutput }, async (operator) => {
+    const result = await driveRepairCommand(operator, services.recordPorts, repair, {
+      command: { name, argv: filled.argv },
+      timeLimitMs: COMMAND_TIME_LIMIT_MS,
+      // The method is on the screen, and the confirmation names the old disk, so it counts as stated.
+      method,
+      readOnly,
+      words: { ...WORDS, step: name },
+      notes: demo === null ? [] : [`The demo first does the work on ${path} for you.`],
+      readAgain: () => readRepairNow(control, services, repair),
+      prepare: async () => demo?.repairDisk({ broker, path }, method),
+    })
+    if (result === null) return null
+    if (result.droppedBytes > 0) {
+      for (const line of [`${bytesText(result.droppedBytes)} were not shown; its last lines:`, ...result.output])
+        onOutput(line)
+    }
+    return { isDone: succeeded(result), text: `${name} of broker ${broker}: ${endText(result)}.` }
+  })
 }

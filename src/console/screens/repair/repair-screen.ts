@@ -1,296 +1,282 @@
-import { nextStep } from '../../../assessment/repair/checklist.js'
-import type { RepairPhase } from '../../../assessment/repair/facts.js'
-import type { Repair } from '../../../assessment/repair/repair.js'
-import { ageText, clockText } from '../../../views/layout/amounts.js'
-import { cutEnd } from '../../../views/layout/cut.js'
-import { type Line, lineWidth, selectedLine, span, spansOf, withRight } from '../../../views/layout/line.js'
-import { sentenceLines } from '../../../views/layout/sentence.js'
-import { wrapSentence } from '../../../views/layout/wrap.js'
-import { METHOD_TITLES, methodReasonText } from '../../../views/repair-lines.js'
-import { textScreen } from '../../app/list-screen.js'
+import { causeWork, START_BROKER, STOP_BROKER } from '../../../assessment/repair/host-work.js'
+import { type Repair, stepsUpTo } from '../../../assessment/repair/repair.js'
+import type { RepairCommandName } from '../../../assessment/repair/repair-commands.js'
+import type { Step } from '../../../assessment/steps/step.js'
+import { commandText } from '../../../lib/text/command-text.js'
+import { isOnHost } from '../../../recovery/drive/ceremony.js'
+import { hostCommandOf } from '../../../recovery/drive/host-command.js'
+import { type Document, sentences } from '../../../views/document.js'
+import type { Column } from '../../../views/layout/columns.js'
+import { span } from '../../../views/layout/line.js'
+import type { Program } from '../../../views/program.js'
+import {
+  diskAdvice,
+  hostAction,
+  hostWork,
+  repairHeadline,
+  repairReport,
+  repairSummary,
+  restartCost,
+} from '../../../views/repair.js'
+import { hostAdvice } from '../../../views/text/steps-text.js'
+import { documentScreen, lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
-import { body } from '../../components/body.js'
-import type { ConsoleData, RepairState } from '../../model/console-data.js'
+import { type Advised, doStep, stepHint } from '../../drive/steps.js'
+import type { Action } from '../../engine/keys/registry.js'
+import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { cursorOf, type ListWindow } from '../../state/list-state.js'
-import type { ListRows } from '../../state/rows.js'
-import { chooseNextMethod, mayTick, planForGate, tickStep } from './repair-actions.js'
-import { type RepairRow, repairRows } from './repair-rows.js'
+import { notCurrentText } from '../../steps/step-lines.js'
+import { checkByHand, chooseMethod, keepOutput, repairAction, runRepairCommand } from './repair-actions.js'
+import { gateScreen, returnScreen } from './repair-lists.js'
 import {
   REPAIR_COMMAND_SCREEN,
   REPAIR_GATE_SCREEN,
   REPAIR_RETURN_SCREEN,
   REPAIR_SCREEN,
   REPAIR_TEXT_SCREEN,
+  repairIn,
   repairParams,
   repairStateOf,
 } from './repair-state.js'
-import { runRepairCommand } from './run-command.js'
 
+type View = AppView<ConsoleData>
 type Context = ActionContext<ConsoleData>
 
-/** One failed directory: what is known, what its repair costs, and the steps in the safe order, each with how far it is. */
-export function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
-  const opens =
-    (screen: string) =>
-    (state: RepairState, { control }: Context) =>
-      control.open(screen, repairParams(state))
-  return {
-    id: REPAIR_SCREEN,
-    title: 'Repair of a log directory',
-    filters: false,
-    rows: (view) => rowsOf(rowsIn(view), repairStateOf(view.data, view.view)),
-    render: (view) => body(repairLines(view), view.body),
-    actions: [
-      {
-        ...action('do', 'do this step, or show how to do it by hand', (state, context) =>
-          doRow(state, context, services),
-        ),
-        ...key('do', 10, 'enter', 'right'),
-        changes: true as const,
-      },
-      { ...action('text', 'show all details of this row', showDetails), ...key('details', 20, 'i') },
-      {
-        ...action('method', METHOD_LABEL, (state, { control }) => chooseNextMethod(control, state)),
-        ...key('other method', 30, 'w'),
-      },
-      {
-        ...action('gate', 'list the partitions that block the start, and write them off', opens(REPAIR_GATE_SCREEN)),
-        ...key('blockers', 40, 't'),
-      },
-      { ...action('next', 'move to the next step', (_, context) => toNext(context)), ...key('next step', 15, 'n') },
-      {
-        ...action('tick', 'tick off a step that you did by hand, or undo the tick', tickRow),
-        ...key('tick off', 18, 'x'),
-      },
-      { ...action('return', 'watch the replicas return', opens(REPAIR_RETURN_SCREEN)), ...key('return', 50, 'v') },
-      {
-        ...action('restart', 'restart the broker with the same disk', (state, { control }) =>
-          runRepairCommand(control, services, state, 'restart'),
-        ),
-        keys: [],
-        changes: true as const,
-      },
-      {
-        ...action('output', 'show the output of the last command', opens(REPAIR_COMMAND_SCREEN)),
-        ...key('output', 45, 'o'),
-        enabled: ({ data }: Context) => data.command !== null,
-      },
-    ],
-  }
+/** Repair, and the lists and texts that its keys open. */
+export function repairScreens(services: ConsoleServices): Screen<ConsoleData>[] {
+  return [repairScreen(services), reportScreen(), outputScreen(), gateScreen(services), returnScreen()]
 }
 
-const METHOD_LABEL = 'change the method: keep the directory, replace the disk, or remove it from log.dirs'
+interface StepRow {
+  readonly key: string
+  /** As on Recovery. */
+  readonly number: number
+  readonly step: Step
+  readonly isCurrent: boolean
+}
 
-function action(id: string, label: string, run: (state: RepairState, context: Context) => unknown) {
-  return {
-    id: `repair.${id}`,
-    label,
-    scope: REPAIR_SCREEN,
-    enabled: ({ data, view }: Context) =>
-      repairStateOf(data, view)?.repair != null || 'the directory has not been read yet',
-    run(context: Context) {
-      const state = repairStateOf(context.data, context.view)
-      return state && run(state, context)
+/** The key of the first row, whichever step that is: the cursor stays on what is next. */
+const NEXT = 'next'
+
+const COLUMNS: readonly Column<StepRow>[] = [
+  { title: 'STEP', align: 'right', cell: ({ number }) => String(number) },
+  {
+    title: 'WHEN',
+    cell({ step, isCurrent }) {
+      if (!isCurrent) return span('muted', '?')
+      return step.state === 'ready' ? span(step.isUrgent ? 'danger' : 'warning', 'NOW') : span('muted', 'later')
     },
-  }
-}
+  },
+  { title: 'WHAT', cut: 'end', cell: ({ step }) => step.title },
+]
 
-function key(hint: string, hintOrder: number, ...keys: readonly string[]) {
-  return { hint, hintOrder, keys }
-}
+const remembered = lastOf<StepRow>()
 
-function showDetails(state: RepairState, { control, row }: Context): void {
-  if (row !== null) control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: row })
-}
-
-async function doRow(state: RepairState, { control, row, ...view }: Context, services: ConsoleServices): Promise<void> {
-  const found = rowsIn(view).find((one) => one.key === row)
-  if (found === undefined) return
-  const { step } = found
-  if (found.key === 'return' || step?.id === 'watch') control.open(REPAIR_RETURN_SCREEN, repairParams(state))
-  else if (step?.id === 'elect') planForGate(control, services, state)
-  else if (step?.id === 'gate') control.open(REPAIR_GATE_SCREEN, repairParams(state))
-  else if (step?.command != null && view.data.place.repairCommands?.[step.command] !== undefined) {
-    await runRepairCommand(control, services, state, step.command)
-  } else if (step !== null && mayTick(step)) tickRow(state, { control, row, ...view })
-  else control.open(REPAIR_TEXT_SCREEN, { ...repairParams(state), of: found.key })
-}
-
-/** To the step that is next. */
-function toNext(context: Context): void {
-  const next = nextStep(repairStateOf(context.control.data, context.view)?.repair?.steps ?? [])
-  if (next !== undefined) context.control.changeList((list) => ({ ...list, cursor: next.id }))
-}
-
-/** The step under the cursor; then the cursor moves on. */
-function tickRow(state: RepairState, context: Context): void {
-  const step = rowsIn(context).find((one) => one.key === context.row)?.step ?? null
-  if (step === null || !mayTick(step)) {
-    context.control.notice(
-      'Only a step that is done by hand can be ticked off: the cluster shows the others.',
-      'warning',
-    )
-    return
-  }
-  tickStep(context.control, state, step)
-  if (step.status === 'byHand') toNext(context)
-}
-
-const NONE: readonly RepairRow[] = []
-const known = new WeakMap<object, readonly RepairRow[]>()
-
-function rowsIn({ data, view, look }: Pick<AppView<ConsoleData>, 'data' | 'view' | 'look'>): readonly RepairRow[] {
-  const state = repairStateOf(data, view)
-  if (state?.repair == null) return NONE
-  let rows = known.get(state.repair)
-  if (rows === undefined) {
-    rows = repairRows(state, look.glyphs)
-    known.set(state.repair, rows)
-  }
-  return rows
-}
-
-/** The cursor begins at the step that is next. */
-function rowsOf(rows: readonly RepairRow[], state: RepairState | null): ListRows {
-  const next = nextStep(state?.repair?.steps ?? [])
-  const now = rows.findIndex(({ step }) => step !== null && step === next)
-  return {
-    length: rows.length,
-    total: rows.length,
-    sort: null,
-    sorts: [],
-    markable: false,
-    start: state?.repair == null ? null : Math.max(0, now),
-    keyAt: (index) => rows[index]?.key ?? '',
-  }
-}
-
-const PHASES: Readonly<Record<RepairPhase, string>> = {
-  nothing: 'nothing to repair',
-  failed: 'FAILED',
-  away: 'the broker is down',
-  emptyBack: 'BACK AND EMPTY, may wipe other replicas',
-  wiped: 'MAYBE WIPED',
-  catchingUp: 'back, catching up',
-  unknown: 'not reported',
-}
-
-/** Lines below the row under the cursor: as many as leave the rows around it in sight. */
-function roomBelow(height: number): number {
-  return Math.max(4, height - 5)
-}
-
-function repairLines(view: AppView<ConsoleData>): Line[] {
-  const { data, body: size, list, look } = view
-  const width = size.columns
-  const state = repairStateOf(data, view.view)
-  if (state === null) return [' This repair was not opened in this console.']
-  const head = headLines(state, data, width, look.glyphs.ellipsis)
-  const rows = rowsIn(view)
-  const cursor = cursorOf(list, rowsOf(rows, state))
-  const height = Math.max(1, size.rows - head.length)
-  const lines: Line[] = []
-  let block = { from: 0, to: 1 }
-  rows.forEach((row, index) => {
-    const here = cursor.key !== null && index === cursor.index
-    const from = lines.length
-    const title = cutEnd(row.title, width - row.sign.length - 4, look.glyphs.ellipsis)
-    const spans = [`${here ? look.glyphs.cursor : ' '} ${row.sign} `, span(row.token, title)]
-    lines.push(here ? selectedLine(spans, width) : spans)
-    if (!here) return
-    const told = row.lines(width - INDENT.length - 1, false, data)
-    const room = roomBelow(height)
-    const shown = told.length <= room ? told : told.slice(0, room - 1)
-    lines.push(...shown.map((line): Line => [INDENT, ...spansOf(line)]))
-    const more = told.length - shown.length
-    if (more > 0) lines.push([span('muted', `${INDENT}${look.glyphs.below} ${more} more lines: i`)])
-    block = { from, to: lines.length }
-  })
-  const top = topFor(list.window, block, height, lines.length)
-  return [...head, ...lines.slice(top, top + height)]
-}
-
-const INDENT = '     '
-
-function headLines(
-  { broker, path, repair, failure: own }: RepairState,
-  { now, watched, steps }: ConsoleData,
-  width: number,
-  ellipsis: string,
-): Line[] {
-  const failure = own ?? watched.failure ?? steps.problem
-  const host = repair?.host == null ? '' : ` (${repair.host})`
-  const phase = repair === null ? '' : `: ${PHASES[repair.phase]}`
-  const bad = repair !== null && repair.phase !== 'nothing' && repair.phase !== 'catchingUp'
-  const readAt = repair?.assessment.view.snapshot.readAt
-  const age =
-    readAt === undefined ? (failure === null ? 'reading' : '') : `read ${ageText(now.getTime() - readAt.getTime())}`
-  const title: Line = [' ', span('title', `${path} on broker ${broker}${host}`), span(bad ? 'danger' : 'ok', phase)]
-  const right: Line = [span('muted', age)]
-  const fits = lineWidth(title) + lineWidth(right) < width
-  return [
-    ...(fits
-      ? [withRight(title, right, width, ellipsis)]
-      : wrapSentence(`${path} on broker ${broker}${host}${phase}`, width - 1).map(
-          (text): Line => [' ', span(bad ? 'danger' : 'title', text)],
-        )),
-    ...(failure === null
-      ? []
-      : wrapSentence(`Not read: ${failure}`, width - 1).map((text): Line => [' ', span('warning', text)])),
-    ...(repair?.assessment.steps.slice(0, 1) ?? []).map(
-      ({ title: next, isUrgent }): Line => [
-        ' ',
-        span(isUrgent ? 'danger' : 'plain', cutEnd(`Next in the recovery: ${next}`, width - 1, ellipsis)),
-      ],
-    ),
-    ...(repair === null || repair.steps.length === 0 ? [] : wayLines(repair, width)),
-  ]
-}
-
-/** Which method is taken, and why; where facts have changed it, from which. */
-function wayLines(repair: Repair, width: number): Line[] {
-  const { method, changedFrom } = repair
-  const why = methodReasonText(repair, clockText)
-  const text =
-    changedFrom === null
-      ? `Method: ${METHOD_TITLES[method]} (${why})`
-      : `The method has CHANGED from "${METHOD_TITLES[changedFrom]}" to "${METHOD_TITLES[method]}": ${why}`
-  return wrapSentence(text, width - 1).map(
-    (line): Line => [' ', span(changedFrom === null ? 'muted' : 'warning', line)],
+/** The steps of Recovery, up to the last one about this broker. */
+function stepRows({ data: { steps }, view }: View): readonly StepRow[] {
+  const { assessment, isCurrent } = steps
+  return remembered([assessment, isCurrent, view.params.broker], () =>
+    stepsUpTo(assessment ?? { steps: [] }, Number(view.params.broker)).map((step, index) => {
+      const number = (assessment?.done.length ?? 0) + index + 1
+      return { key: index === 0 ? NEXT : step.id, number, step, isCurrent }
+    }),
   )
 }
 
-/** The first line to show, so that the row under the cursor is seen with what stands below it; no further than that needs. */
-function topFor(window: ListWindow, block: { from: number; to: number }, height: number, length: number): number {
-  const shown = Math.min(Math.max(window.top, block.to - height), block.from)
-  window.top = Math.max(0, Math.min(shown, length - height))
-  return window.top
+/** One directory's diagnosis, above the steps that bring it back. */
+function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
+  const summary = lastOf<Document[number]>()
+  const screen = listScreen<ConsoleData, StepRow>({
+    id: REPAIR_SCREEN,
+    title: 'Repair of a log directory',
+    key: ({ key }) => key,
+    markable: false,
+    sorts: [{ id: 'order', label: 'in order', compare: null }],
+    all: stepRows,
+    columns: () => COLUMNS,
+    headTitle(view) {
+      const repair = repairIn(view)
+      return repair === null
+        ? `${view.view.params.logDir} on broker ${view.view.params.broker}`
+        : repairHeadline(repair)
+    },
+    head(view) {
+      const { watched, steps } = view.data
+      const repair = repairIn(view)
+      const failure = repairStateOf(view.data, view.view)?.failure ?? watched.failure ?? steps.problem
+      return summary([repair, failure], () => [
+        ...sentences([failure && `Not read: ${failure}`], 'warning'),
+        ...(repair === null ? sentences([failure === null ? 'Reading the directory.' : null]) : repairSummary(repair)),
+      ])
+    },
+    heading: ({ view }) => `Steps for broker ${view.params.broker}`,
+    empty({ data: { steps }, view }) {
+      const [next] = steps.assessment?.steps ?? []
+      const others = next === undefined ? '' : ` Next on Recovery (0): ${next.title}`
+      return notCurrentText(steps) ?? `No step is left for broker ${view.params.broker}.${others}`
+    },
+    notes: ({ data }) => [...runState(data), ...(data.stepRun?.lines ?? []).slice(-1).map((line) => ({ line }))],
+    detailsTitle: (row) => (row === null ? 'Details' : `Step ${row.number} (i: all details)`),
+    details: (row, view) => (row === null ? [] : stepDetails(row.step, view)),
+    detailRows: () => 5,
+    actions: () => [...stepActions(services), ...directoryActions(services)],
+  })
+  return { ...screen, filters: false }
 }
 
-/** All that is said of one row of a repair, line by line: every partition by its name. */
-export function repairTextScreen(): Screen<ConsoleData> {
-  return textScreen<ConsoleData>({
+/** The step or command that runs, or ran last. */
+function runState({ stepRun }: ConsoleData): Document {
+  if (stepRun === null) return []
+  const { title, state, text } = stepRun
+  if (state === 'running') return sentences([`${title} Running; ctrl-c stops it. ${text}`], 'warning')
+  return sentences([state === 'done' ? text : `FAILED: ${text}`], state === 'done' ? 'ok' : 'danger')
+}
+
+function programIn({ place }: ConsoleData): Program {
+  return (words) => [...place.program, ...words, ...place.connectionOptions]
+}
+
+function stepDetails(step: Step, view: View): Document {
+  const { place, steps } = view.data
+  const repair = repairIn(view)
+  if (steps.assessment === null) return []
+  const command = hostCommandOf(step, steps.assessment, place)
+  const runs = typeof command === 'string' ? command : command && `Enter asks, then runs: ${commandText(command.argv)}`
+  const isNow = step.state === 'ready' && steps.isCurrent
+  return [
+    ...sentences([isNow ? step.reason : `Not yet: the steps above come first. ${step.reason}`]),
+    ...sentences(isNow ? [runs] : [], 'key'),
+    ...(isNow && repair?.broker === step.broker ? workFor(step, repair, programIn(view.data)) : []),
+    ...sentences(isNow ? [hostAdvice(step, steps.assessment)] : []),
+  ]
+}
+
+/** What a ready step of the directory's broker takes on its host. */
+function workFor({ action }: Step, repair: Repair, program: Program): Document {
+  if (action.kind === 'stop') return [...restartCost(repair.impact, false), hostAction(STOP_BROKER, program)]
+  if (action.kind === 'start') return [...diskAdvice(repair, program), hostAction(START_BROKER, program)]
+  return action.kind === 'declare' && action.question === 'directory' ? hostWork(causeWork(repair), program) : []
+}
+
+function stepActions(services: ConsoleServices): Action<Context>[] {
+  /** The step under the cursor if it can be done now, else why not. */
+  const ready = (context: Context): Advised | string => {
+    const { steps, stepRun } = context.data
+    if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it'
+    if (!steps.isCurrent || steps.assessment === null) return 'the steps are not current: wait a moment'
+    const step = stepRows(context).find(({ key }) => key === context.row)?.step
+    if (step === undefined) return 'no step is left for this broker'
+    return step.state === 'ready' ? { step, assessment: steps.assessment } : 'the steps above come first'
+  }
+  const onReady = (run: (advised: Advised, context: Context) => unknown) => ({
+    scope: REPAIR_SCREEN,
+    enabled(context: Context) {
+      const found = ready(context)
+      return typeof found === 'string' ? found : true
+    },
+    run(context: Context) {
+      const found = ready(context)
+      return typeof found === 'string' ? undefined : run(found, context)
+    },
+  })
+  const toNext = ({ control }: Context): void => control.changeList((list) => ({ ...list, cursor: NEXT }))
+  return [
+    {
+      id: 'repair.do',
+      keys: ['enter', 'right'],
+      label: 'do this step, or show how to do it by hand',
+      changes: true,
+      hint(context) {
+        const found = ready(context)
+        return typeof found === 'string' ? '' : stepHint(context.data, services, found)
+      },
+      hintOrder: 10,
+      ...onReady((advised, context) => {
+        const { control, data, view } = context
+        toNext(context)
+        return doStep(control, services, advised, undefined, keepOutput(control, repairStateOf(data, view)))
+      }),
+    },
+    { id: 'repair.next', keys: ['n'], label: 'move to the next step', scope: REPAIR_SCREEN, run: toNext },
+    {
+      id: 'repair.tick',
+      keys: ['x'],
+      label: 'say that you did this step by hand: the cluster is read to confirm it',
+      ...onReady(({ step }, { control }) =>
+        isOnHost(step) ? checkByHand(control, services, step) : control.notice('Enter does this step.', 'warning'),
+      ),
+    },
+  ]
+}
+
+const COMMANDS: readonly (readonly [RepairCommandName, label: string, ...keys: string[]])[] = [
+  ['checkDisk', "check the disk with the profile's command", 'c'],
+  ['restart', 'restart the broker with the same disk'],
+  ['stop', "stop the broker with the profile's command, whatever step is next"],
+  ['start', "start the broker with the profile's command, if nothing but write-offs blocks it"],
+]
+
+function directoryActions(services: ConsoleServices): Action<Context>[] {
+  const opens = (id: string, screen: string, label: string) =>
+    repairAction(REPAIR_SCREEN, id, label, (repair, { control }) => control.open(screen, repairParams(repair)))
+  const key = (name: string, hint: string, hintOrder: number) => ({ keys: [name], hint, hintOrder })
+  const method = 'declare the method: keep the directory, replace the disk, or remove it from log.dirs'
+  return [
+    {
+      ...opens('text', REPAIR_TEXT_SCREEN, 'show the whole diagnosis and the work on the host'),
+      ...key('i', 'details', 45),
+    },
+    {
+      ...repairAction(REPAIR_SCREEN, 'method', method, (repair, { control }) =>
+        chooseMethod(control, services, repair),
+      ),
+      ...key('w', 'method', 15),
+      changes: true,
+    },
+    {
+      ...opens('gate', REPAIR_GATE_SCREEN, 'list the partitions that block the start, and write them off'),
+      ...key('t', 'blockers', 40),
+    },
+    { ...opens('return', REPAIR_RETURN_SCREEN, 'watch the replicas return'), ...key('v', 'return', 50) },
+    {
+      ...opens('output', REPAIR_COMMAND_SCREEN, 'show the output of the last command'),
+      ...key('o', 'output', 25),
+      enabled: ({ data, view }) => repairStateOf(data, view)?.output !== undefined || 'no command has printed anything',
+    },
+    ...COMMANDS.map(([name, label, ...keys]) => ({
+      ...repairAction(REPAIR_SCREEN, name, label, (repair, { control }) =>
+        runRepairCommand(control, services, repair, name),
+      ),
+      keys,
+      changes: true as const,
+    })),
+  ]
+}
+
+/** What `repair --all` prints. */
+function reportScreen(): Screen<ConsoleData> {
+  return documentScreen<ConsoleData>({
     id: REPAIR_TEXT_SCREEN,
     title: 'Details of a repair',
-    parts: ({ data, view }) => [repairStateOf(data, view)?.repair, view.params.of],
-    lines: (view, width) => rowIn(view)?.lines(width, true, view.data) ?? [],
-    head: (view) => sentenceLines(titleOf(view), view.body.columns, 'title'),
-    empty: 'not read yet',
+    parts: (view) => [repairIn(view)],
+    document(view) {
+      const repair = repairIn(view)
+      if (repair === null) return []
+      const unread = sentences(repair.assessment.view.directories?.problems ?? [], 'warning')
+      return [...unread, ...repairReport(repair, programIn(view.data), true)]
+    },
+    empty: 'No line matches the filter.',
   })
 }
 
-function rowIn(view: AppView<ConsoleData>): RepairRow | undefined {
-  return rowsIn(view).find((row) => row.key === view.view.params.of)
-}
-
-function titleOf(view: AppView<ConsoleData>): string {
-  const row = rowIn(view)
-  return row?.step?.title ?? TITLES[row?.key ?? ''] ?? ''
-}
-
-const TITLES: Readonly<Record<string, string>> = {
-  known: 'What is known',
-  cost: 'What a restart costs',
-  return: 'The replicas',
+function outputScreen(): Screen<ConsoleData> {
+  const outputIn = ({ data, view }: View) => repairStateOf(data, view)?.output
+  return documentScreen<ConsoleData>({
+    id: REPAIR_COMMAND_SCREEN,
+    title: 'Output of the last command',
+    head: ({ data }) => runState(data),
+    parts: (view) => [outputIn(view)],
+    document: (view) => sentences(outputIn(view) ?? []),
+    empty: 'No output.',
+  })
 }

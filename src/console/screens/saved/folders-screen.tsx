@@ -11,7 +11,6 @@ import { span } from '../../../views/layout/line.js'
 import { missingRecords, type SavedAmounts, savedAmounts } from '../../../views/salvage.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
-import { panelColumns } from '../../components/panel.js'
 import { doStep } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -125,7 +124,7 @@ export function replayAction(scope: string, services: ConsoleServices): Action<A
     hintOrder: 20,
     scope,
     enabled: ({ data }) => data.steps.isCurrent || 'the steps are not current: wait a moment',
-    async run({ control, data, body }) {
+    async run({ control, data }) {
       if (data.steps.assessment === null) return
       const assessment = await withProduceOffered(data.steps.assessment)
       const step = assessment.steps.find(({ kind }) => kind === 'produce')
@@ -133,7 +132,7 @@ export function replayAction(scope: string, services: ConsoleServices): Action<A
       if (step.state !== 'ready') {
         return control.notice('Finish the earlier steps first: they decide which records are truncated.', 'warning')
       }
-      await doStep(control, services, { step, assessment, readvise: withProduceOffered }, panelColumns(body.columns))
+      await doStep(control, services, { step, assessment, readvise: withProduceOffered })
     },
   }
 }
