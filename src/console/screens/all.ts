@@ -5,7 +5,6 @@ import { listOf } from '../state/ui-state.js'
 import { accountScreen } from './account/account-screen.js'
 import { activityScreen } from './activity/activity-screen.js'
 import { brokersScreen } from './cluster/brokers-screen.js'
-import { dirScreen } from './cluster/dir-screen.js'
 import { logDirsScreen } from './cluster/log-dirs-screen.js'
 import { compareScreen } from './compare/compare-screen.js'
 import { recordsScreen } from './compare/records-screen.js'
@@ -45,7 +44,6 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     recordsScreen(),
 
     logDirsScreen(),
-    dirScreen(),
     ...repairScreens(services),
     brokersScreen(),
     ...planScreens(services),

@@ -4,10 +4,8 @@ import { salvageTotals, savedText } from '../../salvage/report.js'
 import { onlyOnDisksText } from '../../salvage/take/saving-words.js'
 import { type Document, sentences } from '../document.js'
 import { nextCommand, programOn } from '../program.js'
-import { documentText } from '../render.js'
 import type { ConnectionOptions } from './command-line.js'
 import type { Remark } from './grouping.js'
-import { plainText } from './lines.js'
 
 /**
  * What a take has saved, where, and how to look at it.
@@ -41,10 +39,6 @@ export function savedBefore(report: SalvageReport, connection: ConnectionOptions
     ...sentences([`${savedText(salvageTotals(report))} in ${report.folder}`, onDisksText(report)]),
     ...nextCommands(report, connection, [report.folder]),
   ]
-}
-
-export function savedBeforeText(report: SalvageReport, connection: ConnectionOptions, width: number | null): string[] {
-  return documentText(savedBefore(report, connection), { width, all: true }).map(plainText)
 }
 
 function onDisksText({ partitions }: SalvageReport): string | null {

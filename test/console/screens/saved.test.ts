@@ -67,7 +67,7 @@ it.each([60, 120])('shows folder, partition and records in %i columns, and escap
   frames.push(drawn.show('saved-records'))
   expect(frames[0]?.text).toMatch(/> +salvage +1 +1 .*earlier/)
   expect(frames[1]?.text).toMatch(/> +ledger-0 +3 /)
-  expect(frames[2]?.text).toMatch(/key: \S+\[2Jk.*value: \S*\\xff/s)
+  expect(frames[2]?.text).toMatch(/Key +\S+\[2Jk.*Value +\S*\\xff/s)
   for (const { body } of frames) {
     expect(body.filter((line) => line.length > columns || /\p{Cc}/u.test(line))).toEqual([])
   }

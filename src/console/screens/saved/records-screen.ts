@@ -1,12 +1,13 @@
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import { sentences } from '../../../views/document.js'
+import { type RecordRow, recordColumns } from '../../../views/text/records-text.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ReadPage, SavedPage } from '../../model/saved-state.js'
-import { type RecordRow, recordColumns, recordDetails } from '../compare/records-screen.js'
+import { recordDetails } from '../compare/records-screen.js'
 import { PAGE_RECORDS, SAVED_RECORDS_SCREEN, showPage } from './read-saved.js'
 
 type Context = ActionContext<ConsoleData>
@@ -17,15 +18,12 @@ export function savedRecordsScreen(): Screen<ConsoleData> {
   return listScreen<ConsoleData, RecordRow>({
     id: SAVED_RECORDS_SCREEN,
     title: 'Saved records of a partition',
-    key: ({ key }) => key,
-    words: (row) => (row.kind === 'record' ? Object.values(row.cells).join(' ') : ''),
+    key: ({ cells }) => cells.offset,
+    words: ({ cells }) => Object.values(cells).join(' '),
     sorts: [{ id: 'offset', label: 'by offset', compare: null }],
     markable: false,
     all: ({ data: { saved } }) =>
-      rows(
-        [saved.page],
-        () => readOf(saved.page)?.records.map((cells) => ({ kind: 'record', key: cells.offset, cells })) ?? [],
-      ),
+      rows([saved.page], () => readOf(saved.page)?.records.map((cells) => ({ cells })) ?? []),
     columns: (shown) => (shown.length === 0 ? [] : recordColumns(shown)),
     heading: ({ data }) => titleOf(data.saved.page),
     head: ({ data: { saved } }) =>
