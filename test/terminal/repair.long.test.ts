@@ -202,7 +202,7 @@ describe('a log directory that fails while the console is open', () => {
     await screen.waitFor('back, catching up')
     screen.send('v')
     await screen.waitFor('the broker is up, the directory is online')
-    await screen.waitFor(/clicks-0 +\S+ +\d+% +[\d,]+ +59,000 +\d+ s +no/)
+    await screen.waitFor(/clicks-0 +\S+ +\d+% +[\d,]+ +59,000 +[\d,]+ +\d+ s +no/)
     await screen.waitFor('all that was in it is in sync again')
     screen.send('h')
     await screen.waitFor('/data/b on broker 1 (127.0.0.1): nothing to repair')

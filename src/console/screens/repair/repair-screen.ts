@@ -115,7 +115,7 @@ function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
       const others = next === undefined ? '' : ` Next on Recovery (0): ${next.title}`
       return notCurrentText(steps) ?? `No step is left for broker ${view.params.broker}.${others}`
     },
-    notes: ({ data }) => [...runState(data), ...(data.stepRun?.lines ?? []).slice(-1).map((line) => ({ line }))],
+    notes: ({ data }) => [...runState(data), ...(data.stepRun?.lines ?? []).slice(-2).map((line) => ({ line }))],
     detailsTitle: (row) => (row === null ? 'Details' : `Step ${row.number} (i: all details)`),
     details: (row, view) => (row === null ? [] : stepDetails(row.step, view)),
     detailRows: () => 5,
