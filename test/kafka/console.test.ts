@@ -52,23 +52,18 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   // 1 is in ELR and away: to wait for it is better, and that is what the first screen says.
   await opened.waitFor('3 OFFLINE of 3', LIMIT)
   opened.send('1')
-  await opened.waitFor(/ B .* 3 +\d+ \+ \?/, LIMIT)
-  expect(opened.text()).toContain('2 of 3 up, DOWN 1')
+  await opened.waitFor('3 after a start', LIMIT)
+  expect(opened.text()).toContain('2/3 brokers up')
   expect(opened.text()).not.toContain('SIMULATED')
-  await moveTo(opened, /^> +B /)
-  opened.send('\r')
-  await opened.waitFor(/waiting partitions +1 of 3/)
   await moveTo(opened, /^> +lags-0 /)
 
   // What the logs hold was written by this test: 10 to all, 5 more to 1 and 2, 3 more to 1 alone.
   opened.send('\r')
-  await opened.waitFor('IF THIS LEADS')
+  await opened.waitFor('IF ELECTED')
   const compared = opened.text()
-  expect(compared).toMatch(/^ {3}1 .*DOWN, LED LAST +\? +not read +MAY HAVE MORE/m)
-  expect(compared).toMatch(/^ > 2 .*up, rank 1 +\d+ +0 +15 +best read/m)
-  expect(compared).toMatch(/^ {3}3 .*up, rank 2 +\d+ +0 +10 +-5/m)
-  expect(compared).toMatch(/^ > 2 +\(rank\) +broker 1: \? +0 \+ \?/m)
-  expect(compared).toMatch(/^ {3}3 +\(by hand\) +broker 2: 10-14 \(5\); broker 1: \? +5 \+ \?/m)
+  expect(compared).toMatch(/^ {3}1 +down, not read +\? +\? +cannot; may hold more/m)
+  expect(compared).toMatch(/^> {2}2 \(best\) +\S+ +15 +\d+ +truncates 0 \+ \?/m)
+  expect(compared).toMatch(/^ {3}3 +\S+ +10 +\d+ +truncates 5 \+ \?/m)
   opened.send('h')
   await opened.waitFor(/> +lags-0 /)
 
@@ -103,11 +98,11 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   }
   const [report = ''] = readdirSync(join(home, 'reports'))
   expect(JSON.parse(readFileSync(join(home, 'reports', report), 'utf8')).summary).toEqual({ elected: 3 })
-  await opened.waitFor('[1]Partitions 0')
+  await opened.waitFor((lines) => !lines[0]?.includes('OFFLINE'))
 
   // The one that led last is late: it follows, and what it alone had is what was said to be at stake.
   await kafka.start(1)
-  await opened.waitFor('3 brokers: 3 up', LIMIT)
+  await opened.waitFor('3/3 brokers up', LIMIT)
   for (const { name } of TOPICS) {
     await kafka.untilDescribed(name, 'led by 2, followed by all', (views) =>
       views.every(({ leader, isr }) => leader === 2 && isr.length === 3),
@@ -115,7 +110,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   }
   opened.send('5')
   await opened.waitFor('Broker 1 is up, was down.')
-  expect(opened.text()).toContain('3 partitions have a leader again, broker 2, elected here')
+  expect(opened.text()).toContain('Online again, elected here, on broker 2')
   expect(opened.text()).toContain('Elected 3 of 3')
   opened.send('q')
   expect((await opened.exited).code).toBe(0)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import type { ScreenProgram } from '../terminal/harness/screen-program.js'
-import { acknowledge, moveTo } from '../terminal/harness/simulated-console.js'
+import { acknowledge } from '../terminal/harness/simulated-console.js'
 import { type SshServer, startSshServer } from './ssh-server.js'
 
 // Proves that the console is usable as operators use it: over a real SSH login, in tmux and without, and that it outlives a lost connection in
@@ -43,13 +43,14 @@ describe('over an SSH login', () => {
     await first.waitFor('SIMULATED demo')
     await first.waitFor('OFFLINE of')
     first.send('1')
-    await first.waitFor(/ B .* 8\b/)
+    await first.waitFor('15 after a start')
     expect(first.lines()).toHaveLength(24)
     expect(first.lines().at(-1)).toContain('quit')
-    await moveTo(first, /^> +B /)
-    first.send('p')
+    first.send('b')
     await first.waitFor('"gone 1 2"')
     first.send('gone 1 2\r')
+    await first.waitFor('9 to elect')
+    first.send(':take out what\r')
     await first.waitFor('8 to elect')
     await detach(first)
 
@@ -62,14 +63,14 @@ describe('over an SSH login', () => {
     const third = server.login(`${tmux} attach -t night`)
     await third.waitFor('8 to elect')
     third.send('a')
-    await acknowledge(third, 'elect 8 demo')
-    third.send('elect 8 demo\r')
+    await acknowledge(third, 'elect 8 partitions on demo')
+    third.send('elect 8 partitions on demo\r')
     // Broker 3 has a failed log directory: what it loses is saved only if that is typed.
     await third.waitFor('Type: read 3')
     third.send('read 3\r')
     await third.waitFor('8 elected')
-    await third.waitFor('measured 1,833 + ?')
-    await third.waitFor('[1]Partitions 8')
+    await third.waitFor('1,833 + ? offsets, as predicted')
+    await third.waitFor(' 8 OFFLINE')
     third.send('q')
     expect((await third.exited).code).toBe(0)
     expect(third.state).toMatchObject({ alternateScreen: false, cursorVisible: true })
@@ -80,7 +81,7 @@ describe('over an SSH login', () => {
     const screen = server.login(demo())
     await screen.waitFor('OFFLINE of')
     screen.send('1')
-    await screen.waitFor(/ B .* 8\b/)
+    await screen.waitFor('15 after a start')
     expect(screen.state.alternateScreen).toBe(true)
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
@@ -95,12 +96,9 @@ describe('over an SSH login', () => {
     const screen = server.login(`trap : HUP; ${demo()}; echo $? > ${codeFile}`)
     await screen.waitFor('OFFLINE of')
     screen.send('1')
-    await screen.waitFor(/ B .* 8\b/)
-    await moveTo(screen, /^> +B /)
+    await screen.waitFor('15 after a start')
     screen.send('\r')
-    await screen.waitFor('waiting partitions')
-    screen.send('\r')
-    await screen.waitFor('IF THIS LEADS')
+    await screen.waitFor('IF ELECTED')
     expect(processesWith(temporary)).not.toEqual([])
     screen.signal('SIGKILL')
     await screen.exited

@@ -17,7 +17,7 @@ it('single steps finish the default demo with at most 30 keys besides confirmati
   writeFileSync('/tmp/w/frame/.cache/single.json', JSON.stringify({ keys, confirmations }))
 
   expect(keys).toBeLessThanOrEqual(30)
-  expect(confirmations.join()).toMatch(/^stop broker 6,.*start broker 3,.*replay \d+ demo/)
+  expect(confirmations.join()).toMatch(/^stop broker 6,.*start broker 3,.*replay \d+ partitions/)
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 
@@ -56,8 +56,8 @@ it('saved records are browsed, replayed after their step was skipped, and accoun
   await press('4,250\r', /> +4,250 /)
   await press('N', /> +4,000 /)
   await press('h', 'Partitions in salvage-')
-  await press('p', 'Type: replay 2 demo')
-  await press('replay 2 demo\r', /Produced 601 records again[\s\S]*> +No step is left/)
+  await press('p', 'Type: replay 2 partitions on demo')
+  await press('replay 2 partitions on demo\r', /Produced 601 records again[\s\S]*> +No step is left/)
   await press('A', /Cut +601 offsets[\s\S]*Produced again +601 records[\s\S]*PARTITION +OFFSETS CUT/)
   await press('/offline\r', 'Partitions offline: 2 of 3')
   await press('6', /Produced again: 601 records[\s\S]*p produce again/)

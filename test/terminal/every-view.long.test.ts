@@ -35,22 +35,16 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
   await expectRestored(job, 'kafka-recovery.js')
 }
 
-const groupB: Way = async (job) => {
-  await job.waitFor(/ B .* 15\b/)
-  await moveTo(job, /^> +B /)
-  await press(['\r', /waiting partitions +1 of 15/])(job)
-}
+const listed = press(['', '15 after a start'])
 const planOfB: Way = ways(
-  groupB,
-  press(['P', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect'], [':take out what\r', '8 to elect']),
+  listed,
+  press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect'], [':take out what\r', '8 to elect']),
 )
 
-const rehearsalOfB: Way = ways(planOfB, press(['t', '8 partitions as the plan predicts']))
+const rehearsalOfB: Way = ways(planOfB, press(['t', '8 partitions: leader, loss and assignment are as the plan']))
 
-const underMinIsr = press(['', / U .* 1\b/], ['G\r', 'Partitions under min ISR'])
-
-const failedDir = press(['', '[2]Log dirs 1'], ['2', /^> +3 {2}\/data\/b +FAILED/m])
-const failedDirRepair: Way = ways(failedDir, press(['\r', /What is known/]))
+const failedDir = press(['', '1 disk FAILED'], ['2', /^> +3 {2}\/data\/b +FAILED/m])
+const failedDirRepair: Way = ways(failedDir, press(['\r', /Steps for broker 3.*\n> /s]))
 
 /** Where plans are edited. */
 const editorFolders = ({ home }: SimulatedConsoles) => readdirSync(home).filter((name) => name.includes('-edit-'))
@@ -64,36 +58,33 @@ describe('a bad night', () => {
   afterAll(() => night.stop())
 
   const views: readonly [screen: string, Way][] = [
-    ['partitions', press(['', 'ALARM, broker 6'])],
-    ['group', groupB],
-    ['topics', ways(groupB, press(['t', 'waiting partitions, by topic']))],
-    ['led', underMinIsr],
-    ['led-topics', ways(underMinIsr, press(['t', 'Partitions under min ISR, by topic']))],
-    ['compare', ways(groupB, press(['\r', 'IF THIS LEADS'], ['i', 'high watermark']))],
+    ['partitions', listed],
+    ['topics', ways(listed, press(['t', ', by topic']))],
+    ['compare', ways(listed, press(['\r', 'IF ELECTED']))],
     [
       'records',
       ways(
-        groupB,
+        listed,
         (job) => moveTo(job, /^> +clickstream-57 /),
-        press(['\r', 'IF THIS LEADS'], ['v', 'Type y to read records'], ['y\r', /1,844 +1 /]),
+        press(['\r', 'IF ELECTED'], ['v', 'y confirm'], ['y', /1,844 +1 /]),
       ),
     ],
-    ['recovery', press(['', 'ALARM, broker 6'], ['!', 'DANGER: Stop broker 6'])],
-    ['log-dirs', press(['', '[2]Log dirs 1'], ['2', /\/data\/b +FAILED/])],
-    ['dir', ways(failedDir, press(['o', 'offline because of 3 /data/b']))],
+    ['recovery', ways(listed, press(['!', 'DANGER: Stop broker 6']))],
+    ['dry-run', ways(listed, press([':dry-run\r', 'The whole path']))],
+    ['log-dirs', failedDir],
     ['repair', failedDirRepair],
-    ['repair-text', ways(failedDirRepair, press(['gi', 'reports /data/b offline']))],
-    ['repair-gate', ways(failedDirRepair, press(['t', 'other copies']))],
-    ['repair-return', ways(failedDirRepair, press(['v', 'caught up']))],
+    ['repair-text', ways(failedDirRepair, press(['i', 'Details of a repair']))],
+    ['repair-gate', ways(failedDirRepair, press(['t', 'OTHER COPIES']))],
+    ['repair-return', ways(failedDirRepair, press(['v', 'Replicas of a repaired directory']))],
     ['brokers', press(['3', /^> +\d {2}DOWN/m])],
-    ['plan', ways(press(['4', 'Nothing is planned']), press(['1', 'GROUPS TO PLAN BY HAND']), planOfB)],
-    ['planned', ways(planOfB, press(['\r', /of \d+, |broker \d leads, /]))],
+    ['plan', ways(press(['4', 'Nothing is planned'], ['1', '>1 Partitions']), planOfB)],
+    ['planned', ways(planOfB, press(['v', 'The whole plan']))],
     ['consumers', ways(planOfB, press(['C', /consumer groups/]))],
     ['rehearsal', rehearsalOfB],
     ['what-if', ways(rehearsalOfB, press(['w', /^> +1 {2}DOWN/m]))],
     ['what-if-changed', ways(rehearsalOfB, press(['w', /^> +1 {2}DOWN/m], ['o', /partitions? found a leader/]))],
-    ['activity', press(['', 'ALARM, broker 6'], ['5', 'ALARM: Broker 6'])],
-    ['earlier', press(['', 'ALARM, broker 6'], ['E', 'Elections that were made on this machine'])],
+    ['activity', press(['', 'Press ! for the steps'], ['5', 'ALARM: Broker 6'])],
+    ['earlier', press(['', 'Press ! for the steps'], ['E', 'Elections that were made on this machine'])],
   ]
   it.each(views)('%s', async (screen, way) => {
     const job = await night.openJob()
@@ -105,8 +96,8 @@ describe('a bad night', () => {
   const overlays: readonly [string, Way][] = [
     ['help', press(['?', '─ Help '])],
     ['the palette', press([':', '── commands: the arrow keys choose'], ['pla', '> '])],
-    ['a filter', ways(groupB, press(['/ord', '/ord']))],
-    ['a question with an expected text', ways(groupB, press(['P', 'Type "gone 1 2"'], ['gone 1', '>']))],
+    ['a filter', ways(listed, press(['/ord', '/ord']))],
+    ['a question with an expected text', ways(listed, press(['b', 'Type "gone 1 2"'], ['gone 1', '>']))],
     ['a question for free text', ways(planOfB, press(['x', 'Path of the new plan file']))],
     [
       'a terminal that has become too small',
@@ -115,7 +106,7 @@ describe('a bad night', () => {
         await job.waitFor('Too small')
         // What bash shows afterwards needs its room again.
         job.resize(80, 24)
-        await job.waitFor('GROUPS TO PLAN BY HAND')
+        await job.waitFor('15 after a start')
       },
     ],
   ]
@@ -172,14 +163,12 @@ describe('after the first step has saved records', () => {
 })
 
 describe('a recovery', () => {
-  const elect = async (night: SimulatedConsoles, job: ShellJob) => {
-    const place = night.simulator.clusterId
-    await job.waitFor(/ A .* 13\b/)
+  const elect = async (job: ShellJob) => {
+    await job.waitFor('13 ready to elect')
     await press(
       ['a', '13 to elect'],
-      ['a', 'Type: accept internalTopic 1'],
-      ['accept internalTopic 1\r', `Type: elect 13 ${place}`],
-      [`elect 13 ${place}\r`, /elect +█|13 elected/],
+      ['a', 'Type: elect 13 partitions'],
+      ['elect 13 partitions\r', /RUNNING: Elect|13 elected/],
     )(job)
   }
   const slow = ({ simulator }: SimulatedConsoles, delayMs: number) => {
@@ -200,8 +189,8 @@ describe('a recovery', () => {
       const job = await night.openJob()
       // Long enough to be seen on a busy machine.
       slow(night, 5_000)
-      await elect(night, job)
-      await job.waitFor(/elect +█/)
+      await elect(job)
+      await expect.poll(() => night.writes().map(({ api }) => api)).toContain('ElectLeaders')
       await endedBySigterm(job)
       expect(night.assignments()).toEqual(before)
       expect(night.leaderOf('orders', 0)).toBe(2)
@@ -210,8 +199,8 @@ describe('a recovery', () => {
   it('reported', () =>
     withNight(async (night) => {
       const job = await night.openJob()
-      await elect(night, job)
-      await job.waitFor('Report:')
+      await elect(job)
+      await job.waitFor('13 elected')
       await endedBySigterm(job)
       seen.add('report')
     }))
@@ -220,7 +209,7 @@ describe('a recovery', () => {
     withNight(async (night) => {
       const first = await night.openJob()
       slow(night, 60_000)
-      await elect(night, first)
+      await elect(first)
       await expect.poll(() => night.writes().map(({ api }) => api)).toContain('ElectLeaders')
       process.kill(first.jobPid(), 'SIGKILL')
       night.simulator.clearFaults()

@@ -40,8 +40,8 @@ describe('bytes', () => {
   ])('a cursor that moves one row costs at most 600 bytes at %ix%i, scrolling included', async (columns, rows) => {
     const screen = await open({ columns, rows })
     const costs: number[] = []
-    for (let row = 2; row <= rows + 5; row += 1) costs.push(await bytesFor(screen, 'j', `\n${row} of 200`))
-    for (let row = rows + 4; row >= 1; row -= 1) costs.push(await bytesFor(screen, 'k', `\n${row} of 200`))
+    for (let row = 2; row <= rows + 5; row += 1) costs.push(await bytesFor(screen, 'j', ` ${row} of 200`))
+    for (let row = rows + 4; row >= 1; row -= 1) costs.push(await bytesFor(screen, 'k', ` ${row} of 200`))
     expect(Math.max(...costs)).toBeLessThanOrEqual(600)
   })
 

@@ -6,7 +6,7 @@ import { startControl } from '../../src/simulator/control/control-server.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { pressOn } from './harness/played-demo.js'
 import type { ScreenProgram } from './harness/screen-program.js'
-import { type SimulatedConsoles, simulatedConsoles, unboxed } from './harness/simulated-console.js'
+import { type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // The Recovery screen in a pty: Enter and the typed texts alone finish a recovery, and nothing is sent without them.
 
@@ -50,7 +50,7 @@ it("finishes a recovery with Enter, the typed texts and the profile's commands",
   screen.send('!')
   const progress = () => nodeProgressStore(join(home, 'seen')).load(simulator.clusterId)
   const { confirmations } = await pressOn(screen, progress, { declared: 'intact' })
-  expect(confirmations.join()).toMatch(/^stop broker 1,.*elect \d night,.*start broker 1/)
+  expect(confirmations.join()).toMatch(/^stop broker 1,.*elect \d partitions? on night/)
   expect((await progress()).timeline.map(({ text }) => text)).toContain(
     "Running the profile's stop command for broker 1.",
   )

@@ -12,7 +12,7 @@ export const TABS: readonly (Tab & { readonly screen: string })[] = [
   { screen: 'saved', digit: 6, label: 'Saved' },
 ]
 
-/** The tab to mark: the top-level view from which the shown one was opened. */
+/** The tab to mark: the top-level view that is shown, or from which the shown one was opened. */
 export function tabOf({ stack }: UiState): string | undefined {
-  return stack[0]?.screen
+  return stack.findLast(({ screen }) => TABS.some((tab) => tab.screen === screen))?.screen
 }
