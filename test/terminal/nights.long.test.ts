@@ -9,10 +9,8 @@ import type { ScreenProgram } from './harness/screen-program.js'
 import {
   acknowledge,
   moveTo,
-  placeOf,
   type SimulatedConsoles,
   simulatedConsoles,
-  unboxed,
 } from './harness/simulated-console.js'
 
 // Proves, in a real pty at 80x24 against a simulated cluster: whole nights, from what is wrong first to the report. What changes meanwhile changes nothing that
