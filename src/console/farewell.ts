@@ -1,12 +1,13 @@
 import { countsInWords } from '../election/apply/report.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
+import { count, counted, lossText } from '../lib/text/wording.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
-import { ageText, clockText, wholeNumber } from '../views/layout/amounts.js'
+import { ageText, clockText } from '../views/layout/amounts.js'
 import type { ConsoleData } from './model/console-data.js'
 import { isAsInFile, planToElect } from './model/opened-plan.js'
 import { electWords } from './screens/plan/draft/elect-line.js'
-import { evidenceTime, lossOf, lostText, partitionsText } from './screens/plan/draft/plan-words.js'
+import { evidenceTime, lossOf } from './screens/plan/draft/plan-words.js'
 import { salvageCommands } from './screens/plan/draft/salvage-words.js'
 
 /** A sentence; or the words of a command, to be copied as it stands: on one line, or continued with a backslash. */
@@ -19,7 +20,7 @@ export function farewellLines(data: ConsoleData, now: Date): FarewellLine[] {
   if (snapshot === null) return [`${place.name}: closed before the cluster was read`]
   const simulated = snapshot.simulated ? 'SIMULATED ' : ''
   return [
-    `${simulated}${place.name} (${snapshot.clusterId}): ${wholeNumber(offlineNow(data))} of ${partitionsText(snapshot.partitions.length)} offline${lastKnown(data)}`,
+    `${simulated}${place.name} (${snapshot.clusterId}): ${count(offlineNow(data))} of ${counted(snapshot.partitions.length, 'partition')} offline${lastKnown(data)}`,
     ...reportLines(data),
     ...salvageLines(data),
     ...planLines(data, now),
@@ -32,7 +33,7 @@ function choiceLines({ draft, outage, place }: ConsoleData): string[] {
     (entry) => entry.choice.kind !== 'accepted' && findPartition(outage?.partitions ?? [], entry) !== undefined,
   )
   if (kept.length === 0 || !place.filesKept) return []
-  return [`Your choices for ${partitionsText(kept.length)} are kept: recover and the next console follow them.`]
+  return [`Your choices for ${counted(kept.length, 'partition')} are kept: recover and the next console follow them.`]
 }
 
 /** The connection is lost: what stands here may have changed since. */
@@ -54,7 +55,7 @@ function offlineNow({ watched, finished }: ConsoleData): number {
 function reportLines({ finished, place }: ConsoleData): FarewellLine[] {
   if (finished === null) return []
   const { report, saved } = finished
-  const counts = countsInWords(report.summary, wholeNumber)
+  const counts = countsInWords(report.summary, count)
   const where =
     saved === null || !place.filesKept
       ? ''
@@ -97,7 +98,7 @@ function planLines(data: ConsoleData, now: Date): FarewellLine[] {
   if (oldest === null) return []
   const { partitions, skipped } = toElect
   const age = ageText(now.getTime() - oldest.getTime())
-  const counts = `plan ${plan.planId}: ${wholeNumber(partitions.length)} to elect, lost at least ${lostText(lossOf(partitions))}, ${wholeNumber(skipped.length)} left; logs read ${age}`
+  const counts = `plan ${plan.planId}: ${count(partitions.length)} to elect, lost at least ${lossText(lossOf(partitions))}, ${count(skipped.length)} left; logs read ${age}`
   if (plan.file === null) return [`${counts}; not saved, so it is lost when this console closes`]
   const { path } = plan.file
   if (!isAsInFile(plan))

@@ -7,7 +7,7 @@ import { tableLayout } from './layout/columns.js'
 import { pad } from './layout/cut.js'
 import { type Glyphs, glyphsFor } from './layout/glyphs.js'
 import { type Line, plainText, span, spansOf, tokenOf } from './layout/line.js'
-import { blockLines } from './layout/sentence.js'
+import { wrapped } from './layout/sentence.js'
 import { wrapSentence } from './layout/wrap.js'
 import { EXAMPLES, listsEach } from './text/grouping.js'
 import type { TextLine } from './text/lines.js'
@@ -34,7 +34,7 @@ function linesOf(block: Exclude<Block, { readonly table: Table }>, { width }: Pa
   if ('command' in block) return commandLines(block.command, width).map((text): Line => [span('key', text)])
   if ('facts' in block) return factLines(block.facts, width)
   const text = 'heading' in block ? { sentence: block.heading, token: 'title' as const } : block
-  return width === null ? [[span(text.token ?? 'plain', text.sentence)]] : blockLines([text], width)
+  return width === null ? [[span(text.token ?? 'plain', text.sentence)]] : wrapped(text, width)
 }
 
 function factLines(facts: readonly Fact[], width: number | null): Line[] {

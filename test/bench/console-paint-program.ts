@@ -1,7 +1,7 @@
 import { listScreen } from '../../src/console/app/list-screen.js'
 import { runConsole } from '../../src/console/app/run-console.js'
 import { openTerminal } from '../../src/console/engine/terminal/terminal.js'
-import { wholeNumber } from '../../src/views/layout/amounts.js'
+import { count } from '../../src/lib/text/wording.js'
 import type { Column } from '../../src/views/layout/columns.js'
 import { span } from '../../src/views/layout/line.js'
 
@@ -18,8 +18,8 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'partition', min: 20, want: 'rest', cut: 'middle', cell: ({ name }) => name },
   { title: 'replicas', min: 12, want: 12, cell: () => '7x 2+ 4+' },
   { title: 'best', min: 5, want: 5, align: 'right', cell: ({ index }) => String(index % 9) },
-  { title: 'end', min: 14, want: 14, align: 'right', cell: ({ index }) => wholeNumber(index * 977) },
-  { title: 'lost', min: 10, want: 14, align: 'right', cell: ({ lost }) => span('unknown', `${wholeNumber(lost)} + ?`) },
+  { title: 'end', min: 14, want: 14, align: 'right', cell: ({ index }) => count(index * 977) },
+  { title: 'lost', min: 10, want: 14, align: 'right', cell: ({ lost }) => span('unknown', `${count(lost)} + ?`) },
 ]
 
 const screen = listScreen<readonly Row[], Row>({
@@ -45,7 +45,7 @@ const { control, finished } = runConsole<readonly Row[]>({
     index,
     lost: index % 1000,
   })),
-  header: ({ data }) => [`SIMULATED bench  ${wholeNumber(data.length)} OFFLINE`, ''],
+  header: ({ data }) => [`SIMULATED bench  ${count(data.length)} OFFLINE`, ''],
 })
 if (BENCH_SAME !== undefined) setInterval(() => control.update((data) => [...data]), Number(BENCH_SAME))
 if (BENCH_CHANGE !== undefined) {

@@ -192,7 +192,7 @@ class Operator {
     const { cursor, marks: before } = this.console.list
     await this.read(happen)
     const there = cursor !== null && this.console.keys.includes(cursor)
-    const settable = cursor !== null && this.console.mayMark(cursor)
+    const settable = this.console.rows?.markable !== false
     await this.console.press(' ')
     const { marks } = this.console.list
     const changed = [...new Set([...before, ...marks])].filter((key) => before.has(key) !== marks.has(key))

@@ -6,12 +6,7 @@ import { calmNight } from './harness/calm-night.js'
 import { emptiedLeaderNight } from './harness/emptied-leader-night.js'
 import { lossOf, partitionKinds, RACK_OUTAGE, rackOutage } from './harness/rack-outage.js'
 import type { ScreenProgram } from './harness/screen-program.js'
-import {
-  acknowledge,
-  moveTo,
-  type SimulatedConsoles,
-  simulatedConsoles,
-} from './harness/simulated-console.js'
+import { acknowledge, moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // Proves, in a real pty at 80x24 against a simulated cluster: whole nights, from what is wrong first to the report. What changes meanwhile changes nothing that
 // was marked or planned, and nothing is sent but what was shown.
@@ -69,12 +64,7 @@ describe('a rack outage', () => {
     // Marked: some that wait for 8, and some for 7.
     screen.send('/payments\r')
     await screen.waitFor('(filter payments)')
-    for (const row of [
-      /^> +\S+ +start 8\b/,
-      /^> +\S+ +start 7\b/,
-      /^> +\S+ +start 8\b/,
-      /^> +\S+ +start 7\b/,
-    ]) {
+    for (const row of [/^> +\S+ +start 8\b/, /^> +\S+ +start 7\b/, /^> +\S+ +start 8\b/, /^> +\S+ +start 7\b/]) {
       await moveTo(screen, row)
       const count = marked(screen).length + 1
       screen.send(' ')

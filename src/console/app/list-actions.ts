@@ -20,7 +20,7 @@ export function listActions<Data>(
   type Context = ActionContext<Data>
   const change = (context: Context, to: (list: ListState, rows: ListRows) => ListState) => {
     const rows = context.screen.rows?.(context)
-    if (rows !== undefined) context.control.changeList((list) => onlyMarkable(to(list, rows), list, context))
+    if (rows !== undefined) context.control.changeList((list) => to(list, rows))
   }
   const move = (id: string, keys: readonly string[], label: string, to: (list: ListState) => Move) => ({
     id: `list.${id}`,
@@ -35,8 +35,7 @@ export function listActions<Data>(
     run: (context: Context) =>
       change(context, (list, rows) => moveCursor(list, rows, to(list), rows.markable !== false)),
   })
-  const markable = ({ screen, row, ...context }: Context) =>
-    screen.rows?.({ ...context }).markable !== false && (row === null || (screen.mayMark?.(row) ?? true))
+  const markable = (context: Context) => context.screen.rows?.(context).markable !== false
   const page = (list: ListState) => Math.max(1, list.window.height - 1)
   return [
     move('down', ['down', 'j'], 'down', () => ({ by: 1 })),
@@ -120,14 +119,6 @@ export function listActions<Data>(
       },
     },
   ]
-}
-
-/** Without marks on rows that have none: a range may pass them. */
-function onlyMarkable<Data>(next: ListState, before: ListState, { screen }: ActionContext<Data>): ListState {
-  const mayMark = screen.mayMark?.bind(screen)
-  if (mayMark === undefined || next.marks === before.marks) return next
-  const marks = new Set([...next.marks].filter(mayMark))
-  return marks.size === next.marks.size ? next : { ...next, marks }
 }
 
 function goneReason<Data>({ list, screen, ...view }: ActionContext<Data>): boolean | string {

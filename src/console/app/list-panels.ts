@@ -35,9 +35,9 @@ export interface ListLook<Data, Row> {
   position?(rows: Rows<Row>, view: AppView<Data>): Line
 }
 
-export interface ListScreenProps<Data, Row> {
+interface ShownList<Data, Row> {
   readonly view: AppView<Data>
-  readonly title?: string
+  readonly title: string
   readonly rows: Rows<Row>
   readonly columns: readonly Column<Row>[]
   readonly look: ListLook<Data, Row>
@@ -83,7 +83,7 @@ export function wholeText<Data, Row>(view: AppView<Data>, rows: Rows<Row>, look:
  * The summary, the list and the details. On a small screen the list keeps three rows and its notes, and the summary and the details
  * share the rest evenly. On a large one the details get the rows that a short list leaves.
  */
-export function listPanels<Data, Row>(props: ListScreenProps<Data, Row>): PanelProps[][] {
+export function listPanels<Data, Row>(props: ShownList<Data, Row>): PanelProps[][] {
   const { view, rows, columns, look } = props
   const { glyphs } = view.look
   const { columns: width, rows: height } = view.body
@@ -122,7 +122,7 @@ export function listPanels<Data, Row>(props: ListScreenProps<Data, Row>): PanelP
     glyphs,
   )
   const list: PanelProps = {
-    title: look.heading?.(inList) ?? props.title ?? '',
+    title: look.heading?.(inList) ?? props.title,
     tone: 'key',
     lines: [...titles, ...shown.map((line, index) => empty[index]?.() ?? line), ...notes.map((make) => make())],
     footer: look.position?.(rows, inList) ?? (rows.total === 0 ? '' : listPosition(rows, view.list, glyphs)),

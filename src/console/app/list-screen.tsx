@@ -1,4 +1,3 @@
-import type { ReactElement } from 'react'
 import type { Document } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
 import { type Line, plainText, spansOf } from '../../views/layout/line.js'
@@ -7,15 +6,13 @@ import { CURSOR_COLUMNS } from '../components/list.js'
 import { Panels } from '../components/panel.js'
 import type { Action } from '../engine/keys/registry.js'
 import { createRows, type RowKind, type Rows } from '../state/rows.js'
-import { inListPanel, type ListLook, type ListScreenProps, listPanels, wholeText } from './list-panels.js'
+import { inListPanel, type ListLook, listPanels, wholeText } from './list-panels.js'
 import type { ActionContext, AppView, Screen } from './screen.js'
 
 export type { ListLook }
 
 /** A screen that is one list: its rows, its columns, what is said around them, and what can be done. Pure. */
-export interface ListSpec<Data, Row extends object>
-  extends ListLook<Data, Row>,
-    Omit<RowKind<Row>, 'words' | 'wordsKept'> {
+export interface ListSpec<Data, Row extends object> extends ListLook<Data, Row>, Omit<RowKind<Row>, 'words'> {
   readonly id: string
   readonly title: string
   /** All rows, before filter and sort; the same array while nothing changed (`lastOf`). */
@@ -60,7 +57,7 @@ export function rowsScreen<Data, Row>(spec: RowsSpec<Data, Row>): Screen<Data> {
     ...((spec.head ?? spec.details) && { whole: (view) => wholeText(view, rows(inListPanel(view, spec)), spec) }),
     render(view) {
       const inner = inListPanel(view, spec)
-      return <ListScreen view={view} title={title} rows={rows(inner)} columns={columns(inner)} look={spec} />
+      return <Panels rows={listPanels({ view, title, rows: rows(inner), columns: columns(inner), look: spec })} />
     },
     actions,
   }
@@ -70,47 +67,14 @@ function wordsIn<Row>(row: Row, columns: readonly Column<Row>[]): string {
   return plainText(columns.flatMap(({ cell }) => [...spansOf(cell(row, null)), '  ']))
 }
 
-/** A screen that is text, line by line, with what can be done about it. */
-export interface TextSpec<Data>
+/** A screen that shows a document, with what can be done about it. */
+export interface DocumentSpec<Data>
   extends Pick<Screen<Data>, 'id' | 'title' | 'actions'>,
     Pick<ListLook<Data, never>, 'heading' | 'head' | 'headTitle' | 'notes'> {
-  /** What the lines are made of: while these are the same, by identity, so are the lines. */
+  /** What the document is made of: while these are the same, by identity, so is the document. */
   parts(view: AppView<Data>): readonly unknown[]
-  /** In so many columns. */
-  lines(view: AppView<Data>, width: number): readonly Line[]
-  readonly empty: string
-}
-
-interface TextRow {
-  readonly key: string
-  readonly line: Line
-}
-
-/** Text as a list: it can be gone through and filtered. */
-export function textScreen<Data>({ parts, lines, empty, actions = [], ...spec }: TextSpec<Data>): Screen<Data> {
-  const rows = lastOf<TextRow>()
-  // A cursor stands before each line.
-  const room = ({ body }: AppView<Data>) => body.columns - CURSOR_COLUMNS
-  return listScreen<Data, TextRow>({
-    ...spec,
-    key: ({ key }) => key,
-    markable: false,
-    words: ({ line }) => plainText(line),
-    sorts: [{ id: 'asReported', label: 'as reported', compare: null }],
-    all: (view) =>
-      rows([...parts(view), room(view)], () =>
-        lines(view, room(view)).map((line, index) => ({ key: `#${index}`, line })),
-      ),
-    columns: () => [],
-    line: ({ line }) => line,
-    empty: () => empty,
-    actions: () => actions,
-  })
-}
-
-/** A screen that shows a document, with what can be done about it. */
-export interface DocumentSpec<Data> extends Omit<TextSpec<Data>, 'lines'> {
   document(view: AppView<Data>): Document
+  readonly empty: string
 }
 
 /** A document as a list: it can be gone through and filtered, and only its visible lines are made. */
@@ -139,11 +103,6 @@ export function documentScreen<Data>({
     empty: () => empty,
     actions: () => actions,
   })
-}
-
-/** The panels of a list, for a screen that has a `render` of its own. */
-export function ListScreen<Data, Row>(props: ListScreenProps<Data, Row>): ReactElement {
-  return <Panels rows={listPanels(props)} />
 }
 
 /** Remembers the last answer: the same parts, by identity, give the same object. Make one for each list. */

@@ -1,4 +1,4 @@
-import { wholeNumber } from '../../views/layout/amounts.js'
+import { count } from '../../lib/text/wording.js'
 import type { ActionContext } from './screen.js'
 
 /** Says that the filter of the list that is shown passes none of its rows; null: it does, or there is none. */
@@ -10,5 +10,5 @@ export function noMatchText<Data>({
   const rows = screen.rows?.(view)
   if (filter === '' || rows === undefined) return null
   const { length, total } = screen.filtered?.(view) ?? rows
-  return length > 0 || total === 0 ? null : `No row of ${wholeNumber(total)} matches "${filter}".`
+  return length > 0 || total === 0 ? null : `No row of ${count(total)} matches "${filter}".`
 }

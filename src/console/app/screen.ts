@@ -31,15 +31,13 @@ export interface Screen<Data> {
   /** How help names it: "Partitions". */
   readonly title: string
   /** Top-level views have a digit. */
-  readonly tab?: { readonly digit: number; readonly label?: unknown }
+  readonly tab?: { readonly digit: number }
   /** What the list keys move on; none: the screen has no list. Called often: answer from `createRows`, which remembers. */
   rows?(view: AppView<Data>): ListRows
   /** What the filter leaves and what there is, where the rows themselves do not say: a filter on groups counts their partitions. */
   filtered?(view: AppView<Data>): { readonly length: number; readonly total: number }
   /** False: its rows are steps or replicas, not a list that is looked through; no filter is offered. */
   readonly filters?: false
-  /** Which of its rows may be marked; none given: all, unless `rows` say that marks mean nothing here. */
-  mayMark?(key: string): boolean
   /** The text of the panels that a small terminal shortens, made for a panel across `view.body`. The key z shows it. */
   whole?(view: AppView<Data>): readonly Line[]
   /** Takes `view.body` columns and rows, not more. */

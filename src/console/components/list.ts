@@ -1,4 +1,4 @@
-import { wholeNumber } from '../../views/layout/amounts.js'
+import { count } from '../../lib/text/wording.js'
 import type { Glyphs } from '../../views/layout/glyphs.js'
 import { type Line, type Span, selectedLine, span, spansOf } from '../../views/layout/line.js'
 import { type Cursor, cursorOf, type ListState, type ListWindow } from '../state/list-state.js'
@@ -46,36 +46,20 @@ export function listLines<Row>(
   return lines.slice(0, height)
 }
 
-/** What a position line counts, where that is not simply every row. */
-export interface Counted {
-  readonly length: number
-  /** Without the filter. */
-  readonly total: number
-  /** "partitions" */
-  readonly word: string
-}
-
 /** "3 of 1,200", "12 of 9,412 (filter orders)", with marks; and why keys do nothing, if they do. */
-export function listPosition<Row>(rows: Rows<Row>, list: ListState, glyphs: Glyphs, counted?: Counted): Line {
-  const { length, total, word } = counted ?? { length: rows.length, total: rows.total, word: '' }
-  const behind = word === '' ? '' : ` ${word}`
+export function listPosition<Row>(rows: Rows<Row>, list: ListState, glyphs: Glyphs): Line {
+  const { length, total } = rows
   const cursor = cursorOf(list, rows)
   const parts: Span[] = []
-  if (length > 0 && cursor.key !== null) parts.push(`${wholeNumber(cursor.index + 1)} of `)
-  parts.push(wholeNumber(length))
-  if (length !== total || list.filter !== '') parts.push(` of ${wholeNumber(total)}${behind} (filter ${list.filter})`)
-  else parts.push(behind)
+  if (length > 0 && cursor.key !== null) parts.push(`${count(cursor.index + 1)} of `)
+  parts.push(count(length))
+  if (length !== total || list.filter !== '') parts.push(` of ${count(total)} (filter ${list.filter})`)
   if (rows.sort !== null && rows.sorts.length > 1 && length > 1) parts.push(`, ${rows.sort.label}`)
-  if (list.marks.size > 0) parts.push(', ', span('marked', `${wholeNumber(list.marks.size)} marked`))
+  if (list.marks.size > 0) parts.push(', ', span('marked', `${count(list.marks.size)} marked`))
   if (list.range !== null) parts.push(', marking a range')
   if (cursor.gone !== null)
     parts.push('. ', span('warning', `${glyphs.gone} ${cursor.gone} left the list: move the cursor`))
   return parts
-}
-
-/** The same as the line below a list, in line with its rows. */
-export function positionLine<Row>(rows: Rows<Row>, list: ListState, glyphs: Glyphs, counted?: Counted): Line {
-  return [' ', ...spansOf(listPosition(rows, list, glyphs, counted))]
 }
 
 /** The window follows the cursor, a row at a time; it never shows blanks while there are rows above. Remembers what it decided. */

@@ -1,5 +1,5 @@
 import { Box, type BoxProps, useIsScreenReaderEnabled } from 'ink'
-import { createElement, type ReactElement, type ReactNode, useMemo } from 'react'
+import { createElement, type ReactElement, useMemo } from 'react'
 import type { Token } from '../../views/layout/line.js'
 import { cutLine, type Line, lineWidth, span, spansOf } from '../../views/layout/line.js'
 import { Lines } from './lines.js'
@@ -22,8 +22,6 @@ export interface PanelProps {
   readonly lines?: readonly Line[]
   /** Stands in the bottom border. */
   readonly footer?: Line
-  /** Below the lines. */
-  readonly children?: ReactNode
 }
 
 /** The narrowest screen has no columns to spare for padding, so a panel across it has none. */
@@ -42,15 +40,7 @@ export function panelRows(height: number): number {
 }
 
 /** A box with a title in its border. Where the screen is spoken or only scrolls, it is a heading and its lines. */
-export function Panel({
-  title,
-  width,
-  height,
-  tone = 'muted',
-  lines = [],
-  footer = '',
-  children,
-}: PanelProps): ReactElement {
+export function Panel({ title, width, height, tone = 'muted', lines = [], footer = '' }: PanelProps): ReactElement {
   const look = useLook()
   // Ink's `borderColor` asks the process for colour support, so the theme styles the character instead.
   const side = look.theme.style(tone, look.glyphs.vertical)
@@ -62,7 +52,6 @@ export function Panel({
     return (
       <Box flexDirection="column" width={width} flexShrink={0}>
         <Lines lines={[heading, ...shown]} width={width} />
-        {children}
         <Lines lines={footer === '' ? [] : [footer]} width={width} />
       </Box>
     )
@@ -81,27 +70,19 @@ export function Panel({
         borderBottom={false}
       >
         <Lines lines={shown} width={panelColumns(width)} />
-        {children}
       </Box>
       <Lines lines={[edgeLine(bottomLeft, footer, bottomRight, width, tone, look)]} width={width} />
     </Box>
   )
 }
 
-/** Panels side by side. They follow each other where the screen is spoken or only scrolls. */
-export function PanelRow({ children }: { readonly children?: ReactNode }): ReactElement {
-  const { profile } = useLook()
-  return (
-    <Box flexDirection={profile.addressable ? 'row' : 'column'} flexShrink={0}>
-      {children}
-    </Box>
-  )
-}
-
-/** A screen's body: rows of panels, from top to bottom. */
+/** A screen's body: rows of panels, from top to bottom. Those of a row follow each other where the screen is spoken or only scrolls. */
 export function Panels({ rows }: { readonly rows: readonly (readonly PanelProps[])[] }): ReactElement {
+  const flexDirection = useLook().profile.addressable ? 'row' : 'column'
   // Panels hold no state, so their places are keys enough.
-  const drawn = rows.map((row) => createElement(PanelRow, null, ...row.map((panel) => createElement(Panel, panel))))
+  const drawn = rows.map((row) =>
+    createElement(Box, { flexDirection, flexShrink: 0 }, ...row.map((panel) => createElement(Panel, panel))),
+  )
   return createElement(Box, { flexDirection: 'column' }, ...drawn)
 }
 

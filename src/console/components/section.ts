@@ -10,25 +10,6 @@ export function ruleLine(title: string, width: number, glyphs: Glyphs): Line {
   return [span('muted', start), ' ', span('title', title), ' ', span('muted', end)]
 }
 
-interface Section {
-  readonly title: string
-  readonly lines: readonly Line[]
-  readonly width: number
-  /** The rule included. */
-  readonly height: number
-  /** First line that shows, where there are more than fit. */
-  readonly top?: number
-}
-
-/** A titled block that takes exactly `height` rows; it says where there is more above or below. */
-export function sectionLines({ title, lines, width, height, top = 0 }: Section, glyphs: Glyphs): Line[] {
-  const room = Math.max(0, height - 1)
-  const first = firstShown(top, lines.length, room)
-  const head = withMore(title, first, lines.length - first - room, glyphs)
-  const shown = lines.slice(first, first + room)
-  return [ruleLine(head, width, glyphs), ...shown, ...new Array<Line>(room - shown.length).fill('')].slice(0, height)
-}
-
 /** The first line to show so that a window of `room` rows is full. */
 export function firstShown(top: number, lines: number, room: number): number {
   return Math.max(0, Math.min(top, lines - Math.max(0, room)))

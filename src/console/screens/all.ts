@@ -62,7 +62,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
   ]
   return screens.map((screen) => {
     const tab = TABS.find((one) => one.screen === screen.id)
-    const whole = tab === undefined ? screen : { ...screen, tab: { digit: tab.digit, label: tab.label } }
+    const whole = tab === undefined ? screen : { ...screen, tab: { digit: tab.digit } }
     byId.set(whole.id, whole)
     return whole
   })

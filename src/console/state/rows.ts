@@ -30,8 +30,6 @@ export interface RowKind<Row> {
   key(row: Row): string
   /** Every word that shows on the row, for the filter. Asked once for each row object. */
   words(row: Row): string
-  /** `words` are in lower case, and remembered by what makes them: asked again each time. */
-  readonly wordsKept?: boolean
   /** In place of `words` where there are too many rows to make a text of each: whether a row has `needle`, in lower case, among its words. */
   matcher?(needle: string): (row: Row) => boolean
   /** The first is the list's own order. */
@@ -59,7 +57,6 @@ export function createRows<Row extends object>(
   let last: { readonly from: readonly Row[]; readonly filter: string; readonly result: Rows<Row> } | null = null
 
   function wordsOf(row: Row): string {
-    if (kind.wordsKept === true) return kind.words(row)
     let text = words.get(row)
     if (text === undefined) {
       text = kind.words(row).toLowerCase()
@@ -111,17 +108,4 @@ function narrows(old: string, next: string): boolean {
   if (before === null) return true
   if (after === null || before.invert || after.invert) return false
   return after.needle.includes(before.needle)
-}
-
-/** Rows of many lists of one kind, each with its own last answer. `scope`: which list, as plain values. */
-export function createScopedRows<Scope, Row extends object>(
-  kind: RowKind<Row>,
-): (scope: Scope, rows: readonly Row[], list: Pick<ListState, 'filter' | 'sort'>) => Rows<Row> {
-  const made = new Map<string, ReturnType<typeof createRows<Row>>>()
-  return (scope, rows, list) => {
-    const key = JSON.stringify(scope)
-    const make = made.get(key) ?? createRows(kind)
-    made.set(key, make)
-    return make(rows, list)
-  }
 }

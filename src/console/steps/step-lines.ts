@@ -3,25 +3,10 @@ import { idleBrokers } from '../../assessment/left-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { disksIn } from '../../incident/disks.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { brokerList, counted } from '../../lib/text/wording.js'
+import { brokerList } from '../../lib/text/wording.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
-import { cutEnd } from '../../views/layout/cut.js'
-import type { Token } from '../../views/layout/line.js'
-import { type Line, span } from '../../views/layout/line.js'
-import { wrapSentence } from '../../views/layout/wrap.js'
+import { type Document, facts, sentences } from '../../views/document.js'
 import type { ConsoleData } from '../model/console-data.js'
-
-const LABEL_WIDTH = 9
-
-/** A text behind a label, with its further lines below its first word. */
-function labelledLines(label: string, text: string, width: number, token: Token): Line[] {
-  return wrapSentence(text, width - LABEL_WIDTH - 1).map(
-    (line, index): Line => [
-      span(token === 'plain' ? 'title' : token, ` ${(index === 0 ? label : '').padEnd(LABEL_WIDTH)}`),
-      span(token, line),
-    ],
-  )
-}
 
 /** Why the steps must not be followed now. Null: they are current. */
 export function notCurrentText({ assessment, isCurrent, problem }: AdvisedSteps): string | null {
@@ -35,45 +20,18 @@ export function stepNumber({ assessment }: AdvisedSteps, step: Step): number {
   return assessment === null ? 0 : assessment.done.length + assessment.steps.indexOf(step) + 1
 }
 
-export interface StepsRoom {
-  readonly width: number
-  readonly ellipsis: string
-  /** The most rows for the steps after the next one. */
-  readonly later: number
-  readonly hasReason: boolean
-}
-
-/** The next step, some that follow, and the key that shows all. Nothing where no step is left. */
-export function nextStepLines({ steps: advised, watched }: ConsoleData, room: StepsRoom): Line[] {
-  const { width, ellipsis, later, hasReason } = room
+/** The next step, and the key that shows all. Nothing where no step is left. */
+export function nextStepView({ steps: advised, watched }: ConsoleData): Document {
   const { assessment, isCurrent, problem } = advised
-  const [next, ...others] = assessment?.steps ?? []
+  const [next] = assessment?.steps ?? []
   if (next === undefined || problem !== null) {
     const isCalm = problem === null && watched.snapshot?.brokers.every(({ state }) => state === 'up') === true
-    const text = isCalm ? null : notCurrentText(advised)
-    return text === null ? [] : labelledLines('STEPS', text, width, problem === null ? 'muted' : 'warning')
+    return sentences([isCalm ? null : notCurrentText(advised)], problem === null ? 'muted' : 'warning')
   }
-  // Outdated steps keep their rows, so that what stands below them does not jump.
-  const look = (token: Token): Token => (isCurrent ? token : 'muted')
   const stopped = keptStopped(advised)
-  const words = [
-    next.title,
-    ...(hasReason ? [next.reason] : []),
-    ...(stopped.length === 0 ? [] : [`Do NOT start ${brokerList(stopped)} yet.`]),
-    `(!: Recovery, ${counted(others.length + 1, 'step')})`,
-  ]
-  const shown = others.slice(0, later)
-  return [
-    ...labelledLines(
-      isCurrent ? 'DO NOW' : 'OUTDATED',
-      words.join(' '),
-      width,
-      look(next.isUrgent ? 'danger' : 'plain'),
-    ),
-    ...shown.flatMap(({ title }, index) =>
-      labelledLines(index === 0 ? 'THEN' : '', cutEnd(title, width - LABEL_WIDTH - 1, ellipsis), width, look('plain')),
-    ),
-  ]
+  const hold = stopped.length === 0 ? '' : ` Do NOT start ${brokerList(stopped)} yet.`
+  const text = `${next.title}${hold} (!: Recovery)`
+  return facts(isCurrent ? ['DO NOW', text, next.isUrgent ? 'danger' : 'plain'] : ['OUTDATED', text, 'muted'])
 }
 
 /** The brokers that are down and will return, that the recovery depends on, and that no ready step starts. */
@@ -126,23 +84,4 @@ export function needText({ step: { kind, broker }, number }: NumberedStep): stri
     recreate: 'recreate',
   }
   return `${texts[kind] ?? 'choose'}, step ${number}`
-}
-
-const stepsOfGroup = new WeakMap<Assessment, WeakMap<readonly TopicPartition[], string | null>>()
-
-/** "step 4", "steps 4 to 7": those that these partitions need. Null: none does. Every frame asks, so it is remembered. */
-export function neededStepsText(advice: Assessment, partitions: readonly TopicPartition[]): string | null {
-  const texts = stepsOfGroup.get(advice) ?? new WeakMap<readonly TopicPartition[], string | null>()
-  stepsOfGroup.set(advice, texts)
-  const last = texts.get(partitions)
-  if (last !== undefined) return last
-  const numbers = new Set<number>()
-  for (const partition of partitions) {
-    const need = neededStep(advice, partition)
-    if (need !== null) numbers.add(need.number)
-  }
-  const [first, ...later] = [...numbers].sort((a, b) => a - b)
-  const text = first === undefined ? null : later.length === 0 ? `step ${first}` : `steps ${first} to ${later.at(-1)}`
-  texts.set(partitions, text)
-  return text
 }

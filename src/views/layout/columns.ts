@@ -77,7 +77,7 @@ export function tableLayout<Row>(
 }
 
 /** Width of each column, in the order of the specs; null: dropped. */
-export type ColumnWidths = readonly (number | null)[]
+type ColumnWidths = readonly (number | null)[]
 
 const GAP = 2
 
@@ -143,7 +143,7 @@ export function rowSpans(
 }
 
 /** The titles, as a row of the same columns. */
-export function titleSpans(specs: readonly ColumnSpec[], widths: ColumnWidths, ellipsis: string): Span[] {
+function titleSpans(specs: readonly ColumnSpec[], widths: ColumnWidths, ellipsis: string): Span[] {
   return rowSpans(
     specs,
     widths,

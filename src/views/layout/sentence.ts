@@ -2,7 +2,7 @@ import { displayWidth } from '../../lib/text/display-width.js'
 import { capitalized } from '../../lib/text/wording.js'
 import { cutEnd } from './cut.js'
 import type { Token } from './line.js'
-import { type Line, lineWidth, type Span, span, spansOf, withRight } from './line.js'
+import { type Line, lineWidth, type Span, span, spansOf } from './line.js'
 import { wrapSentence } from './wrap.js'
 
 /** A sentence as lines, each behind the indent, all of one meaning. */
@@ -21,49 +21,14 @@ export interface Sentence {
 /** Columns. Longer lines of running text are hard to read, however wide the terminal is. */
 const WIDEST_TEXT = 110
 
-/** The lines of a block of whole lines and sentences. */
-export function blockLines(parts: readonly (Line | Sentence)[], width: number): Line[] {
-  return parts.flatMap((part): Line[] => {
-    if (typeof part === 'string' || !('sentence' in part)) return [part]
-    const { sentence, token = 'plain', hanging = '' } = part
-    return wrapSentence(sentence, Math.min(width, WIDEST_TEXT), hanging).map((text): Line => [span(token, text)])
-  })
+/** Its lines in so many columns. */
+export function wrapped({ sentence, token = 'plain', hanging = '' }: Sentence, width: number): Line[] {
+  return wrapSentence(sentence, Math.min(width, WIDEST_TEXT), hanging).map((text): Line => [span(token, text)])
 }
 
 /** A reason that stands by itself begins as a sentence does; keys ("c takes ...") and names stay as they are written. */
 export function asSentence(reason: string): string {
   return /^(a|[a-z]{2,}) /.test(reason) ? capitalized(reason) : reason
-}
-
-/** At most `most` lines of it; the last is marked where more would follow. */
-function sentenceWithin(text: string, width: number, most: number, ellipsis: string, token: Token = 'plain'): Line[] {
-  const lines = wrapSentence(text, width - 1)
-  return lines.slice(0, most).map((line, index): Line => {
-    const cut = index === most - 1 && lines.length > most
-    return [span(token, ` ${cut ? cutEnd(`${line} ${lines[most] ?? ''}`, width - 1, ellipsis) : line}`)]
-  })
-}
-
-/**
- * As many whole sentences as fit into `most` lines, the weightiest first, and how many more there are: a sentence that breaks off may
- * mean something else. Where not even the first fits it is cut.
- */
-export function wholeSentences(
-  sentences: readonly string[],
-  width: number,
-  most: number,
-  ellipsis: string,
-  more: (left: number) => string,
-  token: Token = 'plain',
-): Line[] {
-  const reported = sentences.filter((sentence) => sentence !== '')
-  for (let count = reported.length; count > 0; count -= 1) {
-    const left = reported.length - count
-    const text = [...reported.slice(0, count), ...(left > 0 ? [more(left)] : [])].join(' ')
-    const lines = sentenceLines(text, width, token)
-    if (lines.length <= most) return lines
-  }
-  return sentenceWithin(reported.join(' '), width, most, ellipsis, token)
 }
 
 /** What fits into one line up to the end of a clause; a single clause that is too long is cut where it must. */
@@ -72,21 +37,6 @@ export function clauseWithin(text: string, width: number, ellipsis: string): str
   const ends = [...text.matchAll(/[:;,.](?= )/g)].map(({ index }) => index).filter((index) => index > 0)
   const whole = ends.map((index) => text.slice(0, index)).filter((start) => displayWidth(start) <= width)
   return whole.at(-1) ?? cutEnd(text, width, ellipsis)
-}
-
-/** Columns. */
-const NARROWEST_HEADING = 24
-
-/** A heading with something at the right end of its first line; the heading is wrapped, never cut. */
-export function headingLines(text: string, right: Line, width: number, token: Token = 'title'): Line[] {
-  const rightWidth = lineWidth(right)
-  // A heading that had only a few columns left would be broken within its words.
-  if (width - rightWidth < NARROWEST_HEADING) return [...sentenceLines(text, width, token), [' ', ...spansOf(right)]]
-  const [first = '', ...more] = wrapSentence(text, width - 2 - (rightWidth === 0 ? 0 : rightWidth + 1))
-  return [
-    withRight([' ', span(token, first)], rightWidth === 0 ? '' : [...spansOf(right), ' '], width, ''),
-    ...more.map((line): Line => [' ', span(token, line)]),
-  ]
 }
 
 /** Facts behind one another, the next line begun between two of them; one that is wider than a line is wrapped by itself. */

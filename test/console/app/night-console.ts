@@ -172,11 +172,6 @@ export class NightConsole {
     return createRegistry<ActionContext<ConsoleData>>(screen.actions ?? []).hints([screen.id], context)
   }
 
-  /** Whether a mark may be set on this row of the view that is shown. */
-  mayMark(key: string): boolean {
-    return this.rows?.markable !== false && (this.#screens.get(this.screen)?.mayMark?.(key) ?? true)
-  }
-
   /** Sends keys, as a terminal does, and lets what follows from them happen: a question is there, and armed. */
   async press(keys: string): Promise<void> {
     // A lone escape character is one key here.

@@ -97,7 +97,7 @@ describe('the first screen of the default night', () => {
     expect(shown(over, 120, 40)).toContain('loss unknown in 2 partitions')
     const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
     for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
-      expect(text).toMatch(/audit-0 ledger-0 may have lost their/)
+      expect(text).toMatch(/audit-0 and ledger-0 may have lost their/)
     }
     expect(drawn.show('account').text).toMatch(/may have lost their.*TRUNCATED.*ledger-0.*Timeline/s)
   })

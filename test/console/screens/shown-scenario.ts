@@ -1,8 +1,6 @@
 import { Box, renderToString } from 'ink'
 import { Children, createElement, Fragment, isValidElement, type ReactElement, type ReactNode } from 'react'
 import { layoutOf } from '../../../src/console/app/layout.js'
-import { type ListScreenProps, listPanels } from '../../../src/console/app/list-panels.js'
-import { ListScreen } from '../../../src/console/app/list-screen.js'
 import { Root } from '../../../src/console/app/root.js'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import { Lines } from '../../../src/console/components/lines.js'
@@ -99,7 +97,6 @@ function panelLines(rows: readonly (readonly PanelProps[])[]): Line[] {
 /** The lines of a list before they are cut, or what Ink makes of any other component. */
 function linesIn(element: ReactElement, look: Look, columns: number): readonly Line[] {
   if (element.type === Lines) return (element.props as { readonly lines: readonly Line[] }).lines
-  if (element.type === ListScreen) return panelLines(listPanels(element.props as ListScreenProps<unknown, unknown>))
   if (element.type === Panels) return panelLines((element.props as Parameters<typeof Panels>[0]).rows)
   const { children } = element.props as { readonly children?: ReactNode }
   if (element.type === Box || element.type === Fragment) {

@@ -10,7 +10,7 @@ import { copySequence } from '../../engine/terminal/sequences.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { FinishedRun } from '../../model/run-progress.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { nextStepLines } from '../../steps/step-lines.js'
+import { nextStepView } from '../../steps/step-lines.js'
 import { openPlan } from './draft/open-plan.js'
 import { REPORT_SCREEN } from './run/runs.js'
 
@@ -44,13 +44,12 @@ export function reportScreen(services: ConsoleServices): Screen<ConsoleData> {
     headTitle: () => 'Now',
     head(view) {
       const run = shownRun(view)
-      const { data, body, look } = view
+      const { data } = view
       const { snapshot, fullReadAt } = data.watched
       if (run === null || snapshot?.clusterId !== run.plan.clusterId) return []
-      const room = { width: body.columns, ellipsis: look.glyphs.ellipsis, later: 0, hasReason: false }
       const isReadSince = fullReadAt !== null && fullReadAt > run.endedAt
       return [
-        ...(isEarlier(view) ? [] : nextStepLines(data, room)),
+        ...(isEarlier(view) ? [] : nextStepView(data)),
         ...(isReadSince ? since([run, snapshot.partitions], () => afterElection(withResult(run, true), snapshot)) : []),
       ]
     },
