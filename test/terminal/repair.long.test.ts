@@ -213,8 +213,9 @@ describe('a log directory that fails while the console is open', () => {
     expect(endsOf(started, 'audit', 0)).toEqual({ 1: 900 })
 
     screen.send('5')
-    await screen.waitFor('Broker 1: a log directory is online again: /data/b')
+    await screen.waitFor('Log directory online again on broker 1: /data/b')
     await screen.waitFor(/RAN: Start broker 1/)
+    await screen.waitFor(/RAN: Elect broker 2 for clicks-0/)
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
     expect(screen.state).toMatchObject({ alternateScreen: false, cursorVisible: true })
