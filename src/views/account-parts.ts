@@ -82,9 +82,10 @@ export function incidentSummary(clusterId: string, account: Account): Document {
   ]
 }
 
-function timelineFact({ at, text, result }: AccountEntry): Fact {
+function timelineFact({ at, text, result, remark }: AccountEntry): Fact {
   const time = at.toISOString().slice(0, 19).replace('T', ' ')
-  return [time, `${text}${result === null ? '' : RESULT_REMARKS[result]}`, result === 'failed' ? 'warning' : 'plain']
+  const after = remark ? ` (${remark})` : result === null ? '' : RESULT_REMARKS[result]
+  return [time, `${text}${after}`, result === 'failed' ? 'warning' : 'plain']
 }
 
 function partitionTable({ partitions, lostEntirely }: IncidentTotals): Document {

@@ -18,6 +18,8 @@ export interface AccountEntry {
   readonly result: StepResult | null
   /** The path of an election's report. */
   readonly report: string | null
+  /** Follows the text where people read it. The JSON keeps its released text. */
+  readonly remark?: string
 }
 
 /** What happened in one incident, and what it cost. */
@@ -71,14 +73,9 @@ function recordedEntries(timeline: readonly TimelineEntry[]): AccountEntry[] {
     if (step !== null) nextResult.set(step.id, step.result)
     if (hasEnded) continue
     // A stop or a start is recorded by its title, which is an order.
-    const said = step?.result === 'done' && text === step.title ? `Done: ${text}` : text
-    entries.push({
-      at,
-      source: step === null ? 'observed' : 'step',
-      text: said,
-      result: step?.result ?? null,
-      report: null,
-    })
+    const isOrder = step?.result === 'done' && (step.kind === 'stop' || step.kind === 'start')
+    const source = step === null ? 'observed' : 'step'
+    entries.push({ at, source, text, result: step?.result ?? null, report: null, ...(isOrder && { remark: 'done' }) })
   }
   return entries.reverse()
 }
@@ -86,8 +83,8 @@ function recordedEntries(timeline: readonly TimelineEntry[]): AccountEntry[] {
 function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport): AccountEntry {
   const who = by === null ? '' : ` by ${by.user ?? 'an unknown user'} on ${by.host}`
   const elected = report.outcome.filter(({ result }) => result === 'elected')
-  const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}${elected.length === 0 ? '' : ` (${someNames(elected)})`}.`
-  return { at: endedAt, source: 'election', text, result: null, report: path }
+  const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}.`
+  return { at: endedAt, source: 'election', text, result: null, report: path, remark: someNames(elected) }
 }
 
 /** Adds what the elections cut and saved. Ranges are united, so offsets that the record has too count once. */

@@ -292,7 +292,7 @@ test('the console says where the state comes from, and shows a replaced disk and
   ])
   const { text } = new DrawnConsole(data, { columns: 80, rows: 24 }).show('brokers')
   expect(text).toContain(ALL_DOWN)
-  expect(text).toMatch(/new disk[^\n]*start\n> +1 +DOWN .* \d\d:\d\d .*step \d\n +3 .*\n +2 /)
+  expect(text).toMatch(/DISKS[^\n]*START\n> +1 +DOWN +replaced \d\d:\d\d .*step \d\n +3 .*\n +2 /)
   expect(text).toContain('Broker 1 started without its disk')
 })
 

@@ -42,15 +42,15 @@ describe('salvage show', () => {
       5 records of 2 partitions, 397 B
 
       ledger-0, broker 3 (the same on broker 2): offsets 121 to 124, 4 records, 305 B, 02:11:07 to 02:11:07 UTC
-      OFFSET  EPOCH  TIME (UTC)               KEY      VALUE      HEADERS         NOTES
-         121      5  2026-12-01 02:11:07.244  key-121  value-121
-         122      5  2026-12-01 02:11:07.245  key-122  value-122
-         123      5  2026-12-01 02:11:07.246  (null)   \\x00\\xff   trace=\\x1b[31m  transaction ABORTED
-         124      5  2026-12-01 02:11:07.247                                      marker: aborts a transaction
+      OFFSET  EPOCH  TIME (UTC)               KEY         VALUE         HEADERS         NOTES
+         121      5  2026-12-01 02:11:07.244  key-121     value-121
+         122      5  2026-12-01 02:11:07.245  key-122     value-122
+         123      5  2026-12-01 02:11:07.246  (null)      \\x00\\xff      trace=\\x1b[31m  transaction ABORTED
+         124      5  2026-12-01 02:11:07.247                                            marker: aborts a transaction
 
       orders-4, broker 1: offset 9, 1 record, 92 B, 02:11:07 to 02:11:07 UTC
-      OFFSET  EPOCH  TIME (UTC)               KEY    VALUE
-           9      5  2026-12-01 02:11:07.132  key-9  value-9"
+      OFFSET  EPOCH  TIME (UTC)               KEY         VALUE
+           9      5  2026-12-01 02:11:07.132  key-9       value-9"
     `)
   })
 

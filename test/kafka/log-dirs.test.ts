@@ -104,7 +104,7 @@ test('a directory that fails while records are produced: who takes over, what ha
   await kafka.broker(1).start()
   const watched = await repair('--watch')
   expect(watched.exit).toBe(0)
-  expect(watched.stdout).toMatch(/in sync: done/)
+  expect(watched.stdout).toMatch(/in sync: all that was in it/)
   for (const partition of ledger.lost) {
     // A batch whose acknowledgement got lost with the directory was sent again: twice is not lost.
     expect([...new Set(await valuesOf('ledger', partition))]).toEqual(acknowledged.get(partition))
@@ -161,7 +161,7 @@ test("the last leader's disk replaced in the safe order: what others have is kep
   // What was written off has no leader, which is not done; or Kafka made the empty replica leader with the registration (both were seen).
   const led = watched.exit === 0
   expect(watched.exit, watched.stdout + watched.stderr).toBe(led ? 0 : 1)
-  expect(watched.stdout).toMatch(led ? /in sync: done/ : /\d+ of \d+ replicas in sync; nothing more to wait for/)
+  expect(watched.stdout).toMatch(led ? /in sync: all that was in it/ : /\d+ of \d+ replicas in sync: .* written off/)
   for (const { partition, leader } of await kafka.describe('alone')) {
     if (led && alone.lost.includes(partition)) expect(leader).toBe(1)
   }

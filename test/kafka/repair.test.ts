@@ -184,7 +184,7 @@ test('taken out of log.dirs by the printed steps while records are written: the 
       // What was written off has no leader, which is not done; or Kafka made the empty replica leader with the registration (both were seen).
       const led = watched.exit === 0
       expect(watched.exit, watched.stdout + watched.stderr).toBe(led ? 0 : 1)
-      expect(watched.stdout).toMatch(led ? /in sync: done/ : /written off, and without a leader/)
+      expect(watched.stdout).toMatch(led ? /in sync: all that was in it/ : /no leader and (was|were) written off/)
       for (const { partition, leader } of await kafka.describe('alone')) {
         if (led && lost.alone.includes(partition)) expect(leader).toBe(1)
       }

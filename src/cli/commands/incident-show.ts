@@ -41,6 +41,6 @@ function accountToJson(clusterId: string, { startedAt, finishedAt, timeline, tot
     totals: sums,
     partitions,
     folders,
-    timeline: timeline.map((entry) => ({ ...entry, at: entry.at.toISOString() })),
+    timeline: timeline.map(({ remark: _, ...entry }) => ({ ...entry, at: entry.at.toISOString() })),
   }
 }
