@@ -7,6 +7,7 @@ import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { alarmsAndDoubts, withRememberedAlarms } from '../../incident/detectors/alarms.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
 import { declaredBrokers } from '../../incident/detectors/declarations.js'
 import { unavailable } from '../../incident/detectors/led-to-read.js'
 import type { IncidentEvent } from '../../incident/event.js'
@@ -85,24 +86,16 @@ export async function readAssessment(
     before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
     add: (before, event) => keepFacts(ports.memory, clusterId, event, before),
   }
+  // Before the logs: the check of leaders that follows them has to be the last request.
+  const early = await readMoves(cluster, first, facts.before, options)
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
   })
   const { snapshot, offline } = examined
-  const { withoutRecords } = declaredBrokers(remembered.declarations)
-  const mayMove = snapshot.partitions.filter(
-    ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
-  )
-  const capabilities =
-    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
-  const [moveTargets, left, missingFolders, voters] = await Promise.all([
-    capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
-      ? readMoveTargets(cluster, mayMove).catch((error: unknown) =>
-          options.needsMoves ? Promise.reject(error) : NO_MOVES,
-        )
-      : NO_MOVES,
+  const { capabilities, moveTargets } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports),
     configuredVoters(cluster, snapshot),
@@ -135,6 +128,24 @@ export async function readAssessment(
 }
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
+
+/** The pending reassignments of partitions that a step may elect or move, and what the cluster supports for that. */
+async function readMoves(
+  cluster: ClusterToRead,
+  snapshot: ClusterSnapshot,
+  { declarations }: Remembered,
+  options: ReadOptions,
+): Promise<Pick<Reading, 'moveTargets'> & { readonly capabilities: Capabilities | null }> {
+  const { withoutRecords } = declaredBrokers(declarations)
+  const mayMove = snapshot.partitions.filter(
+    ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
+  )
+  const capabilities =
+    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
+  const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
+  const failed = (error: unknown): typeof NO_MOVES | Promise<never> => (options.needsMoves ? Promise.reject(error) : NO_MOVES)
+  return { capabilities, moveTargets: isAsked ? await readMoveTargets(cluster, mayMove).catch(failed) : NO_MOVES }
+}
 
 /** Without a quorum no controller names the voters, while a broker still reports its own configuration. */
 async function configuredVoters(

@@ -97,8 +97,9 @@ export async function readLogs(
       (overtaken.size > 0 || hasUnlistedLeader(snapshot) || haveBrokersChanged(snapshot, brokersUp))
     const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null, snapshot).catch(() => null) : null
     if (next !== null) {
+      const returned = brokersReturned(snapshot, next)
       known = all.filter(
-        (evidence) => evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next),
+        (evidence) => evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next, returned),
       )
       snapshot = next
       continue
@@ -133,9 +134,15 @@ function haveBrokersChanged({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet
   return brokers.some(({ id, state }) => (brokersUp.has(id) ? !isCountedOn(state) : state === 'up'))
 }
 
-function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapshot): boolean {
+function brokersReturned(before: ClusterSnapshot, { brokers }: ClusterSnapshot): number[] {
+  const states = clusterContext(before).brokers
+  return brokers.flatMap(({ id, state }) => (state === 'up' && states.get(id) !== 'up' ? id : []))
+}
+
+/** A snapshot lists the brokers before the partitions, so an unchanged partition can still have a replica that was not asked. */
+function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapshot, returned: readonly number[]): boolean {
   const now = findPartition(partitions, state)
-  return now !== undefined && sameState(state, now)
+  return now !== undefined && sameState(state, now) && !returned.some((id) => state.replicas.includes(id))
 }
 
 interface Recheck {

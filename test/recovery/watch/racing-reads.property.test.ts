@@ -76,7 +76,8 @@ async function forEachRequest(
   stride = STRIDE,
 ): Promise<void> {
   let request = 1
-  while (await inNight((night) => play(night, request))) request += stride
+  // The first requests make up the snapshot, whose parts can contradict each other, so none of them is left out.
+  while (await inNight((night) => play(night, request))) request += request < 4 ? 1 : stride
   expect(request).toBeGreaterThan(10)
 }
 

@@ -1,0 +1,61 @@
+import { describe, expect, it } from 'vitest'
+import { Approval, isRisky } from '../../../src/assessment/steps/approval.js'
+import { dryRunning, type ForecastStep, type PartitionEffect } from '../../../src/assessment/steps/dry-run.js'
+import { phasesOf } from '../../../src/assessment/steps/phases.js'
+import { runAtOnce } from '../../../src/lib/slices.js'
+import { assessed, USUAL } from './assessed.js'
+
+const intact = await assessed({ ...USUAL, declared: { 1: 'intact' } })
+const gone = runAtOnce(dryRunning(await assessed({ ...USUAL, declared: { 1: 'gone' } })))
+const election = gone.steps.find(({ step }) => step.kind === 'elect')!
+
+function withEffect(change: Partial<PartitionEffect>): ForecastStep {
+  return { ...election, effects: election.effects.map((effect) => ({ ...effect, ...change })) }
+}
+
+describe('an approved election', () => {
+  const known = { truncated: 10, lost: 2, unknownOn: [] }
+  const unknown = { ...known, unknownOn: [1] }
+
+  it.each([
+    ['the same', known, known, null],
+    ['less', known, { ...known, truncated: 5, lost: 0 }, null],
+    ['more truncated', known, { ...known, truncated: 11 }, /truncates 11 offsets of \S+, not 10/],
+    ['more lost', known, { ...known, lost: 3 }, /loses 3 unsaved offsets, not 2/],
+    ['a known loss that became unknown', known, unknown, /no longer known/],
+    ['an unknown loss that is saved', unknown, { ...known, truncated: 5_000 }, null],
+    ['an unknown loss that is not saved', unknown, { ...known, truncated: 5_000, lost: 3 }, /loses 3 unsaved/],
+    ['a total loss', unknown, { ...unknown, isLostEntirely: true }, /loses ALL/],
+  ])('against %s', (_, shown, fresh, beyond) => {
+    const found = new Approval([withEffect(shown)]).exceededBy(withEffect(fresh))
+    if (beyond === null) expect(found).toBeNull()
+    else expect(found).toMatch(beyond)
+  })
+
+  it('covers no risk that it did not name, and no giving up of a disk', () => {
+    const approval = new Approval(gone.steps)
+    expect(approval.exceededBy({ ...election, risks: [...election.risks, 'contested'] })).toBe('it has a new risk')
+    const action = { kind: 'giveUp', broker: 1 } as const
+    const giveUp = { ...election, step: { ...election.step, kind: action.kind, broker: 1, action } }
+    expect(approval.exceededBy(giveUp)).toMatch(/did not have this step/)
+  })
+})
+
+it('needs a phrase for an election, and none for the start of an intact last leader', () => {
+  expect(isRisky(election)).toBe(true)
+  const { steps } = runAtOnce(dryRunning(intact))
+  expect(steps.map(({ step }) => step.kind)).toContain('start')
+  expect(steps.filter(isRisky)).toEqual([])
+})
+
+it('has the same five phases, whatever the steps are', () => {
+  const states = (assessment: typeof intact) => phasesOf(assessment).map(({ phase, state }) => `${phase} ${state}`)
+  expect(states(intact)).toEqual(['contain none', 'ask done', 'save current', 'restore later', 'replay none'])
+  expect(states({ ...intact, done: [...intact.done, ...intact.steps], steps: [] })).toEqual([
+    'contain none',
+    'ask done',
+    'save done',
+    'restore done',
+    'replay none',
+  ])
+})
