@@ -18,11 +18,7 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
       id: 'run.stop',
       keys: ['ctrl+c'],
       label: 'stop the running step or command; an election finishes its batch first',
-      enabled: ({ data }) =>
-        data.run !== null ||
-        data.stepRun?.state === 'running' ||
-        data.restore?.kind === 'running' ||
-        (data.command !== null && data.command.result === null),
+      enabled: ({ data }) => data.run !== null || data.stepRun?.state === 'running' || data.restore?.kind === 'running',
       run: ({ control }) => leaving.interrupt(control),
     }),
     action({

@@ -34,7 +34,6 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     stepsSent: 0,
     ran: [],
     repairs: new Map(),
-    command: null,
     noted: null,
     notingProblem: null,
     recordTimes: new Map(),

@@ -1,4 +1,4 @@
-import type { Step, StepCode } from '../../assessment/steps/step.js'
+import { STEP_CODES, type Step, type StepCode } from '../../assessment/steps/step.js'
 import { totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
@@ -10,7 +10,8 @@ import type { ConnectionOptions } from '../../views/text/command-line.js'
 import type { TextLine } from '../../views/text/lines.js'
 import { endLines, isServed, stoppedLines } from '../../views/text/recover-text.js'
 import { headingOf, lossLines } from '../../views/text/status-screen.js'
-import { nextStepLines, screenWidth } from '../../views/text/steps-text.js'
+import { labelled, nextStepLines, screenWidth } from '../../views/text/steps-text.js'
+import { dryRunToJson } from '../json/dry-run-json.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -63,18 +64,17 @@ async function drive(
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
   const source = fromControllersText(first.assessment.view.snapshot)
   if (source !== null) say(output, source)
-  const driving =
-    options.dryRun === true
-      ? dryRun(context, runAtOnce(previewingPath(first.assessment, driven, false)), first, options.all === true)
-      : options.step === undefined
-        ? operator.deliberates
-          ? driver.auto(first)
-          : driver.toEnd(first)
-        : oneStep(context, driver, session, first, options.step, options.skip === true)
-  const ended = await Promise.resolve(driving).catch((error: unknown) => Promise.reject(midway(context, driver, error)))
+  const path = options.dryRun === true ? runAtOnce(previewingPath(first.assessment, driven, false)) : null
+  const driving = async (): Promise<Ended> => {
+    if (path !== null) return dryRun(context, path, first, options.all === true)
+    if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options.skip === true)
+    return operator.deliberates ? driver.auto(first) : driver.toEnd(first)
+  }
+  const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
   const closing = await closingLines(context, ended, options)
   if (closing.length > 0) say(output, '', ...closing)
-  if (output.json) output.document(recoverToJson(driver, ended))
+  if (output.json)
+    output.document({ ...recoverToJson(driver, ended), ...(path && { dryRun: dryRunToJson(path.dryRun) }) })
   // An election that another broker has won is failed, and no longer a step.
   const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(driver)
   return isFailedStep ? EXIT.failed : exitOf(ended, options)
@@ -136,9 +136,11 @@ function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
 type Ended = DriverEnded<SessionRead>
 
 function dryRun({ output }: CommandContext, path: PathPreview, reading: SessionRead, all: boolean): Ended {
-  if (path.dryRun.steps.length > 0) {
-    say(output, '', ...confirmableLines(dryRunView(path), output, all), '', 'Dry run: nothing was sent.')
-  }
+  const { steps } = path.dryRun
+  const codes = STEP_CODES.filter((code) => steps.some(({ step }) => step.accept.includes(code)))
+  const unattended = codes.length === 0 ? '' : ` With --yes, these risks need --accept ${codes.join()}.`
+  const closing = labelled('', `Dry run: nothing was sent.${unattended}`, 0, screenWidth(output.columns))
+  if (steps.length > 0) say(output, '', ...confirmableLines(dryRunView(path), output, all), '', ...closing)
   return { reading, turn: 'next' }
 }
 

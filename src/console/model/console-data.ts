@@ -16,7 +16,6 @@ import type { Notice } from '../../recovery/watch/notices.js'
 import type { Outage } from '../../recovery/watch/outage.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
-import type { CommandRun } from './command-run.js'
 import type { OfflineSince } from './offline-history.js'
 import type { OpenedPlan } from './opened-plan.js'
 import type { RehearsalState, WhatIfState } from './rehearsal-state.js'
@@ -121,8 +120,6 @@ export interface ConsoleData {
   readonly ran: readonly SentEntry[]
   /** Repairs that were opened, by repairKey. */
   readonly repairs: ReadonlyMap<string, RepairState>
-  /** The command of a repair that runs, or the last one that ran; null: none was. */
-  readonly command: CommandRun | null
   /** What is remembered of log directories; null: it was not looked at yet. */
   readonly noted: SeenCluster | null
   /** Why that cannot be kept for later, one line; null: it can. */

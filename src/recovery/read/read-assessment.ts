@@ -7,9 +7,9 @@ import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { alarmsAndDoubts, withRememberedAlarms } from '../../incident/detectors/alarms.js'
-import type { Remembered } from '../../incident/detectors/remembered.js'
 import { declaredBrokers } from '../../incident/detectors/declarations.js'
 import { unavailable } from '../../incident/detectors/led-to-read.js'
+import type { Remembered } from '../../incident/detectors/remembered.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import {
   type IncidentStores,
@@ -94,7 +94,8 @@ export async function readAssessment(
     alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
   })
   const { snapshot, offline } = examined
-  const { capabilities, moveTargets } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  const { capabilities, moveTargets } =
+    snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports),
@@ -143,7 +144,8 @@ async function readMoves(
   const capabilities =
     options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
   const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
-  const failed = (error: unknown): typeof NO_MOVES | Promise<never> => (options.needsMoves ? Promise.reject(error) : NO_MOVES)
+  const failed = (error: unknown): typeof NO_MOVES | Promise<never> =>
+    options.needsMoves ? Promise.reject(error) : NO_MOVES
   return { capabilities, moveTargets: isAsked ? await readMoveTargets(cluster, mayMove).catch(failed) : NO_MOVES }
 }
 

@@ -99,7 +99,8 @@ export async function readLogs(
     if (next !== null) {
       const returned = brokersReturned(snapshot, next)
       known = all.filter(
-        (evidence) => evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next, returned),
+        (evidence) =>
+          evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next, returned),
       )
       snapshot = next
       continue
@@ -140,7 +141,11 @@ function brokersReturned(before: ClusterSnapshot, { brokers }: ClusterSnapshot):
 }
 
 /** A snapshot lists the brokers before the partitions, so an unchanged partition can still have a replica that was not asked. */
-function isUnchanged({ state }: PartitionEvidence, { partitions }: ClusterSnapshot, returned: readonly number[]): boolean {
+function isUnchanged(
+  { state }: PartitionEvidence,
+  { partitions }: ClusterSnapshot,
+  returned: readonly number[],
+): boolean {
   const now = findPartition(partitions, state)
   return now !== undefined && sameState(state, now) && !returned.some((id) => state.replicas.includes(id))
 }

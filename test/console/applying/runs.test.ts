@@ -9,7 +9,7 @@ import { NightConsole } from '../app/night-console.js'
 function idleConsole() {
   const runs = createRuns()
   const notices: string[] = []
-  const control = { data: { command: null, restore: null, run: null }, notice: (text: string) => notices.push(text) }
+  const control = { data: { restore: null, run: null }, notice: (text: string) => notices.push(text) }
   const begin = (work: (shift: Shift) => Promise<void>) => inShift(control as never, { runs } as never, work)
   return { runs, notices, begin }
 }

@@ -58,8 +58,7 @@ export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finishe
   return 'Nothing of this plan has been sent.'
 }
 
-/** What writes or runs now, so that nothing else may begin: "stop of broker 1 runs". */
-function underWayText({ command, restore }: Pick<ConsoleData, 'command' | 'restore'>): string {
-  if (command !== null && command.result === null) return `${command.name} of broker ${command.broker} runs`
+/** What writes or runs now, so that nothing else may begin. */
+function underWayText({ restore }: Pick<ConsoleData, 'restore'>): string {
   return restore?.kind === 'running' ? 'assignments are being restored' : 'a recovery is running'
 }

@@ -1,0 +1,45 @@
+import type { DryRun, Totals } from '../../assessment/steps/dry-run.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+
+/** Offsets, apart from the lists. Each is a lower bound where `unknown` or `lostEntirely` has a partition. */
+interface ForecastTotalsJson {
+  readonly truncated: number
+  readonly committed: number
+  readonly saved: number
+  readonly lost: number
+  readonly lostEntirely: readonly TopicPartition[]
+  readonly unknown: readonly TopicPartition[]
+}
+
+export interface DryRunJson extends ForecastTotalsJson {
+  readonly steps: readonly (ForecastTotalsJson & {
+    readonly id: string
+    /** `leader` null: the best replica is known only once it has been read. */
+    readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
+  })[]
+}
+
+export function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
+  return {
+    ...totalsToJson(totals),
+    steps: steps.map(({ step, totals: own, effects }) => ({
+      id: step.id,
+      ...totalsToJson(own),
+      leaders: effects.flatMap(({ topic, partition, leader, recovers }) =>
+        recovers ? { topic, partition, leader } : [],
+      ),
+    })),
+  }
+}
+
+function totalsToJson({ truncated, committed, lost, lostEntirely, unknown }: Totals): ForecastTotalsJson {
+  const named = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic, partition })
+  return {
+    truncated,
+    committed,
+    saved: truncated - lost,
+    lost,
+    lostEntirely: lostEntirely.map(named),
+    unknown: unknown.map(named),
+  }
+}
