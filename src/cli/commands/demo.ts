@@ -7,7 +7,8 @@ import { startControl } from '../../simulator/control/control-server.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import { DEFAULT_SCENARIO_NAME, listNamedScenarios } from '../../simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../simulator/simulator.js'
-import { columns } from '../../views/text/columns.js'
+import { table } from '../../views/document.js'
+import { documentText } from '../../views/render.js'
 import type { ConnectionOptions } from '../../views/text/command-line.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -115,13 +116,14 @@ function list({ output }: CommandContext): number {
   const scenarios = listNamedScenarios()
   if (output.json) output.document({ scenarios })
   else {
-    output.text(
-      columns(
-        [{ title: 'SCENARIO' }, { title: 'WHAT IT TEACHES' }],
-        scenarios.map(({ name, teaches }) => [name, teaches]),
-        null,
-      ),
+    const listed = table(
+      [
+        { title: 'SCENARIO', cell: ({ name }) => name },
+        { title: 'WHAT IT TEACHES', cell: ({ teaches }) => teaches },
+      ],
+      scenarios,
     )
+    output.text(documentText(listed, { width: null, all: true }))
   }
   return EXIT.done
 }

@@ -4,6 +4,7 @@ import type { RecoveryEvent } from '../../election/apply/outcome.js'
 import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../election/apply/progress.js'
 import { isDone } from '../../election/apply/report.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
+import { count, counted } from '../../lib/text/wording.js'
 import { measuredCount } from '../../recovery/drive/meter.js'
 import type { SalvageEvent } from '../../salvage/events.js'
 import {
@@ -14,7 +15,6 @@ import {
   salvageStartText,
   shareSaved,
 } from '../../salvage/progress.js'
-import { counted, numberText } from '../../views/text/words.js'
 import type { Output } from '../process/output.js'
 
 /** Progress of one job on stderr: a bar where that is a terminal, else a plain line when a phase begins. */
@@ -66,9 +66,9 @@ function bar(output: Output, width: number): Progress {
       phase,
       '#'.repeat(filled) + '-'.repeat(size - filled),
       amount,
-      ...(counts.failed > 0 ? [`failed ${numberText(counts.failed)}`] : []),
-      ...(counts.left > 0 ? [`left ${numberText(counts.left)}`] : []),
-      `${Math.round(seconds)} s${toGo === null ? '' : `, some ${numberText(toGo)} s to go`}`,
+      ...(counts.failed > 0 ? [`failed ${count(counts.failed)}`] : []),
+      ...(counts.left > 0 ? [`left ${count(counts.left)}`] : []),
+      `${Math.round(seconds)} s${toGo === null ? '' : `, some ${count(toGo)} s to go`}`,
     ].join('  ')
   }
   const stop = () => {
@@ -105,7 +105,7 @@ function bar(output: Output, width: number): Progress {
   const showCounts = () =>
     show({
       phase,
-      amount: `${numberText(counts.done)}/${numberText(total - counts.left)}`,
+      amount: `${count(counts.done)}/${count(total - counts.left)}`,
       share: shareDone(run, stopping),
       remainingMs: remainingMs(run, performance.now() - begun, stopping),
     })
@@ -120,7 +120,7 @@ function bar(output: Output, width: number): Progress {
       const done = answered + failed
       if (done >= asked) return stop()
       const phase = failed === 0 ? 'read logs, brokers' : `read logs, brokers (${counted(failed, 'failure')})`
-      show({ phase, amount: `${numberText(answered)}/${numberText(asked)}`, share: done / asked, remainingMs: null })
+      show({ phase, amount: `${count(answered)}/${count(asked)}`, share: done / asked, remainingMs: null })
     },
     salvage(event) {
       if (event.type === 'started') begun = performance.now()
@@ -188,7 +188,7 @@ function lines(output: Output): Progress {
     count(name, done, all) {
       const now = performance.now()
       if (noted !== 0 && now - noted < LINE_EVERY_MS) return
-      if (noted !== 0) output.note(`${name}: ${numberText(done)} of ${numberText(all)}`)
+      if (noted !== 0) output.note(`${name}: ${count(done)} of ${count(all)}`)
       noted = now
     },
     salvage(event) {

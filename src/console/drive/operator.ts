@@ -44,8 +44,6 @@ export interface DriveResult {
 
 export interface Driven {
   readonly title: string
-  /** @deprecated Questions wrap themselves. */
-  readonly width?: number
   readonly isAuto?: boolean
   /** Takes each line of a command's output, for a screen of its own. Absent: the Recovery screen is shown. */
   readonly onOutput?: (line: string) => void

@@ -47,7 +47,6 @@ export async function doStep(
   control: Control,
   services: ConsoleServices,
   shown: Advised,
-  _width?: number,
   onOutput?: (line: string) => void,
 ): Promise<void> {
   const { step } = shown

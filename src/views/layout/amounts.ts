@@ -1,6 +1,3 @@
-export { bytesText } from '../../lib/text/bytes.js'
-export { count as wholeNumber, durationText } from '../../lib/text/wording.js'
-
 /** How long ago, as short as it can be: `now`, `12 s ago`, `3 min ago`, `2 h ago`, `4 d ago`. */
 export function ageText(milliseconds: number): string {
   const seconds = Math.floor(milliseconds / 1000)

@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
-import { counted, numberText } from './words.js'
+import { count, counted } from '../../lib/text/wording.js'
 
 /** Up to so many partitions are listed one by one; of more, groups are shown and some examples. */
 const LISTED = 20
@@ -64,7 +64,7 @@ export function groupedLines(reported: readonly Remark[], first: readonly string
 
 /** `noCandidate 50, contested 3`. */
 export function codesText(reported: readonly Pick<Remark, 'code'>[]): string {
-  return [...by(reported, ({ code }) => code)].map(([code, same]) => `${code} ${numberText(same.length)}`).join(', ')
+  return [...by(reported, ({ code }) => code)].map(([code, same]) => `${code} ${count(same.length)}`).join(', ')
 }
 
 /** By topic, the one with the most first. */

@@ -2,10 +2,9 @@ import type { Plan } from '../../assessment/plan/plan.js'
 import type { BrokerChange } from '../../assessment/saved-plan.js'
 import { type PreviewedRequest, requestLines } from '../../election/apply/requests-preview.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { durationText } from '../../lib/text/wording.js'
+import { count, counted, durationText } from '../../lib/text/wording.js'
 import { byTopic, listsEach, type Remark, reasonLines } from './grouping.js'
 import type { PlanTextOptions } from './plan-text.js'
-import { counted, numberText } from './words.js'
 
 /** `plan made 11 s ago; since then: broker 1 went down`. */
 export function ageText({ createdAt }: Plan, now: Date, changes: readonly BrokerChange[]): string {
@@ -18,7 +17,7 @@ export function staleText(stale: readonly Remark[], planned: number, { width, al
   if (stale.length === 0) return []
   const lines = width === null ? [] : reasonLines(stale, all, (one) => `${partitionName(one)}: ${one.text}`)
   return [
-    `CHANGED SINCE THE PLAN, and skipped by elect: ${numberText(stale.length)} of ${counted(planned, 'partition')}`,
+    `CHANGED SINCE THE PLAN, and skipped by elect: ${count(stale.length)} of ${counted(planned, 'partition')}`,
     ...lines.map((line) => `  ${line}`),
   ]
 }

@@ -20,7 +20,6 @@ import { documentText } from '../render.js'
 import { alarmText } from './advice-text.js'
 import { byTopic, namesText } from './grouping.js'
 import type { TextLine } from './lines.js'
-import { ids, times } from './words.js'
 
 export interface StatusTextOptions {
   /** Of the terminal; null: a pipe. */
@@ -233,4 +232,14 @@ function failedDirsText(failed: number, seen: number): string {
   if (seen === 0) return now
   const before = `${counted(seen, 'log directory', 'log directories')} seen failed or empty before`
   return failed === 0 ? before : `${now}, ${before}`
+}
+
+/** `3,1,2`; `-` for none, `?` for not reported. */
+function ids(list: readonly number[] | null): string {
+  return list === null ? '?' : list.join() || '-'
+}
+
+/** As counted, with `no` for 0. */
+function times(number: number, one: string, many = `${one}s`): string {
+  return number === 0 ? `no ${many}` : counted(number, one, many)
 }

@@ -194,7 +194,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
       ...onReady((advised, context) => {
         const { control, data, view } = context
         toNext(context)
-        return doStep(control, services, advised, undefined, keepOutput(control, repairStateOf(data, view)))
+        return doStep(control, services, advised, keepOutput(control, repairStateOf(data, view)))
       }),
     },
     { id: 'repair.next', keys: ['n'], label: 'move to the next step', scope: REPAIR_SCREEN, run: toNext },

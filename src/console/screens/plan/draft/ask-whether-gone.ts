@@ -1,7 +1,6 @@
 import { mayHold } from '../../../../assessment/steps/partition.js'
 import { hasRole, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
-import { brokerList } from '../../../../lib/text/wording.js'
-import { wholeNumber } from '../../../../views/layout/amounts.js'
+import { brokerList, count } from '../../../../lib/text/wording.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 
@@ -46,7 +45,7 @@ export async function askWhetherGone(
 ): Promise<boolean> {
   const expected = goneText(brokers)
   const one = brokers.length === 1
-  const sentence = `${wholeNumber(partitions)} of these partitions should wait: ${brokerList(brokers)} may hold more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are lost.`
+  const sentence = `${count(partitions)} of these partitions should wait: ${brokerList(brokers)} may hold more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are lost.`
   const label = `Type "${expected}" to plan anyway, if ${one ? 'it is' : 'they are'} not coming back:`
   return (await control.ask({ label, body: [{ sentence }], expected })) !== null
 }

@@ -1,13 +1,13 @@
 import type { Plan } from '../../../../assessment/plan/plan.js'
+import { count } from '../../../../lib/text/wording.js'
 import type { Outage } from '../../../../recovery/watch/outage.js'
-import { wholeNumber } from '../../../../views/layout/amounts.js'
 
 export { summedLoss as lossOf } from '../../../../assessment/plan/loss-summary.js'
 export { lossText as lostText } from '../../../../lib/text/wording.js'
 
 /** "1 partition", "1,200 partitions". */
 export function partitionsText(number: number): string {
-  return `${wholeNumber(number)} ${number === 1 ? 'partition' : 'partitions'}`
+  return `${count(number)} ${number === 1 ? 'partition' : 'partitions'}`
 }
 
 /** When all logs that the plan rests on were last seen as it has them; null: it plans nothing. */

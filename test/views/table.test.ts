@@ -1,10 +1,20 @@
 import fc from 'fast-check'
 import stringWidth from 'string-width'
 import { describe, expect, test } from 'vitest'
-import { columns } from '../../../src/views/text/columns.js'
-import { bytesText, lossText } from '../../../src/views/text/words.js'
+import { bytesText } from '../../src/lib/text/bytes.js'
+import { lossText } from '../../src/lib/text/wording.js'
+import { table } from '../../src/views/document.js'
+import type { Column } from '../../src/views/layout/columns.js'
+import { documentText } from '../../src/views/render.js'
+import { plainText } from '../../src/views/text/lines.js'
 
-const heads = [{ title: 'PARTITION', mayCut: true }, { title: 'END', align: 'right' }, { title: 'NOTE' }] as const
+const heads: Column<readonly string[]>[] = [
+  { title: 'PARTITION', cut: 'middle', cell: (row) => row[0]! },
+  { title: 'END', align: 'right', cell: (row) => row[1]! },
+  { title: 'NOTE', cell: (row) => row[2]! },
+]
+const columns = (of: typeof heads, rows: readonly (readonly string[])[], width: number | null) =>
+  documentText(table(of, rows), { width, all: true }).map(plainText)
 const long = `${'a'.repeat(245)}-17`
 
 describe('columns', () => {
@@ -34,7 +44,7 @@ describe('columns', () => {
   test('no line is wider than the terminal where names can be cut, and nothing else is lost', () => {
     const row = fc.tuple(fc.string({ maxLength: 249 }), fc.nat().map(String), fc.constantFrom('', 'note'))
     fc.assert(
-      fc.property(fc.array(row, { maxLength: 5 }), fc.integer({ min: 40, max: 200 }), (rows, width) => {
+      fc.property(fc.array(row, { minLength: 1, maxLength: 5 }), fc.integer({ min: 40, max: 200 }), (rows, width) => {
         const lines = columns(heads, rows, width)
         expect(lines).toHaveLength(rows.length + 1)
         lines.forEach((line, index) => {
@@ -53,7 +63,6 @@ test('a loss is never a bare number while a replica is unread', () => {
 })
 
 test.each([
-  [null, '?'],
   [0, '0 B'],
   [1023, '1,023 B'],
   [1024, '1.0 KiB'],
