@@ -52,6 +52,17 @@ export const RETIRED_IN_PRINT: readonly Retired[] = [
   { not: /\b(the|this|other|another|more than one|which) ways?\b(?! back)/i, use: 'method (how), option (which)' },
 ]
 
+/** In printed texts and the operator's pages. Flags, JSON keys and codes keep these words. */
+export const RETIRED_FOR_OPERATORS: readonly Retired[] = [
+  // A broker is cut off from the controllers, and a file or an answer is cut off or cut short.
+  { not: /(?<![\w`-])cut(s|ting)?(?![\w`-]| (off|short)\b)/i, use: 'truncate, truncated' },
+  { not: /(?<!salvage )\bproduc(e|es|ed|ing)\b(?:(?!\brun\b)[^.:;,|]){0,45}\bagain\b/i, use: 'replay' },
+  // An offset is accounted for, and a login has a service or an AWS account.
+  { not: /(?<!(service|AWS|into) )\baccount\b(?! for)/i, use: 'incident summary' },
+  { not: /\bincident records?\b/i, use: 'incident state' },
+  { not: /\bbest read\b/i, use: 'best known replica' },
+]
+
 /** The words of `text` that the project does not use, each with what it uses instead. */
 export function retiredIn(text: string, words: readonly Retired[]): string[] {
   return words.flatMap(({ not, use }) => {

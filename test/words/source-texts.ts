@@ -28,6 +28,11 @@ function isNode(value: unknown): value is SyntaxNode {
   return typeof value === 'object' && value !== null && 'type' in value && 'start' in value
 }
 
+/** An action's `aliases` are its released names. The palette accepts them, and nothing prints them. */
+function isAliases({ type, key }: SyntaxNode): boolean {
+  return type === 'Property' && isNode(key) && key.name === 'aliases'
+}
+
 /** What stands between two placeholders of a template. */
 function textOf(quasi: { readonly value?: { readonly cooked?: string } }): string {
   return quasi.value?.cooked ?? ''
@@ -46,7 +51,7 @@ export function textsOf(path: string, source: string): SourceTexts {
   }
   const walk = (node: unknown): void => {
     if (Array.isArray(node)) for (const part of node) walk(part)
-    if (!isNode(node)) return
+    if (!isNode(node) || isAliases(node)) return
     if (node.type === 'JSXText' || node.type === 'Literal') {
       if (typeof node.value === 'string') add(node.start, node.value)
     } else if (node.type === 'TemplateLiteral' && Array.isArray(node.quasis)) {

@@ -62,7 +62,7 @@ export async function electWhenBetter<Given extends ElectionOptions>(
   } finally {
     // Also after a signal or an alarm: a broker may have returned by then.
     if (saved?.partitions.some(({ bytes }) => bytes > 0) === true) {
-      const why = `once its partitions have leaders, produce what was cut of the records in ${saved.folder}`
+      const why = `once its partitions have leaders, replay the truncated records in ${saved.folder}`
       const step = { why, words: ['salvage', 'produce', saved.folder] }
       if (output.json) for (const line of nextLines(connected.connection, step, output.stderrColumns)) output.note(line)
       else output.text(nextLines(connected.connection, step, output.columns))
@@ -87,7 +87,7 @@ async function saveBeforeWait(
   if (options.salvage === undefined) {
     const offsets = offsetsText(partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
     output.note(
-      `warning: a returning broker may cut up to ${offsets} of ${namesText(partitions, false, 3)}. They are NOT saved: --salvage DIR saves them.`,
+      `warning: a returning broker may truncate up to ${offsets} of ${namesText(partitions, false, 3)}. They are NOT saved: --salvage DIR saves them.`,
     )
     return null
   }
@@ -97,7 +97,7 @@ async function saveBeforeWait(
   )
   await noteSalvage(output, clusterId, report.folder)
   const { records } = salvageTotals(report)
-  output.note(`Saved ${counted(records, 'record')} that a returning broker may cut in ${report.folder}`)
+  output.note(`Saved ${counted(records, 'record')} that a returning broker may truncate in ${report.folder}`)
   noteReported(output, incompleteIn(report), options.all === true)
   for (const line of readAnywayLines(report)) output.note(line)
   return report

@@ -66,7 +66,7 @@ describe('elect --wait-for-better --salvage', () => {
     const ran = await waiting(night(diverged(0, returning)), { brokerUp: 3 }, ...SAVING, '10m')
     expect(ran.exitCode, ran.stderr).toBe(cut === 30 ? 0 : 1)
     expect(ran.simulator.inspect().partition('orders', 0)).toMatchObject({ leader: 3 })
-    expect(ran.beforeWait).toContain(`Saved 50 records that a returning broker may cut in ${ran.folder}`)
+    expect(ran.beforeWait).toContain(`Saved 50 records that a returning broker may truncate in ${ran.folder}`)
     expect(ran.stdout).toContain(`salvage produce ${ran.folder} --bootstrap-server`)
     expect(await ran.produced()).toBe(cut)
   })
@@ -94,6 +94,6 @@ describe('elect --wait-for-better --salvage', () => {
 
   test('warns before a wait without it', async () => {
     const ran = await waiting(night(diverged(0, log(120, [2, 80]))), 'SIGTERM', '--wait-for-better', '10m')
-    expect(ran.beforeWait).toContain('may cut up to 50 offsets of orders-0. They are NOT saved: --salvage DIR')
+    expect(ran.beforeWait).toContain('may truncate up to 50 offsets of orders-0. They are NOT saved: --salvage DIR')
   })
 })
