@@ -120,7 +120,7 @@ export function naming(label: string, partitions: readonly TopicPartition[], all
   return partitions.length === 0 ? null : `${label}: ${namesText(partitions, all)}`
 }
 
-/** Replicas that the broker has made anew, or leads from a failed directory. */
+/** Replicas that the broker has created again, or leads from a failed directory. */
 export function rebuiltReplicas({ broker, path, madeAnew, ledFromFailed }: Directory, all: boolean): Document {
   const from = [...new Set(madeAnew.map((one) => one.from))].join(', ')
   const rebuilt = `${counted(madeAnew.length, 'replica')} that ${madeAnew.length === 1 ? 'was' : 'were'} in ${from}`

@@ -250,7 +250,7 @@ function quorumFact({ quorum, broker }: RestartImpact): Fact | null {
 export function diskAdvice(repair: Repair, program: Program): Document {
   const { broker, method } = repair
   const gate = gateFor(repair, method)
-  const blocked = `NOT YET safe to start broker ${broker} this way: ${gateLines(gate, broker).join('; ')}.`
+  const blocked = `NOT YET safe to start broker ${broker} with this method: ${gateLines(gate, broker).join('; ')}.`
   return [
     ...sentences([gate.open ? null : blocked], 'danger'),
     ...sentences([`Do this while broker ${broker} is stopped, just before the step that starts it.`], 'muted'),

@@ -256,7 +256,7 @@ describe('several failed directories of one broker', () => {
     // Its own gate is open, the other one's is not: one start brings both back.
     expect(await startOf('/data/b')).toBe('blocked')
     expect((await one('/data/b')).stdout).toMatch(
-      /NOT YET safe to start broker 1 this way: orders-4 would get a leader with less/,
+      /NOT YET safe to start broker 1 with this method: orders-4 would get a leader with less/,
     )
     expect((await one('/data/c', '--run', 'elect', '--yes')).exit).toBe(0)
     expect(await startOf('/data/b')).toBe('now')

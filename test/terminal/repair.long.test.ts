@@ -5,6 +5,7 @@ import { nodeRunRecords } from '../../src/incident/repair-runs.js'
 import { startControl } from '../../src/simulator/control/control-server.js'
 import type { Scenario } from '../../src/simulator/scenario/scenario-schema.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { pressOn, startDemo } from './harness/played-demo.js'
 import type { ScreenProgram } from './harness/screen-program.js'
 import { type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
@@ -220,6 +221,19 @@ describe('a log directory that fails while the console is open', () => {
     expect((await screen.exited).code).toBe(0)
     expect(screen.state).toMatchObject({ alternateScreen: false, cursorVisible: true })
   }, 120_000)
+})
+
+it('in the demo, a restart with the same disk succeeds', async () => {
+  const { screen, progress, outcome } = await startDemo('failed-directory')
+  const restart = ':restart the broker\x1b[B\r'
+  await pressOn(screen, progress, { until: 'save' })
+  screen.send('2')
+  await screen.waitFor(/> +1 +\/data\/b +FAILED/)
+  screen.send('\r')
+  await screen.waitFor(/Method +keep the directory/)
+  await confirmed(screen, restart, 'restart broker 1 with its old disk')
+  await screen.waitFor(/exit 0 after/)
+  expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 
 describe('a command of a repair', () => {

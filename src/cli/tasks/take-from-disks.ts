@@ -101,7 +101,7 @@ async function compareDisks(
     )
   }
   if (replicas.every(({ logs, unreadable }) => logs.length + unreadable.length === 0)) {
-    output.note(`${paths}: its broker was elected leader of all that it holds: that election cut no record of it`)
+    output.note(`${paths}: its broker was elected leader of all that it holds: that election truncated no record of it`)
   }
   const shown = listsEach(warnings.length, all) ? warnings : warnings.slice(0, EXAMPLES)
   for (const warning of shown) output.note(`warning: ${warning}`)
@@ -209,7 +209,7 @@ async function noteSaved(
   const outdated = remarks(
     saved,
     'otherElection',
-    'another election may cut more: save with its report before you produce this folder',
+    'another election may truncate more: save with its report before you replay this folder',
   )
   const emptied = remarks(
     empty,

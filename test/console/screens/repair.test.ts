@@ -207,7 +207,7 @@ describe('the Repair screen', () => {
     expect(told).toContain('Led by other brokers: clicks-1 pages-0')
     expect(told).toContain('Go offline audit-0')
     expect(told).toContain('clicks-0 ALL records: 59,000 offsets')
-    expect(told).toMatch(/NOT YET safe to start broker 1 this way: clicks-0 .*kafka-storage.sh format/)
+    expect(told).toMatch(/NOT YET safe to start broker 1 with this method: clicks-0 .*kafka-storage.sh format/)
   })
 
   it('says when what is known comes from memory, and from when', () => {

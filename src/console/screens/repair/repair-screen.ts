@@ -3,7 +3,8 @@ import { type Repair, stepsUpTo } from '../../../assessment/repair/repair.js'
 import type { RepairCommandName } from '../../../assessment/repair/repair-commands.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { commandText } from '../../../lib/text/command-text.js'
-import { isOnHost } from '../../../recovery/drive/ceremony.js'
+import { counted } from '../../../lib/text/wording.js'
+import { isOnHost, isPlayable } from '../../../recovery/drive/ceremony.js'
 import { hostCommandOf } from '../../../recovery/drive/host-command.js'
 import { type Document, sentences } from '../../../views/document.js'
 import type { Column } from '../../../views/layout/columns.js'
@@ -116,8 +117,10 @@ function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
       return notCurrentText(steps) ?? `No step is left for broker ${view.params.broker}.${others}`
     },
     notes: ({ data }) => [...runState(data), ...(data.stepRun?.lines ?? []).slice(-2).map((line) => ({ line }))],
-    detailsTitle: (row) => (row === null ? 'Details' : `Step ${row.number} (i: all details)`),
-    details: (row, view) => (row === null ? [] : stepDetails(row.step, view)),
+    // At 80 columns the key line has no room for these.
+    position: ({ total }) => [span('muted', `${counted(total, 'step')}  i details  w method  t blockers  v return`)],
+    detailsTitle: (row) => (row === null ? 'Details' : `Step ${row.number}`),
+    details: (row, view) => (row === null ? [] : stepDetails(row.step, view, services)),
     detailRows: () => 5,
     actions: () => [...stepActions(services), ...directoryActions(services)],
   })
@@ -136,11 +139,14 @@ function programIn({ place }: ConsoleData): Program {
   return (words) => [...place.program, ...words, ...place.connectionOptions]
 }
 
-function stepDetails(step: Step, view: View): Document {
+function stepDetails(step: Step, view: View, { stepTools }: ConsoleServices): Document {
   const { place, steps } = view.data
   const repair = repairIn(view)
   if (steps.assessment === null) return []
-  const command = hostCommandOf(step, steps.assessment, place)
+  const isPlayed = stepTools.demo !== null && isPlayable(step)
+  const command = isPlayed
+    ? 'The demo does this for you on the simulated host.'
+    : hostCommandOf(step, steps.assessment, place)
   const runs = typeof command === 'string' ? command : command && `Enter asks, then runs: ${commandText(command.argv)}`
   const isNow = step.state === 'ready' && steps.isCurrent
   return [
@@ -153,7 +159,9 @@ function stepDetails(step: Step, view: View): Document {
 
 /** What a ready step of the directory's broker takes on its host. */
 function workFor({ action }: Step, repair: Repair, program: Program): Document {
-  if (action.kind === 'stop') return [...restartCost(repair.impact, false), hostAction(STOP_BROKER, program)]
+  // The summary names what an empty disk would erase.
+  const stopping = { ...repair.impact, emptiedLeads: [] }
+  if (action.kind === 'stop') return [...restartCost(stopping, false), hostAction(STOP_BROKER, program)]
   if (action.kind === 'start') return [...diskAdvice(repair, program), hostAction(START_BROKER, program)]
   return action.kind === 'declare' && action.question === 'directory' ? hostWork(causeWork(repair), program) : []
 }
