@@ -1,3 +1,4 @@
+import { summedLoss } from '../assessment/plan/loss-summary.js'
 import { countsInWords } from '../election/apply/report.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
@@ -5,10 +6,9 @@ import { count, counted, lossText } from '../lib/text/wording.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { ageText, clockText } from '../views/layout/amounts.js'
 import type { ConsoleData } from './model/console-data.js'
-import { isAsInFile, planToElect } from './model/opened-plan.js'
-import { electWords } from './screens/plan/draft/elect-line.js'
-import { evidenceTime, lossOf } from './screens/plan/draft/plan-words.js'
-import { salvageCommands } from './screens/plan/draft/salvage-words.js'
+
+import { evidenceTime, isAsInFile, planToElect } from './model/opened-plan.js'
+import { electWords } from './screens/plan/draft/export-plan.js'
 
 /** A sentence; or the words of a command, to be copied as it stands: on one line, or continued with a backslash. */
 export type FarewellLine = string | { readonly command: readonly string[] }
@@ -84,7 +84,7 @@ function salvageLines({ finished, saving, place }: ConsoleData): FarewellLine[] 
     return [
       `salvage: ${savedText(totals)}`,
       'Look at it with:',
-      { command: salvageCommands(place, salvage.folder).show },
+      { command: [...place.program, 'salvage', 'show', salvage.folder] },
     ]
   })
 }
@@ -98,7 +98,7 @@ function planLines(data: ConsoleData, now: Date): FarewellLine[] {
   if (oldest === null) return []
   const { partitions, skipped } = toElect
   const age = ageText(now.getTime() - oldest.getTime())
-  const counts = `plan ${plan.planId}: ${count(partitions.length)} to elect, lost at least ${lossText(lossOf(partitions))}, ${count(skipped.length)} left; logs read ${age}`
+  const counts = `plan ${plan.planId}: ${count(partitions.length)} to elect, lost at least ${lossText(summedLoss(partitions))}, ${count(skipped.length)} left; logs read ${age}`
   if (plan.file === null) return [`${counts}; not saved, so it is lost when this console closes`]
   const { path } = plan.file
   if (!isAsInFile(plan))

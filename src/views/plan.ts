@@ -156,7 +156,7 @@ export function notNowText(partitions: Partitions): string | null {
   if (later.length === 0) return null
   const which = later.length === partitions.length ? 'these' : namesText(later, false, 3)
   const why = later.every(({ verdict }) => verdict === 'waiting')
-    ? 'They wait for a stopped broker that may hold more.'
+    ? 'They wait for the return of a replica that may hold more.'
     : 'Another step comes first.'
   return `The recovery steps would not elect ${which} now. ${why}`
 }

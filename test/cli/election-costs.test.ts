@@ -67,7 +67,7 @@ it('shows a lost only copy as ALL in the plan, the confirmation, the report and 
     ...server,
   )
   expect(elected.exit, elected.stderr).toBe(0)
-  expect(elected.stdout).toContain('the plan cuts ALL records of 2 partitions')
+  expect(elected.stdout).toContain('the plan truncates ALL records of 2 partitions')
   expect(elected.stdout).toContain('1 partition may have lost more (?): broker 1 was not read')
 
   const stored = await readFile(reportPathOf(elected), 'utf8')
@@ -78,7 +78,7 @@ it('shows a lost only copy as ALL in the plan, the confirmation, the report and 
   // Earlier versions stored no mark.
   await writeFile(reportPathOf(elected), stored.replaceAll(',"all":true', ''))
   const history = await recovery('history', 'show', 'last')
-  expect(history.stdout).toContain('the plan cuts ALL records of 2 partitions')
+  expect(history.stdout).toContain('the plan truncates ALL records of 2 partitions')
   expect((await recovery('history')).stdout).toContain('ALL in 2')
 
   for (const text of [planned.stdout, elected.stderr, elected.stdout, history.stdout]) {

@@ -130,7 +130,9 @@ describe.each(RELEASES)('release %s', (release) => {
     const [path, text] = Object.entries(story.files).find(([name]) => name.startsWith('home/reports/'))!
     const ordersLeft = [{ topic: 't', partition: 0, reason: 'timed out', reassignmentJson: null }]
     writeFiles(work, { [path]: JSON.stringify({ ...JSON.parse(String(text)), ordersLeft }) }, fill)
-    expect((await runInProcess(['kafka-recovery', 'history', 'show', 'last'])).stdout).toMatch(/t-0 +timed out/)
+    expect((await runInProcess(['kafka-recovery', 'history', 'show', 'last'])).stdout).toMatch(
+      /t-0 is left re-ordered: timed out/,
+    )
 
     // No command reads a draft. Saving it again shows that nothing was dropped.
     const loaded = await nodeDraftStorage(join(work, 'home/drafts')).load(simulator.clusterId)

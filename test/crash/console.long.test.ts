@@ -27,7 +27,7 @@ function hold({ simulator }: SimulatedConsoles, api: string, delayMs = NEVER_MS)
 
 async function begin(night: SimulatedConsoles): Promise<ScreenProgram> {
   const screen = await night.open()
-  await screen.waitFor(/ A .* 13\b/)
+  await screen.waitFor('13 ready to elect')
   screen.send('a')
   await screen.waitFor('13 to elect')
   screen.send('a')

@@ -96,7 +96,7 @@ function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim
   const { plan } = planOf(assessment, capabilities, { kind: 'named', partitions: [state] }, request, 'plan')
   const json = planToJson(plan)
   const warnings = plan.partitions.flatMap((planned) => planned.warnings.map(({ text }) => text)).join('; ')
-  const promising = /brokers? ([\d, and]+) cannot be elected now and (?:probably )?holds? more/g
+  const promising = /brokers? ([\d, and]+) cannot be elected now (?:\([^)]*\) )?and (?:probably )?holds? more/g
   const isElectedNow = plan.partitions.length > 0 && notNowText(plan.partitions) === null
   return [
     own,

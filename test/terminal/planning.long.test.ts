@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, describe, expect, it } from 'vitest'
+import { execa } from 'execa'
+import { afterEach, describe, expect, inject, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
 import { planA, upToConfirmation } from './harness/plan-a.js'
@@ -30,9 +31,8 @@ describe('the whole job', () => {
       const started = await night(loadNamedScenario('night-shift'))
       const before = started.assignments()
       const screen = await started.open({ columns, rows })
-      await screen.waitFor(/ B .* 15\b/)
-      await moveTo(screen, /^> +B /)
-      screen.send('p')
+      await screen.waitFor('15 after a start')
+      screen.send('b')
       await screen.waitFor('"gone 1 2"')
       screen.send('gone 1 2\r')
       await screen.waitFor('9 to elect')
@@ -84,6 +84,14 @@ describe('the whole job', () => {
         elected: 8,
         skipped: 6,
       })
+      // The steps count it as done.
+      const program = [join(inject('packageRoot'), 'bin/kafka-recovery.js'), 'status', '--json']
+      const server = ['--bootstrap-server', started.simulator.bootstrapServers]
+      const env = { KAFKA_RECOVERY_HOME: started.home }
+      const { stdout } = await execa(process.execPath, [...program, ...server], { env, reject: false })
+      expect(JSON.parse(stdout).steps).toContainEqual(
+        expect.objectContaining({ kind: 'elect', state: 'done', title: 'Elect leaders for 8 partitions.' }),
+      )
       screen.send('q')
       expect((await screen.exited).code).toBe(0)
       await screen.waitFor((lines) => lines.join('\n').includes('8 of 74 partitions offline'))
@@ -119,8 +127,8 @@ describe('the confirmation', () => {
   it('an overruled code wants its own text over the listed set, and is planned only then', async () => {
     const started = await night()
     const screen = await started.open()
-    await screen.waitFor(/ C .* 1\b/)
-    await moveTo(screen, /^> +C /)
+    await screen.waitFor('1 for your decision')
+    await moveTo(screen, /payments-0 /)
     screen.send('p')
     await screen.waitFor('nothing to elect')
     screen.send('o')
@@ -182,7 +190,7 @@ describe('a plan', () => {
     expect(started.writes()).toEqual([])
 
     const second = await started.open()
-    await second.waitFor(/ A .* 13\b/)
+    await second.waitFor('13 ready to elect')
     second.send(`:open plan ${path}\r`)
     await second.waitFor('13 to elect')
     second.send('a')
@@ -238,7 +246,7 @@ describe('a plan', () => {
     await planA(screen)
     screen.send('e\r')
     await screen.waitFor('Apply these 2 changes to the plan?')
-    await screen.waitFor(/orders-4: leader 2 -> 1, lost at least .*-> /)
+    await screen.waitFor(/orders-4: leader 2 -> 1, truncates .*-> /)
     await screen.waitFor((lines) => lines.join('\n').includes('orders-5: taken out'))
     screen.send('y\r')
     await screen.waitFor('12 to elect')
@@ -334,7 +342,7 @@ describe('the text that confirms', () => {
     await screen.waitFor('Too small: 41x10')
     screen.resize(80, 24)
     await screen.waitFor(`Type: ${text}`)
-    await screen.waitFor(/^│ > +│$/m)
+    await screen.waitFor(/^ ?> *$/m)
     expect(started.writes()).toEqual([])
     // Seen again, it does.
     screen.send(`${text}\r`)
@@ -371,7 +379,7 @@ describe('choices made by hand', () => {
 
     const second = await started.open()
     await second.waitFor('still hold for 2 partitions')
-    await second.waitFor(/ A .* 11 /)
+    await second.waitFor('11 ready to elect')
     expect(started.writes()).toEqual([])
   })
 })

@@ -1,4 +1,4 @@
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { NotReadCause, PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole } from '../../kafka/cluster/snapshot.js'
 import { diskLogOn, lossOnDisk } from '../../kafka/replication/loss.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
@@ -58,15 +58,23 @@ export function betterMissingWarning(
       holdsMoreOnDisk(broker, evidence, leader) === true
         ? ['', 'read from disk']
         : ['probably ', 'in ISR, ELR or last known ELR']
-    return gone.includes(broker)
-      ? `${how}held more (${why}) and will not bring it back: waiting does not help`
-      : `cannot be elected now and ${how}holds more: ${why}`
+    if (gone.includes(broker)) return `${how}held more (${why}) and will not bring it back: waiting does not help`
+    const replica = evidence.replicas.find((read) => read.broker === broker)
+    const cause = replica?.kind === 'notRead' ? OBSTACLES[replica.cause] : undefined
+    return `cannot be elected now${cause === undefined ? '' : ` (${cause})`} and ${how}holds more: ${why}`
   })
   const text = [...clauses].map(([clause, brokers]) => {
     const said = brokers.length === 1 ? clause : clause.replace('holds', 'hold')
     return `${brokerList(brokers)} ${said}`
   })
   return { code: 'betterMissing', text: text.join('; ') }
+}
+
+/** Why a replica cannot be elected. The other causes have warnings of their own. */
+const OBSTACLES: Partial<Record<NotReadCause, string>> = {
+  down: 'down',
+  fenced: 'fenced',
+  offlineLogDir: 'failed log directory',
 }
 
 /** Replicas that cannot be elected and may hold more. The planned partitions that have one are betterMissing. */

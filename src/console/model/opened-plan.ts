@@ -88,3 +88,14 @@ export function planToElect({ selection, changed }: PlanNow): Plan {
   const { plan } = selection
   return { ...plan, partitions: plan.partitions.filter((one) => !changed.has(partitionName(one))) }
 }
+
+/** When all logs that the plan rests on were last seen as it has them; null: it plans nothing. */
+export function evidenceTime(
+  { partitions }: Pick<Plan, 'partitions'>,
+  outage: Pick<Outage, 'confirmedAt'> | null,
+): Date | null {
+  let oldest: Date | null = null
+  for (const { evidence } of partitions) if (oldest === null || evidence.readAt < oldest) oldest = evidence.readAt
+  const confirmedAt = outage?.confirmedAt ?? null
+  return oldest !== null && confirmedAt !== null && confirmedAt > oldest ? confirmedAt : oldest
+}

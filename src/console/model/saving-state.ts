@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { SalvageReport } from '../../salvage/events.js'
 
-/** Whether and where this console saves what elections cut. */
+/** Whether and where this console saves what elections truncate. */
 export interface SavingState {
   /** Before each election. */
   readonly first: boolean

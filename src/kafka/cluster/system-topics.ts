@@ -82,7 +82,7 @@ const KINDS: Readonly<Record<SystemTopicKind, KindDescription>> = {
     internal: true,
     owner: 'Kafka',
     identity: 'is an internal topic',
-    ifLost: 'its loss reaches beyond its records',
+    ifLost: 'consumer groups may lose committed offsets, and transactions their state',
     ifProduced: "only brokers may write to it. Restore its state with Kafka's own tools",
   },
   schemaRegistry: {

@@ -54,11 +54,6 @@ export function lossText({ known, atLeast, all, allIn }: ShownLoss, form: 'sente
   return form === 'cell' ? `${total}; ${offsets}` : `${offsets} (${total})`
 }
 
-/** A sum as a lower bound: "at least 361 + ?", or "ALL records of 1 partition" where no offset was counted. */
-export function leastLossText(loss: ShownLoss): string {
-  return loss.allIn !== undefined && loss.atLeast === 0 ? lostOffsetsText(loss) : `at least ${lossText(loss)}`
-}
-
 /** A loss with its unit: "361 + ? offsets", "ALL records of 1 partition". */
 export function lostOffsetsText({ known, atLeast, allIn }: ShownLoss): string {
   const offsets = known === null ? `${count(atLeast)} + ? offsets` : offsetsText(known)

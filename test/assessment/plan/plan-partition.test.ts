@@ -285,7 +285,7 @@ describe('warnings', () => {
     const evidence = partition(notRead(3, 'down'), { elr: [3], offlineReplicas: [3] })
     expect(planned(planPartition(evidence, context)).warnings[0]).toMatchObject({
       code: 'betterMissing',
-      text: 'broker 3 cannot be elected now and probably holds more: in ISR, ELR or last known ELR',
+      text: 'broker 3 cannot be elected now (down) and probably holds more: in ISR, ELR or last known ELR',
     })
   })
 

@@ -29,7 +29,7 @@ test('plan says that the steps wait for a broker that is declared intact', async
   expect([planned.verdict, skipped.verdict]).toEqual(['waiting', 'waiting'])
   expect(text).toContain('1 waiting for a broker, 0 awaiting your decision')
   expect(text).toContain('The recovery steps would not elect these now.')
-  expect(text).toContain('broker 3 cannot be elected now and probably holds more')
+  expect(text).toContain('broker 3 cannot be elected now (down) and probably holds more')
 })
 
 test.each(['gone', 'emptied'])(

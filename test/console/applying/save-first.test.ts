@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { planToElect } from '../../../src/console/model/opened-plan.js'
 import { SAVE_FIRST, type SavingState, salvageFolderFor } from '../../../src/console/model/saving-state.js'
-import { electWords } from '../../../src/console/screens/plan/draft/elect-line.js'
+import { electWords } from '../../../src/console/screens/plan/draft/export-plan.js'
 import { planOperator } from '../../../src/console/screens/plan/run/apply-plan.js'
 import { systemClock } from '../../../src/lib/clock.js'
 import { systemProcesses } from '../../../src/lib/files/process-table.js'

@@ -19,8 +19,7 @@ import type { Rows } from '../../state/rows.js'
 import { showConsumers } from './consumers-screen.js'
 import { changeDraft } from './draft/change-draft.js'
 import { editPlan } from './draft/edit-plan.js'
-import { electWords } from './draft/elect-line.js'
-import { absolutePath, exportPlan } from './draft/export-plan.js'
+import { absolutePath, electWords, exportPlan } from './draft/export-plan.js'
 import { takeOverChanges } from './draft/follow.js'
 import { changePlan, PLAN_SCREEN } from './draft/open-plan.js'
 import type { PlanRow } from './plan-rows.js'
@@ -101,7 +100,8 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
       aliases: ['rehearse', 'rehearse on a simulated copy of the cluster'],
       hint: 'dry run',
       hintOrder: 15,
-      enabled: ({ data }) => data.rehearsal?.result.kind !== 'running' || 'a dry run is in progress',
+      enabled: (context) =>
+        context.data.rehearsal?.result.kind === 'running' ? 'a dry run is in progress' : elects(context),
       run: ({ control }) => rehearsePlan(control, services),
     },
     { id: 'plan.takeOut', keys: ['-'], label: 'take out', hint: 'take out', hintOrder: 20, ...onRows(takeOut) },

@@ -15,13 +15,12 @@ import {
 import { documentScreen, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { type OpenedPlan, type PlanNow, planToElect } from '../../model/opened-plan.js'
+import { evidenceTime, type OpenedPlan, type PlanNow, planToElect } from '../../model/opened-plan.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { PLAN_SCREEN } from './draft/open-plan.js'
-import { evidenceTime } from './draft/plan-words.js'
 import { PLANNED_SCREEN, planActions } from './plan-actions.js'
 import { type PlanRow, planRows, planRowWords, ROW_COLUMNS, rowDetails } from './plan-rows.js'
-import { savingIn, termsIn } from './run/apply-plan.js'
+import { nothingToElect, savingIn, termsIn } from './run/apply-plan.js'
 import { sentOfPlan } from './run/runs.js'
 
 const NOTHING_PLANNED =
@@ -101,19 +100,15 @@ function titleOf({ plan, outage, now }: ConsoleData, isSpoken: boolean): string 
   ].join(', ')
 }
 
-function summaryOf(
-  { steps }: ConsoleData,
-  opened: OpenedPlan,
-  now: PlanNow,
-  saving: ShownSaving | undefined,
-): Document {
+function summaryOf(data: ConsoleData, opened: OpenedPlan, now: PlanNow, saving: ShownSaving | undefined): Document {
   const plan = planToElect(now)
-  const terms = termsIn(steps.assessment, opened, plan)
+  const terms = termsIn(data.steps.assessment, opened, plan)
   return [
     ...sentences(
       [now.changed.size === 0 ? null : `${count(now.changed.size)} CHANGED, and left out: c updates the plan`],
       'danger',
     ),
+    ...sentences([nothingToElect(data)]),
     ...planTotals(plan.partitions, saving),
     ...risksView(terms),
     ...refusedView(terms),

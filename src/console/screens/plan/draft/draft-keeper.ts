@@ -3,12 +3,12 @@ import { isOfEarlierIncident } from '../../../../assessment/steps/choices.js'
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../../lib/text/error-text.js'
+import { counted } from '../../../../lib/text/wording.js'
 import { checkDraft } from '../../../../recovery/watch/selection-plan.js'
 import { clockText } from '../../../../views/layout/amounts.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { changeDraft } from './change-draft.js'
-import { partitionsText } from './plan-words.js'
 
 type Control = ConsoleControl<ConsoleData>
 
@@ -106,7 +106,7 @@ function takeUp(control: Control, earlier: EarlierDraft): boolean {
   if (good.length + changed.length === 0) return true
   const dropped =
     changed.length === 0 ? '' : ` Dropped, because they no longer apply: ${changed.length} (${changed[0]})`
-  const kept = `Your choices of ${clockText(earlier.savedAt)} still hold for ${partitionsText(good.length)}.`
+  const kept = `Your choices of ${clockText(earlier.savedAt)} still hold for ${counted(good.length, 'partition')}.`
   control.notice(kept + dropped, changed.length === 0 ? 'ok' : 'warning')
   return true
 }

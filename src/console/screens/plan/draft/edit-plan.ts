@@ -10,15 +10,16 @@ import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../../kafka/replication/planning-context.js'
 import { readRegularFile } from '../../../../lib/files/input-file.js'
 import { errorText } from '../../../../lib/text/error-text.js'
-import { type Line, span } from '../../../../views/layout/line.js'
+import { counted, lossText } from '../../../../lib/text/wording.js'
+import type { Document } from '../../../../views/document.js'
 import type { Sentence } from '../../../../views/layout/sentence.js'
+import { listed } from '../../../../views/plan.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { planToElect } from '../../../model/opened-plan.js'
 import { askWhetherGone, awaitedBy } from './ask-whether-gone.js'
 import { changeDraft } from './change-draft.js'
 import { changePlan } from './open-plan.js'
-import { lostText, partitionsText } from './plan-words.js'
 
 type Control = ConsoleControl<ConsoleData>
 
@@ -63,7 +64,7 @@ export async function editPlan(control: Control, env: Readonly<Record<string, st
 
 /** What the editor will show, and what becomes of it. */
 function openedText(partitions: number, file: string): Sentence {
-  const text = `${file} has the leaders of the ${partitionsText(partitions)} to elect, in KIP-1275's form. Change leaders, or delete lines to take partitions out. Nothing changes before you have seen the difference and accepted it.`
+  const text = `${file} has the leaders of the ${counted(partitions, 'partition')} to elect, in KIP-1275's form. Change leaders, or delete lines to take partitions out. Nothing changes before you have seen the difference and accepted it.`
   return { sentence: text }
 }
 
@@ -154,14 +155,14 @@ async function offerDifference(
   if (edit.refused.length > 0) {
     await control.ask({
       label: `No changes applied: ${edit.refused.length === 1 ? 'one line is' : `${edit.refused.length} lines are`} invalid. enter: continue`,
-      body: edit.refused.map((text): Line => [span('danger', text)]),
+      body: listed(edit.refused, 'danger'),
     })
     return
   }
   if (changes === 0) return control.notice('Nothing was changed in the editor.', 'muted')
   const answer = await control.ask({
     label: `Apply ${changes === 1 ? 'this change' : `these ${changes} changes`} to the plan? y/n`,
-    body: differenceLines(edit),
+    body: differenceView(edit),
   })
   if (answer?.trim().toLowerCase() !== 'y') return control.notice('No changes applied from the editor.', 'muted')
   if (!(await goneWhereNeeded(control, planId, edit))) {
@@ -197,16 +198,12 @@ async function goneWhereNeeded(control: Control, planId: string, { leaders }: Pl
   return true
 }
 
-function differenceLines({ leaders, takenOut }: PlanEdit): Line[] {
-  return [
-    ...leaders.map(
-      ({ from, to }): Line => [
-        `${partitionName(from)}: leader ${from.designatedLeader} -> `,
-        span('warning', String(to.designatedLeader)),
-        `, lost at least ${lostText(from.loss)} -> `,
-        span('warning', lostText(to.loss)),
-      ],
-    ),
-    ...takenOut.map((one): Line => [`${partitionName(one)}: `, span('warning', 'taken out')]),
-  ]
+function differenceView({ leaders, takenOut }: PlanEdit): Document {
+  return listed([
+    ...leaders.map(({ from, to }) => {
+      const leader = `leader ${from.designatedLeader} -> ${to.designatedLeader}`
+      return `${partitionName(from)}: ${leader}, truncates ${lossText(from.loss)} -> ${lossText(to.loss)}`
+    }),
+    ...takenOut.map((planned) => `${partitionName(planned)}: taken out`),
+  ])
 }

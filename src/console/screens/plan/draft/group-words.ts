@@ -1,49 +1,4 @@
 import type { AcceptableCode } from '../../../../kafka/replication/planning-context.js'
-import type { GroupId } from '../../../../recovery/watch/outage.js'
-
-interface GroupWords {
-  /** How a sentence names the group. */
-  readonly name: string
-  /** What stands beside its letter. The part before the colon is for narrow screens. */
-  readonly label: string
-  /** Above its list. */
-  readonly explanation: string
-}
-
-export const GROUP_WORDS: Readonly<Record<GroupId | 'all', GroupWords>> = {
-  A: {
-    name: 'ready partitions',
-    label: 'ready to elect: no broker has to start first',
-    explanation: 'Ready to elect: the steps elect these without starting a broker first.',
-  },
-  B: {
-    name: 'waiting partitions',
-    label: 'waiting: a broker has to start first',
-    explanation: 'Follow the steps (!) to bring the missing brokers back. Elect (b) only if they will not return.',
-  },
-  C: {
-    name: 'undecided partitions',
-    label: 'undecided: your decision is needed',
-    explanation:
-      'The steps (!) ask you about these. To choose a leader by hand: enter compares the logs, and c there chooses.',
-  },
-  D: {
-    name: 'held partitions',
-    label: 'held: another step comes first',
-    explanation:
-      'Follow the steps (!) first: a stop or a copy comes before these get a leader, or no step can elect them.',
-  },
-  reading: {
-    name: 'partitions being read',
-    label: 'logs are being read',
-    explanation: 'The logs of these partitions are still being read.',
-  },
-  all: { name: 'all offline partitions', label: 'all', explanation: 'Every partition without a leader.' },
-}
-
-export function groupName(id: GroupId | 'all'): string {
-  return GROUP_WORDS[id].name
-}
 
 /** How the next step is said where the keys differ: in a list of partitions, in the comparison of one, or in a plan. */
 export type ToldIn = 'list' | 'compare' | 'plan'
@@ -77,7 +32,7 @@ export function codeExplanation(code: AcceptableCode, where: ToldIn): { readonly
       }
     case 'contested':
       return {
-        what: 'The logs hold two histories, and the best by rank would cut most of the other.',
+        what: 'The logs hold two histories, and the best by rank would truncate most of the other.',
         next: `Look at what each choice loses, and ${BY_HAND[where]}.`,
       }
   }

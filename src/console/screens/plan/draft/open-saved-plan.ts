@@ -7,6 +7,7 @@ import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
 import { readRegularFile } from '../../../../lib/files/input-file.js'
 import { errorText } from '../../../../lib/text/error-text.js'
+import { counted } from '../../../../lib/text/wording.js'
 import type { Outage } from '../../../../recovery/watch/outage.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
@@ -14,7 +15,6 @@ import { leadersIn, type OpenedPlan, type PlanNow, type SeenPlan } from '../../.
 import type { ConsoleServices } from '../../../model/services.js'
 import { absolutePath } from './export-plan.js'
 import { showPlan } from './open-plan.js'
-import { partitionsText } from './plan-words.js'
 
 /** `:open plan FILE`: a saved plan beside what the cluster is now, each row as planned or with what changed. */
 export async function openSavedPlan(
@@ -41,7 +41,7 @@ export async function openSavedPlan(
     showPlan(control, services, plan)
     const [first] = refused
     if (first !== undefined)
-      control.notice(`${partitionsText(refused.length)} cannot be planned as the file says: ${first}`, 'warning')
+      control.notice(`${counted(refused.length, 'partition')} cannot be planned as the file says: ${first}`, 'warning')
   } catch (error) {
     control.notice(errorText(error), 'danger')
   }
@@ -54,7 +54,7 @@ function openedFrom(
   outage: Outage,
 ): { readonly plan: OpenedPlan; readonly refused: readonly string[] } {
   const scopeOf = (partitions: readonly TopicPartition[]) => ({
-    title: partitionsText(partitions.length),
+    title: counted(partitions.length, 'partition'),
     partitions: partitions.map(({ topic, partition }) => ({ topic, partition })),
   })
   const opened = {

@@ -1,12 +1,13 @@
 import { DANGEROUS_TO_WAIT, isDangerousToWait } from '../../../../election/wait-for-better.js'
 import { DURATION_FORM, durationFrom } from '../../../../lib/text/duration.js'
-import { brokerList, capitalized, durationText } from '../../../../lib/text/wording.js'
+
+import { brokerList, capitalized, counted, durationText } from '../../../../lib/text/wording.js'
+
 import type { Outage } from '../../../../recovery/watch/outage.js'
 import { clockText } from '../../../../views/layout/amounts.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { type Awaited, awaitedBy } from './ask-whether-gone.js'
-import { partitionsText } from './plan-words.js'
 
 const known = new WeakMap<Outage, Awaited>()
 
@@ -53,7 +54,7 @@ export function waitingText(data: ConsoleData, spoken: boolean): string | null {
   const { waiting, outage, now } = data
   if (waiting === null || outage === null) return null
   const brokers = awaitedIn(data).brokers.filter((broker) => waiting.brokers.includes(broker))
-  const partitions = partitionsText(awaitedIn(data).partitions)
+  const partitions = counted(awaitedIn(data).partitions, 'partition')
   const left = waiting.until.getTime() - now.getTime()
   if (left <= 0) {
     const waited = durationText(waiting.until.getTime() - waiting.startedAt.getTime())
