@@ -30,8 +30,6 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     saved: NOTHING_READ,
     alarmOpened: null,
     sent: [],
-    requestsSent: 0,
-    stepsSent: 0,
     ran: [],
     repairs: new Map(),
     noted: null,

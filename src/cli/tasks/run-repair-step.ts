@@ -15,12 +15,11 @@ import {
   refuseCommand,
 } from '../../recovery/drive/repair-command.js'
 import { endText, succeeded } from '../../recovery/drive/run-command.js'
+import { leftOf, skipRemark } from '../../views/plan.js'
 import { gateText } from '../../views/repair-progress.js'
 import { clusterHeading } from '../../views/text/cluster-heading.js'
 import { nextLines } from '../../views/text/command-line.js'
-import { leftOf, planText, skipRemark } from '../../views/text/plan-text.js'
-import { requestsText } from '../../views/text/preview-text.js'
-import { isAcknowledged, termsText } from '../../views/text/terms-text.js'
+import { isAcknowledged, planText, requestsText } from '../../views/text/plan-text.js'
 import { resultToJson } from '../json/repair-json.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
 import type { RepairCommandOptions, RUNNABLE } from '../options/repair.js'
@@ -70,8 +69,7 @@ export async function electForRepair(
     else
       output.text([
         clusterHeading(snapshot, connected.name, connected.readOnly),
-        ...planText(plan, shown),
-        ...termsText(terms),
+        ...planText(plan, shown, terms),
         ...requestsText(requests, { all, acknowledged: isAcknowledged(terms) }),
       ])
     return exitOfPlan(plan)

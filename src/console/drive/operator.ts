@@ -15,7 +15,6 @@ import {
   type Reply,
   untilStopped,
 } from '../../recovery/drive/operator.js'
-import { writesToCluster } from '../../recovery/drive/perform.js'
 import { type Document, sentences } from '../../views/document.js'
 import { dryRunView } from '../../views/dry-run.js'
 import type { Sentence } from '../../views/layout/sentence.js'
@@ -172,7 +171,6 @@ class Dialogs {
         this.#preview = event
         return
       case 'performing':
-        if (writesToCluster(event.step)) this.control.update((data) => ({ ...data, stepsSent: data.stepsSent + 1 }))
         if (event.step.kind === 'recreate') this.shift.electing(event.step.partitions)
         this.#work()
         return

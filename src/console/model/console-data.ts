@@ -112,10 +112,6 @@ export interface ConsoleData {
   readonly alarmOpened: Alarm | null
   /** What this console sent to the cluster; oldest first. Empty: every screen may say that nothing was. */
   readonly sent: readonly SentEntry[]
-  /** Writing requests that this console has sent, those of a run in progress among them. */
-  readonly requestsSent: number
-  /** Steps that write to the cluster and that this console began. Their requests are not in `requestsSent`. */
-  readonly stepsSent: number
   /** Steps, and commands of repairs, that this console ran on this machine; oldest first. */
   readonly ran: readonly SentEntry[]
   /** Repairs that were opened, by repairKey. */

@@ -1,9 +1,13 @@
+import { missingAcknowledgements } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
-import { kipPlanView, leftView, planView, type ShownTerms } from '../plan.js'
+import type { BrokerChange } from '../../assessment/saved-plan.js'
+import { type PreviewedRequest, requestLines } from '../../election/apply/requests-preview.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { count, counted, durationText } from '../../lib/text/wording.js'
+import { kipPlanView, leftView, planView, type ShownTerms, termsView } from '../plan.js'
 import { documentText } from '../render.js'
+import { byTopic, listsEach, type Remark, reasonLines } from './grouping.js'
 import type { TextLine } from './lines.js'
-
-export { leftOf, skipRemark } from '../plan.js'
 
 export interface PlanTextOptions {
   /** Of the terminal; null: a pipe. */
@@ -16,4 +20,58 @@ export interface PlanTextOptions {
 export function planText(plan: Plan, page: PlanTextOptions, terms?: ShownTerms | 'kip'): TextLine[] {
   const view = terms === 'kip' ? kipPlanView(plan, page.all) : planView(plan, terms, page.all)
   return [...documentText([...view, ...(page.width === null ? [] : leftView(plan, page.all))], page), '']
+}
+
+/** Nothing is left to acknowledge. */
+export function isAcknowledged(terms: ShownTerms): boolean {
+  return missingAcknowledgements(terms, terms.isAccepted).length === 0
+}
+
+export function termsText(terms: ShownTerms): TextLine[] {
+  return documentText(termsView(terms), { width: null, all: true })
+}
+
+/** `plan made 11 s ago; since then: broker 1 went down`. */
+export function ageText({ createdAt }: Plan, now: Date, changes: readonly BrokerChange[]): string {
+  const since = changes.map(({ broker, is }) => `broker ${broker} ${is === 'up' ? 'came up' : `went ${is}`}`)
+  return `This plan was made ${durationText(now.getTime() - createdAt.getTime())} ago (${createdAt.toISOString()}); what is below is as of then.${since.length === 0 ? '' : ` Since then: ${since.join(', ')}.`}`
+}
+
+/** What of a saved plan must not be done any more, and on a terminal why: a script gets the reasons on stderr. */
+export function staleText(stale: readonly Remark[], planned: number, { width, all }: PlanTextOptions): string[] {
+  if (stale.length === 0) return []
+  const lines = width === null ? [] : reasonLines(stale, all, (one) => `${partitionName(one)}: ${one.text}`)
+  return [
+    `CHANGED SINCE THE PLAN, and skipped by elect: ${count(stale.length)} of ${counted(planned, 'partition')}`,
+    ...lines.map((line) => `  ${line}`),
+  ]
+}
+
+/** What would be sent, word for word; of many partitions only how many of each topic. `acknowledged`: nothing is left to acknowledge first. */
+export function requestsText(
+  requests: readonly PreviewedRequest[],
+  { all, acknowledged = true }: Pick<PlanTextOptions, 'all'> & { readonly acknowledged?: boolean },
+): string[] {
+  if (requests.length === 0) return ['Nothing would be sent.']
+  const when = acknowledged ? 'after everything was read again' : 'once all of it is acknowledged and was read again'
+  return [
+    `These requests would be sent, in this order, ${when}:`,
+    ...requests.flatMap((request) => {
+      const partitions = request.api === 'ElectLeaders' ? request.partitions : request.orders
+      const lines = requestLines(request)
+      if (listsEach(partitions.length, all)) return lines
+      const [head = ''] = lines
+      const topics = byTopic<{ topic: string; partition: number }>([...partitions])
+      return [
+        head,
+        ...topics.slice(0, 3).map(([topic, some]) => `  ${topic}: ${counted(some.length, 'partition')}`),
+        ...(topics.length > 3 ? [`  and ${counted(topics.length - 3, 'other topic')}`] : []),
+      ]
+    }),
+    ...(requests.some(
+      (request) => !listsEach((request.api === 'ElectLeaders' ? request.partitions : request.orders).length, all),
+    )
+      ? ['(--all names every partition in them)']
+      : []),
+  ].map((line, index) => (index === 0 ? line : `  ${line}`))
 }

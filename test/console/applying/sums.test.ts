@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { alarmLines } from '../../../src/console/console-header.js'
 import { farewellLines } from '../../../src/console/farewell.js'
 import type { FinishedRun, RunUnderWay } from '../../../src/console/model/run-progress.js'
-import { sentOfPlan, sentSoFar } from '../../../src/console/screens/plan/run/runs.js'
+import { sentOfPlan } from '../../../src/console/screens/plan/run/runs.js'
 import type { OutcomeResult, PartitionOutcome } from '../../../src/election/apply/outcome.js'
 import { lossSums, reportOf } from '../../../src/election/apply/report.js'
 import type { Alarm } from '../../../src/incident/detectors/alarm.js'
@@ -32,19 +32,7 @@ function finishedWith(outcomes: readonly PartitionOutcome[], endedAt: Date, requ
 }
 
 describe('what was sent', () => {
-  const idle = { restore: null, requestsSent: 0, stepsSent: 0 }
   const electing: RunUnderWay = { plan: EMPTY_PLAN, salvage: null }
-
-  it('is nothing only while nothing was', () => {
-    expect(sentSoFar(idle)).toBe('Nothing has been sent.')
-    for (const busy of [
-      { ...idle, restore: { kind: 'running', waiting: null } as const },
-      { ...idle, requestsSent: 1 },
-    ]) {
-      expect(sentSoFar(busy)).not.toMatch(/nothing/i)
-    }
-    expect(sentSoFar({ ...idle, requestsSent: 5 })).toContain('5 requests')
-  })
 
   it('is told of each plan alone', () => {
     const finished = finishedWith([outcome(0, 'elected', 0, 0)], new Date(0))

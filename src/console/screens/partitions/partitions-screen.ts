@@ -15,13 +15,13 @@ import { listPosition } from '../../components/list.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
+import { nothingSentText } from '../activity/activity-screen.js'
 import { openCompare } from '../compare/open-compare.js'
 import { groupPlanActions, listPlanActions } from '../listing/list-actions.js'
 import { openPartitions, PARTITIONS_SCREEN, scopeOf, TOPICS_SCREEN } from '../listing/open-partitions.js'
 import { openRow } from '../listing/open-row.js'
 import { choiceNotes, electionNotes, ledNotes, sinceText } from '../listing/partition-notes.js'
 import { readRecordTimes } from '../listing/record-times.js'
-import { sentSoFar } from '../plan/run/runs.js'
 import { lossWeight, offlineAmong, partitionRows, type Row, rowContext, scopedRows } from './partition-rows.js'
 import { summary, summaryTitle } from './summary.js'
 
@@ -85,7 +85,7 @@ function partitionsScreen(services: ConsoleServices): Screen<ConsoleData> {
     detailRows: () => 3,
     position: (shown, { data, list, look }) => [
       ...(shown.total === 0 ? [] : [...spansOf(listPosition(shown, list, look.glyphs)), '. ']),
-      span('muted', sentSoFar(data)),
+      span('muted', nothingSentText(data) ?? ''),
     ],
     actions: [
       openRow(scope, { label: 'compare the replicas of this partition', hint: 'compare' }, (row, { control }) =>

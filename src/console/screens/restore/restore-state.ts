@@ -70,7 +70,6 @@ export async function confirmRestore(control: Control, services: ConsoleServices
       const text = `Restored ${counted(report.restored.length, 'assignment')} that an earlier run had left re-ordered; ${report.left.length} left, ${report.unknown.length} unknown.`
       control.update((data) => ({
         ...data,
-        requestsSent: data.requestsSent + report.requests,
         sent: report.requests === 0 ? data.sent : [...data.sent, { at: new Date(), text }],
       }))
     } catch (error) {

@@ -251,7 +251,7 @@ async function isTyped(control: Control, { stop }: Pick<Operator, 'stop'>, quest
 
 type Elector = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
 
-/** Adds to the console's operator the questions about what could not be saved, and notes what the run has sent and saved. */
+/** Adds to the console's operator the questions about what could not be saved, and notes where the run saves. */
 export function planOperator(control: Control, operator: Elector, { planId }: Plan): Elector {
   const typed = (expected: string, body: Document, otherwise = 'cancel') =>
     isTyped(control, operator, { label: `Type: ${expected}`, expected, body, otherwise })
@@ -278,8 +278,6 @@ export function planOperator(control: Control, operator: Elector, { planId }: Pl
 }
 
 function afterEvent(data: ConsoleData, event: DriveEvent, planId: string): ConsoleData {
-  if (event.type === 'election' && event.event.type === 'request')
-    return { ...data, requestsSent: data.requestsSent + 1 }
   // Until an election follows, the next run of the plan goes on in the same folder.
   if (event.type === 'electing' && data.run?.salvage != null) return { ...data, saving: { ...data.saving, open: null } }
   if (event.type !== 'saving') return data

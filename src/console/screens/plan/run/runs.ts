@@ -35,21 +35,7 @@ export function createRuns(): Runs {
   }
 }
 
-/** What this console has sent, in one sentence that every view may show, also while it is sending. */
-export function sentSoFar({
-  restore,
-  requestsSent,
-  stepsSent,
-}: Pick<ConsoleData, 'restore' | 'requestsSent' | 'stepsSent'>): string {
-  if (restore?.kind === 'running') return 'Restoring assignments now.'
-  const sent = [
-    ...(requestsSent === 0 ? [] : [counted(requestsSent, 'request')]),
-    ...(stepsSent === 0 ? [] : [`the writes of ${counted(stepsSent, 'step')}`]),
-  ]
-  return sent.length === 0 ? 'Nothing has been sent.' : `Sent by this console: ${sent.join(' and ')}.`
-}
-
-/** The same of one plan alone: earlier requests of this console belong to others. */
+/** What was sent of one plan: earlier requests of this console belong to others. */
 export function sentOfPlan({ run, finished }: Pick<ConsoleData, 'run' | 'finished'>, planId: string): string {
   if (run?.plan.planId === planId) return 'This plan is being applied.'
   if (finished?.plan.planId === planId && finished.report.requests) {
