@@ -103,7 +103,7 @@ test('elect --salvage saves what brokers serve, and the steps then save the rest
   expect(ran.stderr).toContain(
     '20 offsets that will be truncated are only on the disk of broker 1, and NOT saved here.',
   )
-  expect(ran.stderr).toContain('5 offsets on broker 3 will be truncated: saved first')
+  expect(ran.stderr).toMatch(/^Saves +5 offsets on broker 3 first/m)
   const { outcome, salvage } = documentOf(ran)
   expect(outcome[0].loss).toMatchObject({ predicted: 25, measured: 25 })
   expect(salvage.partitions[0]).toMatchObject({ lost: 25, saved: 5, notRead: [], onDisks: [1], incomplete: null })

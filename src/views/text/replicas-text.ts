@@ -48,7 +48,15 @@ export function replicasText(
   const comparisons = listedPartitions(partitions, all).map((evidence) => comparisonIn(assessment, evidence))
   const [first] = comparisons
   if (first === undefined) return []
-  const notes = (): Document => comparisonNotes(first, assessment, { starts: checkStarts(assessment, first.state) })
+  const notes = (): Document => [
+    ...sentences([
+      first.isByHand ? `Chosen by hand: broker ${first.chosen}.` : null,
+      assessment.verdicts.of(first.state)?.choice?.kind === 'takenOut'
+        ? 'Taken out: no plan includes this partition.'
+        : null,
+    ]),
+    ...comparisonNotes(first, assessment, { starts: checkStarts(assessment, first.state) }),
+  ]
   const document =
     partitions.length === 1
       ? comparisonView(first, notes(), times, isSpoken)

@@ -101,6 +101,7 @@ it('a leader chosen by hand is marked on the screen and by replicas', async () =
   await expect.poll(() => console.data.outage?.assessment?.choices.entries.size).toBe(1)
   for (const lines of [compare(console.data, 'a-0'), replicas(console.data, 'a-0')]) {
     expect(flat(lines)).toMatch(/1 \(best\) \S+x 100 .* 2 \(chosen\) \S+ 80 /)
+    expect(flat(lines)).toContain('Chosen by hand: broker 2')
     expect(flat(lines)).toContain('Kafka would elect broker 1 (first in the assignment), not broker 2.')
   }
   await console.close()

@@ -102,6 +102,6 @@ describe('a healthy cluster', () => {
     expect(text).toMatch(/^> 1 up .* 2 0$/m)
     expect(text).toMatch(/^ 3 up .* 0 0$/m)
     expect(text).toContain('Broker 1 is up and leads 2 partitions.')
-    expect(text).toMatch(/Controllers: 1 voter \(\d+\), active \d+/)
+    expect(text).toMatch(/Controllers 1 voter \(\d+\), active \d+/)
   })
 })

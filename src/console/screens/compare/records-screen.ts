@@ -5,20 +5,11 @@ import { brokerList } from '../../../lib/text/wording.js'
 import { compareRecords } from '../../../salvage/compare/diverging-records.js'
 import { type Document, facts, sentences } from '../../../views/document.js'
 import { ageText } from '../../../views/layout/amounts.js'
-import {
-  type RecordRow as Row,
-  recordColumns,
-  seenHeading,
-  seenNotes,
-  seenRows,
-} from '../../../views/text/records-text.js'
+import { type RecordRow, recordColumns, seenHeading, seenNotes, seenRows } from '../../../views/text/records-text.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, ConsoleControl, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-
-export { recordColumns }
-export type RecordRow = Row & { readonly kind: 'record'; readonly key: string }
 
 const RECORDS_SCREEN = 'records'
 
@@ -56,10 +47,10 @@ export async function askForRecords(
 }
 
 export function recordsScreen(): Screen<ConsoleData> {
-  const rows = lastOf<Row>()
+  const rows = lastOf<RecordRow>()
   const seenIn = ({ data: { records }, view }: AppView<ConsoleData>) =>
     records?.name === view.params.partition ? (records?.seen ?? null) : null
-  return listScreen<ConsoleData, Row>({
+  return listScreen<ConsoleData, RecordRow>({
     id: RECORDS_SCREEN,
     title: 'Records',
     key: ({ broker, cells }) => `${broker} ${cells.offset}`,
@@ -87,7 +78,7 @@ export function recordsScreen(): Screen<ConsoleData> {
 }
 
 /** The record under the cursor, with all that its row has no room for. */
-export function recordDetails(row: Row | null): Document {
+export function recordDetails(row: RecordRow | null): Document {
   if (row === null) return []
   const { time, key, value, headers, note } = row.cells
   const parts = { Time: time, Key: key, Notes: note, Value: value, Headers: headers }

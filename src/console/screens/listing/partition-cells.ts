@@ -1,1 +1,0 @@
-export { notReadWords as replicaWords } from '../../../views/log-bars.js'
