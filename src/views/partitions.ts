@@ -24,11 +24,16 @@ export type PartitionRow = OfflineRow | PartitionState
 export const isOffline = (row: PartitionRow): row is OfflineRow => 'group' in row
 export const stateOf = (row: PartitionRow): PartitionState => (isOffline(row) ? row.state : row)
 
+/** The brokers about whose disks a step still asks, and those that may start now. */
+interface Starts {
+  readonly undeclared: readonly number[]
+  readonly ready: readonly number[]
+}
+
 /** What the cells need beside the rows. */
 export interface RowContext {
   readonly snapshot: Pick<ClusterSnapshot, 'brokers' | 'topicConfigs'>
-  /** The brokers about whose disks a step asks. */
-  readonly undeclared: readonly number[]
+  readonly starts: Starts
   choiceOf(row: TopicPartition): DraftChoice | undefined
 }
 
@@ -59,15 +64,20 @@ export const STANDING_WORDS: Readonly<Record<LedStanding, string>> = {
 }
 
 function asksAboutDisks({ action }: Step): boolean {
-  return action.kind === 'declare' && (action.question === 'down' || action.question === 'directory')
+  return action.kind === 'declare' && ['down', 'directory', 'mount'].includes(action.question)
 }
 
-export function undeclaredBrokers(assessment: Assessment | null): number[] {
-  return assessment?.steps.filter(asksAboutDisks).flatMap(({ broker }) => broker ?? []) ?? []
+export function startsOf(assessment: Assessment | null): Starts {
+  const brokersOf = (has: (step: Step) => boolean): number[] =>
+    assessment?.steps.filter(has).flatMap(({ broker }) => broker ?? []) ?? []
+  return {
+    undeclared: brokersOf(asksAboutDisks),
+    ready: brokersOf(({ kind, state }) => kind === 'start' && state === 'ready'),
+  }
 }
 
 /** "elect 4", "start 3", "your decision", "no copy". */
-export function verdictCell(row: PartitionRow, { snapshot, undeclared, choiceOf }: RowContext): Span {
+export function verdictCell(row: PartitionRow, { snapshot, starts, choiceOf }: RowContext): Span {
   if (!isOffline(row)) {
     const standing = ledStanding(row, snapshot) ?? 'inSync'
     return span(standing === 'inSync' ? 'muted' : 'warning', STANDING_WORDS[standing])
@@ -81,13 +91,13 @@ export function verdictCell(row: PartitionRow, { snapshot, undeclared, choiceOf 
     )
   }
   const kind = verdictClass(row)
-  return span(VERDICTS[kind].token, verdictWords(kind, row, undeclared))
+  return span(VERDICTS[kind].token, verdictWords(kind, row, starts))
 }
 
 function verdictWords(
   kind: VerdictClass,
   { stepBroker, code, best }: OfflineRow,
-  undeclared: readonly number[],
+  { undeclared, ready }: Starts,
 ): string {
   switch (kind) {
     case 'noCopy':
@@ -101,7 +111,11 @@ function verdictWords(
     case 'copy':
       return 'copy from a disk'
     case 'start':
-      return `start ${stepBroker}${undeclared.includes(stepBroker ?? -1) ? ': answer needed' : ''}`
+      // A start before its turn can delete records, so only a ready one reads as an instruction.
+      if (ready.some((broker) => broker === stepBroker)) return `start ${stepBroker}`
+      return undeclared.some((broker) => broker === stepBroker)
+        ? `needs answer about ${stepBroker}`
+        : `waits for broker ${stepBroker}`
     case 'elect':
       return best === null ? 'elect' : `elect ${best.broker}`
     case 'reading':
@@ -113,10 +127,13 @@ function verdictWords(
 export function verdictSentences({ verdicts, steps, done }: Assessment, partition: TopicPartition): string[] {
   const { step = null, waitsFor = null } = verdicts.of(partition) ?? {}
   const number = (one: Step): number => done.length + steps.indexOf(one) + 1
+  const isEarly = step?.kind === 'start' && step.state !== 'ready'
   const question = steps.find((one) => asksAboutDisks(one) && one.broker === waitsFor)
   return [
     question === undefined ? [] : `Your answer about broker ${waitsFor} is needed first (step ${number(question)}).`,
-    step === null ? [] : `Step ${number(step)} decides this partition: ${step.title} ${step.reason}`,
+    step === null
+      ? []
+      : `Step ${number(step)}${isEarly ? ' (NOT YET)' : ''} decides this partition: ${step.title} ${step.reason}`,
   ].flat()
 }
 

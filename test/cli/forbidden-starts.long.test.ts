@@ -48,8 +48,8 @@ test('no command advises the start of a broker that was seen empty, until that i
     expect(advisedStarts(stdout + stderr), args.join(' ')).not.toContain(6)
   }
   const { stdout: path } = await run('status', '--all')
-  expect(path).toMatch(/Start broker 1 .*Start broker 6 /s)
-  expect(path).toMatch(/Elect broker 4 for ledger-0\..*Start broker 6 /s)
+  expect(path).toMatch(/Start broker 1[. ].*Start broker 6[. ]/s)
+  expect(path).toMatch(/Elect broker 4 for ledger-0\..*Start broker 6[. ]/s)
   const { skipped } = documentOf(await run('plan', 'clickstream-5', '--json'))
   expect(skipped).toMatchObject([{ reason: expect.stringMatching(/: follow the steps of kafka-recovery status$/) }])
   const files = (await readdir(runbook, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
@@ -59,7 +59,7 @@ test('no command advises the start of a broker that was seen empty, until that i
   for (const path of ['/data/a', '/data/b']) {
     for (const method of ['keep', 'replace']) {
       const { stdout } = await run('repair', '--broker', '6', '--log-dir', path, '--method', method)
-      expect.soft(stdout, `${path} ${method}`).toMatch(/\[NOT YET\] (Start|Restart) broker 6/)
+      expect.soft(stdout, `${path} ${method}`).toMatch(/NOT YET safe to start broker 6/)
       expect.soft(stdout, `${path} ${method}`).not.toContain('start it with its original disks')
     }
   }
@@ -82,7 +82,7 @@ test('no screen advises the start of a broker that was seen empty', async () => 
   ]
   const shown = frames.map(({ text }) => text).join('\n')
   expect(shown).toMatch(/Do NOT start brokers [\d, ]+ and 6 yet/)
-  expect(advisedStarts(frames[0]?.text.replace(/ THEN .*/s, '') ?? '')).not.toContain(6)
+  expect(advisedStarts(frames[0]?.text ?? '')).not.toContain(6)
   const ids = data.steps.assessment?.steps.map(({ id }) => id) ?? []
   expect(ids).toContain('elect')
   expect(ids.indexOf('start-6')).toBeGreaterThan(ids.indexOf('elect'))

@@ -34,7 +34,8 @@ function contradictions(data: ConsoleData): string[] {
     const election = elections.find((one) => partitionName(one) === name)
     const next = steps[0]?.kind === 'elect' && steps[0].partitions.some((one) => partitionName(one) === name)
     const planned = findPartition(plan.partitions, partition)?.designatedLeader
-    const awaited = Number(/^start (\d+)/.exec(cellsOf(partition, data).verdict)?.[1])
+    const { verdict } = cellsOf(partition, data)
+    const awaited = Number(/^(?:start|waits for broker|needs answer about) (\d+)/.exec(verdict)?.[1])
     const compared = comparedPartition(data, name)
     const { comparison, starts: checks = [] } = compared.kind === 'comparison' ? compared : {}
     const gone = partition.state.replicas.filter(isGone)
@@ -46,10 +47,9 @@ function contradictions(data: ConsoleData): string[] {
       'is planned with another leader': next && planned !== undefined && planned !== (election?.leader ?? planned),
       'is compared with another leader': next && comparison?.chosen !== (election?.leader ?? comparison?.chosen),
       'is listed with another leader':
-        next &&
-        election?.leader != null &&
-        partition.group === 'A' &&
-        cellsOf(partition, data).verdict !== `elect ${election.leader}`,
+        next && election?.leader != null && partition.group === 'A' && verdict !== `elect ${election.leader}`,
+      'says to start a broker before its turn':
+        verdict.startsWith('start ') && !starts.some(({ broker, state }) => broker === awaited && state === 'ready'),
       'waits for a broker that no step starts':
         partition.group === 'B' && !starts.some(({ broker }) => broker === awaited),
       'asks about a broker that is gone': awaitedBy([partition], data).brokers.some(isGone),

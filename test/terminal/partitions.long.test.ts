@@ -76,7 +76,7 @@ describe('Partitions', () => {
     await screen.waitFor('1 of 12 of 16 (filter 2 down)')
     screen.send('/\x15!orders\r')
     await screen.waitFor('of 14 of 16 (filter !orders)')
-    screen.send('/\x15start 3\r')
+    screen.send('/\x15about 3\r')
     await screen.waitFor(/^> +payments-0 /m)
   })
 

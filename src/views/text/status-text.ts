@@ -15,7 +15,7 @@ import { brokerList, count, counted, utcText } from '../../lib/text/wording.js'
 import { NO_VERDICT, summaryOf } from '../../recovery/watch/outage.js'
 import { table } from '../document.js'
 import type { Column } from '../layout/columns.js'
-import { type OfflineRow, partitionColumns, undeclaredBrokers } from '../partitions.js'
+import { type OfflineRow, partitionColumns, startsOf } from '../partitions.js'
 import { documentText } from '../render.js'
 import { alarmText } from './advice-text.js'
 import { byTopic, namesText } from './grouping.js'
@@ -99,7 +99,7 @@ function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessme
   })
   const { name, verdict, loss, replicas } = partitionColumns({
     snapshot,
-    undeclared: undeclaredBrokers(assessment),
+    starts: startsOf(assessment),
     choiceOf(row) {
       const kind = verdicts.of(row)?.choice?.kind
       return kind === 'leader' || kind === 'takenOut' ? choices.entries.get(partitionName(row))?.choice : undefined

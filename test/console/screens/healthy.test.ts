@@ -71,7 +71,7 @@ describe('a healthy cluster', () => {
     const text = new DrawnConsole(data, { columns, rows }).frame().body.join(' ').replace(/\s+/g, ' ')
     expect(text).toContain('Do NOT start broker 3 yet')
     const steps = new DrawnConsole(data, { columns, rows: Math.max(20, rows) }).show('recovery').text
-    expect(steps).toMatch(/Declare where this machine can read .*Start broker 3/s)
+    expect(steps).toMatch(/Step 1: Declare .* of broker 3.*Start broker 3/s)
   })
 
   it('with a leader that does not answer claims neither that all are led nor that all is in sync', async () => {

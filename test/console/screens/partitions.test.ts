@@ -2,11 +2,14 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { lossText } from '../../../src/lib/text/wording.js'
+import { declare } from '../../../src/recovery/drive/declare.js'
 import { NO_VERDICT } from '../../../src/recovery/watch/outage.js'
 import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { someOf, withoutSilent } from '../../runs.js'
+import { cellsOf } from '../../views/partition-cells.js'
 import { NightConsole } from '../app/night-console.js'
+import { UNCLEAN_OFF } from '../steps-on.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 const flat = (lines: readonly string[]): string => lines.join('\n').replace(/ +/g, ' ')
@@ -42,16 +45,16 @@ describe('on a bad night', () => {
 
   it('says that the answer about a broker is needed before its start', () => {
     const text = flat(new DrawnConsole(data, SIZE).changeList((list) => ({ ...list, cursor: 'orders-0' })).body)
-    expect(text).toMatch(/^> orders-0 start 1: answer needed 750 \+ \?/m)
+    expect(text).toMatch(/^> orders-0 needs answer about 1 750 \+ \?/m)
     expect(text).toMatch(/Your answer about broker 1 is needed first \(step \d+\)\./)
   })
 
   it('counts partitions under min ISR in the roll-up by topic', () => {
-    expect(flat(new DrawnConsole(data, SIZE).show('topics').body)).toMatch(/ orders 2 1 750 \+ \? start 1/)
+    expect(flat(new DrawnConsole(data, SIZE).show('topics').body)).toMatch(/ orders 2 1 750 \+ \? needs answer about 1/)
   })
 
   it('a filter finds verdicts, replicas, and partitions that have a leader, each once', () => {
-    expect(namesIn(filtered('start 3'))).toEqual(['payments-0'])
+    expect(namesIn(filtered('about 3'))).toEqual(['payments-0'])
     expect(namesIn(filtered('6 empty'))).toEqual(['ledger-0'])
     expect(namesIn(filtered('under min'))).toEqual(['orders-3'])
     const orders = data.watched.snapshot!.partitions.map(partitionName).filter((name) => name.includes('orders-'))
@@ -95,6 +98,20 @@ it('plans no partition that has a leader, though a filter shows it', async () =>
   ])
   await console.press('P')
   expect(console.data.plan?.scope.partitions).toEqual([{ topic: 'a', partition: 0 }])
+  await console.close()
+})
+
+it('says to start a broker once its start is the next step', async () => {
+  const night = new WatchedNight({ 1: 'down', 2: 'up' }).add('a', 0, { 1: 40 }, { elr: [1], lastKnownElr: [1] })
+  night.topicConfigs.set('a', UNCLEAN_OFF)
+  const console = new NightConsole(night)
+  const verdict = () => cellsOf(console.data.outage!.partitions[0]!, console.data).verdict
+  await console.read()
+  expect(verdict()).toBe('needs answer about 1')
+  const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
+  await declare(console.data.steps.assessment!, statement, console.ports)
+  await console.read()
+  await expect.poll(verdict).toBe('start 1')
   await console.close()
 })
 

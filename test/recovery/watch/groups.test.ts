@@ -77,7 +77,7 @@ describe('a row of the list', () => {
   it('tells its step, its replicas, the best log read, and what is lost at least', () => {
     const [one] = outageOf([partition('orders', 31, 7, [7])], CONTEXT).partitions
     expect(cellsOf(one!)).toMatchObject({
-      verdict: 'start 7',
+      verdict: 'waits for broker 7',
       replicas: '7 down, 1, 2',
       best: '1, ends at 100',
       loss: '0 + ?',

@@ -17,8 +17,8 @@ import {
   partitionColumns,
   type RowContext,
   STANDING_WORDS,
+  startsOf,
   stateOf,
-  undeclaredBrokers,
   VERDICTS,
   verdictCell,
   verdictClass,
@@ -41,7 +41,7 @@ export function rowContext({ watched, outage, draft }: ConsoleData): RowContext 
   return {
     // A list that is off the screen keeps its context, and must not keep an old snapshot.
     snapshot: { brokers: watched.snapshot?.brokers ?? NONE, topicConfigs: watched.snapshot?.topicConfigs ?? new Map() },
-    undeclared: undeclaredBrokers(outage?.assessment ?? null),
+    starts: startsOf(outage?.assessment ?? null),
     choiceOf: (row) => (entries?.size ? entries.get(partitionName(row))?.choice : undefined),
   }
 }
@@ -103,7 +103,7 @@ export function scopedRows(): (view: View) => readonly Row[] {
     const scope = scopeOf(view)
     const isSearched = parseFilter(list.filter)?.invert === false
     const parts = [outage?.partitions, snapshot?.partitions, snapshot?.topicConfigs, draft, scope.logDir && noted]
-    const key = JSON.stringify([scope, isSearched, rowContext(data).undeclared])
+    const key = JSON.stringify([scope, isSearched, rowContext(data).starts])
     return remembered([...parts, key], () =>
       outage === null || snapshot === null ? NONE : rowsIn(data, snapshot, scope, isSearched),
     )
