@@ -286,7 +286,7 @@ function visibleCommands(program: Command): readonly Command[] {
 function noCommand(word: string | undefined, names: readonly string[]): string {
   const commands = names.join(', ')
   if (word === undefined) {
-    return 'the console needs a terminal. Run "kafka-recovery status --bootstrap-server HOST:PORT", or practise with "kafka-recovery demo"; --help lists all commands'
+    return `the console needs a terminal. To practise, run "kafka-recovery demo"; commands: ${commands} (see --help)`
   }
   if (word.startsWith('-')) return `unknown option '${word}' before a command; commands: ${commands}`
   const near = names.find((name) => name.startsWith(word.slice(0, 3)))
