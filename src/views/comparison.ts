@@ -2,7 +2,6 @@ import type { Assessment } from '../assessment/assessment.js'
 import type { Candidate, ComparedReplica, Comparison } from '../assessment/comparison/comparison.js'
 import { replacedDiskText } from '../assessment/comparison/replica-history.js'
 import type { StartCheck } from '../assessment/comparison/starts.js'
-import { codeWords } from '../assessment/plan/code-words.js'
 import { isPlanned } from '../assessment/plan/plan.js'
 import { seenEmptyAway } from '../incident/detectors/seen-empty.js'
 import { byTopicPartition, leaderText, partitionName } from '../kafka/cluster/snapshot.js'
@@ -134,7 +133,7 @@ function electionSentences({ broker, loss, decided }: Candidate, { evidence }: C
   ]
   const refusal = isPlanned(decided)
     ? null
-    : `Broker ${broker} is refused, ${codeWords(decided.code)}: ${decided.reason}.`
+    : `Broker ${broker} cannot be elected${decided.blockedBy === null ? `: ${decided.reason}` : ` while broker ${decided.blockedBy} runs`}.`
   return [...sentences([text.flat().join(' ')], 'warning'), ...sentences([refusal], 'danger')]
 }
 

@@ -49,6 +49,7 @@ describe('on a bad night', () => {
 
   it('the bars follow the cursor', () => {
     const text = compare(data, 'ledger-0', '6').join('\n')
+    expect(flat(compare(data, 'ledger-0'))).toContain('Broker 4 cannot be elected while broker 6 runs.')
     expect(text).toContain('bars for electing broker 6')
     expect(text).toMatch(/^ +4 \(best\) +x{20,} +48,210/m)
     expect(text).toContain('x truncated')

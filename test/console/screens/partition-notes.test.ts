@@ -40,6 +40,10 @@ describe('what is left to the operator', () => {
       const decided = electionOf(partition, undefined, data.outage!)
       if (decided === null || 'designatedLeader' in decided) continue
       codes.add(decided.code)
+      if (partition.stepKind === 'stop') {
+        expect(notesOf(partition, data)).toContain(`Stop broker ${decided.blockedBy}.`)
+        continue
+      }
       for (const where of ['list', 'compare'] as const) {
         const said = electionNotes(partition, data, where).join(' ')
         expect(said).toMatch(new RegExp(`(^|\\. )${codeWords(decided.code)}: `, 'i'))

@@ -51,8 +51,7 @@ export function notesOf(
       [`Offline since ${sinceText(partition.since)}. ${name} ${isInPlan ? 'is' : 'is not'} in the open plan.`],
       'muted',
     ),
-    // The refusal of a blocked election stands above.
-    ...sentences(partition.code === 'blocked' ? [] : electionNotes(partition, data, 'compare'), 'muted'),
+    ...sentences(electionNotes(partition, data, 'compare'), 'muted'),
   ]
 }
 

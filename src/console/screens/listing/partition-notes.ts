@@ -50,6 +50,8 @@ export function electionNotes(partition: OfflinePartition, { draft, outage }: Co
     const isElected = partition.stepKind === null || partition.stepKind === 'elect'
     return notes.map((note, index) => (isElected || index > 0 ? note : `If you elected now: ${note}`))
   }
+  // The step that stops the blocking broker has given this reason.
+  if (decided.code === 'blocked' && partition.stepKind === 'stop') return []
   const code = capitalized(codeWords(decided.code))
   const acceptable = ACCEPTABLE_CODES.find((one) => one === decided.code)
   // A reason that no one can overrule names its own next step.

@@ -31,8 +31,8 @@ const verdictCounts = onceFor((partitions: readonly OfflinePartition[]): string 
     return number === undefined ? [] : `${count(number)} ${words}`
   })
   const loss = lossOver(partitions)
-  const total = loss === null ? '' : ` Loss if all were elected now: ${lossText(loss)}.`
-  return parts.length === 0 ? '' : `${parts.join(', ')}.${total}`
+  const total = loss === null ? '' : ` Loss if elected now: ${lossText(loss)}.`
+  return parts.length === 0 ? '' : `Verdicts: ${parts.join(', ')}.${total}`
 })
 
 /** The state of the whole cluster, the gravest fact first. */
