@@ -36,7 +36,8 @@ describe('an election that cuts records', () => {
     for (const word of [...given, ...ACCEPT_LOSS]) expect(next).toContain(word)
     const ran = await recovery(...next, '--yes', '--json')
     expect(documentOf(ran)).toMatchObject({ summary: { elected: 2 }, salvage: { folder: saved, saved: 601 } })
-    expect(ran.stderr).toContain(`601 offsets on broker 1 will be truncated: saved first to ${saved}`)
+    expect(ran.stderr).toContain('601 offsets on broker 1 first')
+    expect(ran.stderr).toContain(`Saves into ${saved}`)
   })
 
   test('the command for a file of designated leaders saves first, too', async () => {
@@ -49,7 +50,7 @@ describe('an election that cuts records', () => {
   })
 
   test('without --salvage both programs say that nothing is saved first, and what would save it', async () => {
-    const notSaved = '601 offsets on broker 1 will be truncated and NOT saved first: --salvage DIR saves them'
+    const notSaved = 'NOT saved  601 offsets on broker 1: --salvage DIR saves them'
     const { server, file } = await night('unsaved')
     const unconfirmed = await recovery('elect', '--plan', file, ...server)
     expect(unconfirmed.exit).toBe(4)
@@ -74,7 +75,7 @@ describe('the report of an election', () => {
 
     const list = await recovery('history')
     expect(list.exit).toBe(0)
-    expect(list.stdout.split('\n')[1]).toMatch(/ UTC +127\.0\.0\.1:\S+ +2 +0 /)
+    expect(list.stdout.split('\n')[1]).toMatch(/ UTC +127\.0\.0\.1:\S+ +2\/2 +601 /)
     const shown = await recovery('history', 'show', 'last', '--markdown')
     expect(shown.stdout).toMatch(/^# Election of .*\n\n(.*\n)*\| Elected by \| \S+ on \S+/)
     expect(documentOf(await recovery('history', 'show', 'last', '--json'))).toMatchObject({ summary: { elected: 2 } })

@@ -196,7 +196,7 @@ describe('elect on a terminal', () => {
 
   test('skip leaves out the partitions of the risks that --accept lacks, and asks about the rest', async () => {
     const { server } = await simulated(emptiedLeader())
-    const leaders = ['--leader', 'other-1=3', '--leader', 'other-0=2']
+    const leaders = ['--leader', 'other-1=3', '--leader', 'other-0=3']
     const { exit, lines } = await onTerminal(
       ['elect', ...leaders, '--accept', 'betterMissing,committedLoss', ...server],
       answering({ 'to leave out 1 partition at risk: ': 'skip\r', 'Type "elect 1 partition"': 'elect 1 partition\r' }),

@@ -195,7 +195,7 @@ describe('state Z', () => {
     await acknowledge(screen, text)
     screen.send(`${text}\r`)
     await screen.waitFor('15 elected')
-    await screen.waitFor('Loss unknown: broker')
+    await screen.waitFor('may have lost more (?): broker')
     // What only waits for 4's other directory was left alone.
     expect(started.leaderOf('audit', 0)).toBe(-1)
 
