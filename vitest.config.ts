@@ -104,7 +104,6 @@ export default defineConfig({
           setupFiles: ['test/seed.ts', 'test/restore-environment.ts'],
           include: [
             'test/**/*.property.test.ts',
-            'test/console/screens/compare-empty.test.ts',
             'test/console/screens/views.test.ts',
             'test/crash/damaged-journal.test.ts',
             'test/hostile/files.test.ts',

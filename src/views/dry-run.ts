@@ -1,4 +1,4 @@
-import { type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/steps/dry-run.js'
+import { type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { type Phase, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_CODES } from '../assessment/steps/step.js'
 import { partitionsText } from '../assessment/steps/text.js'

@@ -14,7 +14,7 @@ interface BrokerLog {
   cache: { epoch: number; startOffset: number }[]
 }
 
-/** What a broker answers to a diverging-epoch fetch, as measured on 4.4.0 (docs/kafka.md, "Epochs" and "Invented epochs"). */
+/** What a broker answers to a diverging-epoch fetch, as measured on 4.4.0 (docs/contributing/kafka.md, "Epochs" and "Invented epochs"). */
 function brokerAnswer(log: BrokerLog, asked: number): EpochAnswer {
   const last = log.cache.at(-1)
   const first = log.cache[0]

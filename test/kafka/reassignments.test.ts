@@ -12,7 +12,7 @@ import { type PartitionView, startCluster, type TestCluster } from './harness/cl
 import { startJavaClients } from './harness/java-clients.js'
 import { recordBatch } from './harness/records.js'
 
-// Reassignments with dead brokers: the facts of docs/kafka.md. All tests of one ELR setting share one outage.
+// Reassignments with dead brokers: the facts of docs/contributing/kafka.md. All tests of one ELR setting share one outage.
 // Brokers 1 and 2 are dead. Broker 3 missed the last records of broker 1 and is back. Broker 4 never stopped.
 
 const VERSION = '4.4.0'

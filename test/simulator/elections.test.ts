@@ -4,7 +4,7 @@ import { GetReplicaLogInfo } from '../../src/kafka/protocol/rpc/get-replica-log-
 import { ask, log, scenarioOf, start } from './client.js'
 import { elect, PREFERRED, reassign, UNCLEAN } from './requests.js'
 
-/** Replicas [3,1,2] of which 1 is dead, 2 has more than 3, no leader, no one in any role: the example of docs/kafka.md. */
+/** Replicas [3,1,2] of which 1 is dead, 2 has more than 3, no leader, no one in any role: the example of docs/contributing/kafka.md. */
 function example(more: object = {}) {
   return scenarioOf({
     brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/data/a'], state: id === 1 ? 'down' : 'up' })),

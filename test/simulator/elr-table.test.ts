@@ -3,7 +3,7 @@ import type { ScenarioEvent } from '../../src/simulator/scenario.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
 import { log, scenarioOf, start } from './client.js'
 
-/** docs/kafka.md, "ELR over an outage": replicas 1, 2, 3, all in sync, stopped in the order 3, 2, 1 (4.4.0). */
+/** docs/contributing/kafka.md, "ELR over an outage": replicas 1, 2, 3, all in sync, stopped in the order 3, 2, 1 (4.4.0). */
 
 async function outage(minIsr: number, kill: boolean): Promise<RunningSimulator> {
   const running = await start(

@@ -4,7 +4,7 @@ import { log, scenarioOf, start } from './client.js'
 import { elect, PREFERRED, reassign, UNCLEAN } from './requests.js'
 
 /**
- * docs/kafka.md, an emptied leader: the last known leader is alive, with an empty log. Any touch makes it leader and cuts all others to
+ * docs/contributing/kafka.md, an emptied leader: the last known leader is alive, with an empty log. Any touch makes it leader and cuts all others to
  * nothing. What does not touch leaves them whole.
  */
 function emptiedLeader(more: object = {}, roles: object = { lastKnownElr: [1] }) {

@@ -3,7 +3,7 @@ import { Fetch } from '../../src/kafka/protocol/rpc/fetch.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { endOfEpoch, listOffset } from './requests.js'
 
-/** What brokers answer about a replica's log, held against docs/kafka.md (measured on 4.4.0). */
+/** What brokers answer about a replica's log, held against docs/contributing/kafka.md (measured on 4.4.0). */
 
 const LATEST = -1n
 const EARLIEST = -2n

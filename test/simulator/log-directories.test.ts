@@ -4,7 +4,7 @@ import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { listOffset } from './requests.js'
 
-/** A failed log directory, as measured on 4.4.0 (docs/kafka.md). */
+/** A failed log directory, as measured on 4.4.0 (docs/contributing/kafka.md). */
 const cluster = scenarioOf({
   topics: [
     {

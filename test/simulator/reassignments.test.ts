@@ -5,7 +5,7 @@ import type { RunningSimulator } from '../../src/simulator/simulator.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { reassign } from './requests.js'
 
-/** What AlterPartitionReassignments lets through (docs/kafka.md, measured on 4.4.0). */
+/** What AlterPartitionReassignments lets through (docs/contributing/kafka.md, measured on 4.4.0). */
 const cluster = scenarioOf({
   brokers: [1, 2, 3, 4].map((id) => ({ id, logDirs: ['/data/a'] })),
   topics: [

@@ -81,7 +81,7 @@ export interface EpochAnswer {
   readonly logStartOffset: number
 }
 
-/** Asks that broker's own log for the end of an epoch, as docs/kafka.md says. */
+/** Asks that broker's own log for the end of an epoch, as docs/contributing/kafka.md says. */
 export async function endOfEpoch(
   running: RunningSimulator,
   broker: number,

@@ -1,4 +1,4 @@
-import type { DryRun, Totals } from '../../assessment/steps/dry-run.js'
+import type { DryRun, Totals } from '../../assessment/dry-run.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** Offsets, apart from the lists. Each is a lower bound where `unknown` or `lostEntirely` has a partition. */

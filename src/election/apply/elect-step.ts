@@ -7,7 +7,7 @@ import { assess, verdictOnState } from './recheck.js'
 import { enterPhase, lookNow, namesOf, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
-/** 84: the controller knows a leader, whatever the view of the broker that was asked (docs/kafka.md, measured on 4.4.0). */
+/** 84: the controller knows a leader, whatever the view of the broker that was asked (docs/contributing/kafka.md, measured on 4.4.0). */
 const NOT_NEEDED = 'ELECTION_NOT_NEEDED'
 const HAS_A_LEADER: Verdict = {
   kind: 'unknown',

@@ -34,7 +34,7 @@ export async function readMoveTargets(
   return new Map([...(await cluster.pendingMoves(partitions))].map(([name, { target }]) => [name, target]))
 }
 
-/** The next write for a partition that has a leader. docs/kafka.md has the measurements behind each line. */
+/** The next write for a partition that has a leader. docs/contributing/kafka.md has the measurements behind each line. */
 export function nextForLed(view: MoveView): NextWrite {
   const { move, state, pending, taken, accepted } = view
   if (taken && pending === undefined) return { problem: null }

@@ -25,7 +25,7 @@ export type RestoreVerdict =
 
 /**
  * Whether an order may be restored, by the state read just now (docs/safety.md): same topic, exactly our order, no
- * reassignment to other members than the journalled ones, and a leader, or no replica that would become leader by role at the mere touch (docs/kafka.md, an emptied leader).
+ * reassignment to other members than the journalled ones, and a leader, or no replica that would become leader by role at the mere touch (docs/contributing/kafka.md, an emptied leader).
  *
  * @param hasLeader the controller says that it has one, whatever `state` shows: then no touch elects
  */
@@ -73,7 +73,7 @@ export function judgeRestore(
 
 /**
  * Whether a pending reassignment is the one that was journalled. A list of all replicas only re-orders it in KRaft mode,
- * and becomes its target in ZooKeeper mode (docs/kafka.md).
+ * and becomes its target in ZooKeeper mode (docs/contributing/kafka.md).
  */
 export function keepsTarget({ original, election }: JournalledOrder, { target }: PendingMove): boolean {
   return sameMembers(target, original) || sameOrder(target, election)

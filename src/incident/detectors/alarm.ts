@@ -3,7 +3,7 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 /**
  * emptyLogLeads: a broker leads with an emptied log while other replicas, which still hold the records, are unavailable.
  * emptyLogMayLead, shorterLogMayLead: an alive broker that the controller makes leader at the next touch, though others hold
- * what it lacks (docs/kafka.md, an emptied leader). unreadLogMayLead: the same, but its log is not known, so it may also be all right.
+ * what it lacks (docs/contributing/kafka.md, an emptied leader). unreadLogMayLead: the same, but its log is not known, so it may also be all right.
  * uncleanElection: unclean elections are on, and the controller may elect a replica that lacks what others hold (unclean-elections.ts).
  * allLogsEmpty: a broker is up and none of its logs has a record, though they were led before. wiped: records that were seen are
  * gone from every replica in sync. noQuorum: nothing can be elected. memoryFails: what was seen of emptied disks cannot be read or kept.

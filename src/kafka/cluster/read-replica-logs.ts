@@ -29,7 +29,7 @@ const ATTEMPTS_AT_MOVING_LOGS = 3
 const REPLICA_LOG_INFO_SOON_MS = 500
 
 /**
- * Reads the logs of one broker's replicas, as docs/kafka.md measured it: log end and start by ListOffsets, the epochs by fetches
+ * Reads the logs of one broker's replicas, as docs/contributing/kafka.md measured it: log end and start by ListOffsets, the epochs by fetches
  * far beyond the end. All partitions share each round: one request to the broker (of at most 2,000 partitions).
  * Afterwards every partition is in `results`.
  * @throws TransportError when the broker fails as a whole; results so far are in `results`

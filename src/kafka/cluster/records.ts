@@ -4,7 +4,7 @@ import type { TopicPartition } from './snapshot.js'
 export interface ClusterRecords {
   /**
    * One Fetch as replica -3 (Kafka's FUTURE_LOCAL_REPLICA_ID) to this broker: record batches as they lie in its own logs, up to each log's end, above the
-   * high watermark, too; needs READ on the topic (docs/kafka.md). The broker reads its segments for it: on a failing disk that may take the log
+   * high watermark, too; needs READ on the topic (docs/contributing/kafka.md). The broker reads its segments for it: on a failing disk that may take the log
    * directory offline; look at its directories first. A partition is missing from the answer where the broker had no room left for it: ask again. Over a
    * connection of its own for each broker.
    * @throws TransportError

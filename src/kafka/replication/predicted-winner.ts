@@ -15,7 +15,7 @@ export type PredictedWinner =
 /**
  * unclean: an unclean election, or anything that touches a partition of a topic with unclean.leader.election.enable.
  * touch: whatever else makes the controller look at it: a re-ordered assignment, a preferred election, any broker that comes
- * back, its own timer (docs/kafka.md, an emptied leader: measured on 4.4.0).
+ * back, its own timer (docs/contributing/kafka.md, an emptied leader: measured on 4.4.0).
  */
 export type ElectionCause = 'unclean' | 'touch'
 

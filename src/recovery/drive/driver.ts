@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
+import { Approval } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
-import { Approval } from '../../assessment/steps/approval.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import { openInquiries } from '../../assessment/steps/phases.js'
 import { type Step, takesDown } from '../../assessment/steps/step.js'

@@ -19,7 +19,7 @@ export interface WantedTimes {
 
 /**
  * The times of the last records of these replicas, by `recordTimeKey`. It makes their brokers read segments, and an I/O error there takes the whole directory
- * offline (docs/kafka.md): only for what the operator looks at, and never on a broker that has a failed
+ * offline (docs/contributing/kafka.md): only for what the operator looks at, and never on a broker that has a failed
  * directory, or of which that is not known. Never rejects.
  */
 export async function lastRecordTimes(

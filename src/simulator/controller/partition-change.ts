@@ -35,7 +35,7 @@ interface Target {
  * What the controller makes of a partition when anything touches it: an election, a reassignment, a broker or a directory that
  * goes or comes, its own timer. All of them pass here, and all of them may elect: that is why a partition in an emptied leader goes off at
  * any touch. Null: nothing changes.
- * Source: behaviour of Kafka 4.4.0's PartitionChangeBuilder (docs/kafka.md, and its byte code).
+ * Source: behaviour of Kafka 4.4.0's PartitionChangeBuilder (docs/contributing/kafka.md, and its byte code).
  */
 export function changePartition(now: Registration, request: ChangeRequest): Registration | null {
   const target: Target = {

@@ -8,7 +8,7 @@ import type { Controller, Touch } from './controller.js'
 /**
  * Changes an assignment, or cancels a change in progress (`replicas` null). A re-ordering is done at once; a member that is missing
  * is dropped; a new one starts a move. Each is a touch: where the partition has no leader it may elect (an emptied leader).
- * Source: measured on 4.4.0 (docs/kafka.md), and the behaviour of ReplicationControlManager.
+ * Source: measured on 4.4.0 (docs/contributing/kafka.md), and the behaviour of ReplicationControlManager.
  */
 export function reassign(
   controller: Controller,

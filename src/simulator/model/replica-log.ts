@@ -52,7 +52,7 @@ export interface EpochEnd {
 /**
  * Where `epoch` ends in this log: the largest epoch <= `epoch` that the log has, and the start of the next one (the log end for
  * the newest). Null for an epoch above the newest one, and for a log without epochs. For an epoch below the first entry the
- * answer is that epoch itself, ending where the first entry starts: epochs that never were (measured on 4.4.0, docs/kafka.md;
+ * answer is that epoch itself, ending where the first entry starts: epochs that never were (measured on 4.4.0, docs/contributing/kafka.md;
  * Kafka's LeaderEpochFileCache).
  */
 export function endOfEpoch(log: ReplicaLog, epoch: number): EpochEnd | null {

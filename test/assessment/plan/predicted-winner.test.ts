@@ -7,7 +7,7 @@ const alive =
     brokers.includes(broker)
 const roles = (isr: number[], elr: number[] | null, lastKnownElr: number[] | null) => ({ isr, elr, lastKnownElr })
 
-// PartitionChangeBuilder.electAnyLeader, step by step; what docs/kafka.md says was measured on 4.4.0.
+// PartitionChangeBuilder.electAnyLeader, step by step; what docs/contributing/kafka.md says was measured on 4.4.0.
 describe('predicted winner', () => {
   it('takes the first of the list that is in ISR', () => {
     expect(predictedWinner(roles([1, 2], [3], [4]), [3, 2, 1], alive(1, 2, 3))).toEqual({

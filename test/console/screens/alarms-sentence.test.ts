@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { alarmsSentence } from '../../../src/console/screens/partitions/counts.js'
+import { alarmsSentence } from '../../../src/console/screens/listing/counts.js'
 import { held, settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { watchedUntil } from '../steps-on.js'
 

@@ -88,7 +88,7 @@ const anyEvent: fc.Arbitrary<Fault> = fc.oneof(
 const anyFault: fc.Arbitrary<Fault> = fc.oneof(
   { weight: 4, arbitrary: anyEvent },
   fc.constantFrom<Fault>({ kind: 'notSent' }, { kind: 'lostAnswer' }, { kind: 'lostRequest' }),
-  // Without a controller a broker holds a request for up to 60 s (docs/kafka.md).
+  // Without a controller a broker holds a request for up to 60 s (docs/contributing/kafka.md).
   fc
     .oneof(fc.integer({ min: 100, max: 8_000 }), fc.integer({ min: 8_000, max: 60_000 }))
     .map((ms): Fault => ({ kind: 'late', ms })),

@@ -55,7 +55,7 @@ export interface Write {
 }
 
 /**
- * A cluster in memory behind the port, with the stock controller's rules written down a second time (docs/kafka.md), a view that
+ * A cluster in memory behind the port, with the stock controller's rules written down a second time (docs/contributing/kafka.md), a view that
  * lags behind the truth, and a fault for each call by its number. It notes whatever must never be done to it.
  */
 export class FakeCluster implements ClusterToRecover {

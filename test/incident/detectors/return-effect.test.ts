@@ -60,7 +60,7 @@ function bringBack(
   return { leader: null, elr: evidence.state.elr }
 }
 
-// The table "ELR over an outage" of docs/kafka.md: replicas 1, 2, 3 stopped in the order 3, 2, 1; measured on 4.4.0.
+// The table "ELR over an outage" of docs/contributing/kafka.md: replicas 1, 2, 3 stopped in the order 3, 2, 1; measured on 4.4.0.
 describe('ELR over an outage', () => {
   const one = { isr: [], elr: [1], lastKnownElr: [1] }
   const two = { isr: [], elr: [1, 2], lastKnownElr: [1] }

@@ -4,7 +4,7 @@ import { SESSION_TIMEOUT_MS } from './server-properties.js'
 import { until } from './until.js'
 
 /**
- * A partition in an emptied leader (docs/kafka.md): leader -1, ISR and ELR empty, last known ELR [1], and 1 is alive, with
+ * A partition in an emptied leader (docs/contributing/kafka.md): leader -1, ISR and ELR empty, last known ELR [1], and 1 is alive, with
  * an emptied log (without ELR: ISR [1], the rest alike).
  * 2 is alive, too, and has the best log that is left; 3 is down and has less. `logs` tells what they hold.
  */

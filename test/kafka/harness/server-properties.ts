@@ -13,7 +13,7 @@ const COMMON: Settings = {
   // Both sides: the controller fences after the first, the brokers report at the second.
   'broker.session.timeout.ms': String(SESSION_TIMEOUT_MS),
   'broker.heartbeat.interval.ms': '300',
-  // Else the controller touches leaderless partitions by itself, now and then (docs/kafka.md, an emptied leader).
+  // Else the controller touches leaderless partitions by itself, now and then (docs/contributing/kafka.md, an emptied leader).
   'auto.leader.rebalance.enable': 'false',
   // Nor those of topics that allow unclean elections: every 5 minutes by default, which a test on a slow machine may meet.
   'unclean.leader.election.interval.ms': '86400000',

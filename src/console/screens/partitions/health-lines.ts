@@ -6,7 +6,7 @@ import type { Line } from '../../../views/layout/line.js'
 import { documentLines } from '../../../views/render.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { noticeSentence } from '../activity/notice-sentence.js'
-import { controllersText, countsOf, missingBrokers, reachabilityIn } from './counts.js'
+import { controllersText, countsOf, missingBrokers, reachabilityIn } from '../listing/counts.js'
 
 /** The state of a cluster that has a leader for every partition. */
 export function healthFacts({ watched: { snapshot }, notices }: ConsoleData): Document {

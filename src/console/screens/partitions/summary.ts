@@ -9,7 +9,7 @@ import { type Line, span } from '../../../views/layout/line.js'
 import { VERDICTS, type VerdictClass, verdictClass } from '../../../views/partitions.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { keptStopped, notCurrentText } from '../../steps/step-lines.js'
-import { alarmsSentence, countsOf, offlineCounts, onceFor, reachabilityIn } from './counts.js'
+import { alarmsSentence, countsOf, offlineCounts, onceFor, reachabilityIn } from '../listing/counts.js'
 import { everyLeader, healthFacts } from './health-lines.js'
 
 /** "16 OFFLINE of 74, in 6 topics; 1 under min ISR" */

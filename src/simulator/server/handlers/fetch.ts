@@ -40,7 +40,7 @@ interface Room {
   isUnused: boolean
 }
 
-/** Behaviour of Partition.fetchRecords, 4.4.0, and docs/kafka.md. */
+/** Behaviour of Partition.fetchRecords, 4.4.0, and docs/contributing/kafka.md. */
 function fetchPartition(
   context: RequestContext,
   replicaId: number,

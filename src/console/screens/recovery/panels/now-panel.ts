@@ -18,7 +18,7 @@ import type { StepRun } from '../../../model/steps-state.js'
 import { askingIn } from '../../../state/ui-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
-import { alarmsSentence, reachabilityIn } from '../../partitions/counts.js'
+import { alarmsSentence, reachabilityIn } from '../../listing/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 

@@ -9,7 +9,7 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf } from '../../../state/list-state.js'
 import { needText } from '../../../steps/step-lines.js'
 import { replicaBarLines } from '../../compare/compared.js'
-import { countsOf } from '../../partitions/counts.js'
+import { countsOf } from '../../listing/counts.js'
 import { healthLines } from '../../partitions/health-lines.js'
 import { type OfflineRow, offlineList, offlineRows, selectedOffline } from './offline-rows.js'
 

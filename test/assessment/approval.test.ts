@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { Approval, isRisky } from '../../../src/assessment/steps/approval.js'
-import { dryRunning, type ForecastStep, type PartitionEffect } from '../../../src/assessment/steps/dry-run.js'
-import { phasesOf } from '../../../src/assessment/steps/phases.js'
-import { runAtOnce } from '../../../src/lib/slices.js'
-import { assessed, USUAL } from './assessed.js'
+import { Approval, isRisky } from '../../src/assessment/approval.js'
+import { dryRunning, type ForecastStep, type PartitionEffect } from '../../src/assessment/dry-run.js'
+import { phasesOf } from '../../src/assessment/steps/phases.js'
+import { runAtOnce } from '../../src/lib/slices.js'
+import { assessed, USUAL } from './steps/assessed.js'
 
 const intact = await assessed({ ...USUAL, declared: { 1: 'intact' } })
 const gone = runAtOnce(dryRunning(await assessed({ ...USUAL, declared: { 1: 'gone' } })))

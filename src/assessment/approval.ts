@@ -1,8 +1,8 @@
-import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { count } from '../../lib/text/wording.js'
+import { PartitionMap } from '../kafka/cluster/partition-map.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { count } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
-import type { Step, StepCode } from './step.js'
+import type { Step, StepCode } from './steps/step.js'
 
 const RISKY: ReadonlySet<Step['kind']> = new Set(['stop', 'elect', 'copy', 'recreate', 'reassign', 'produce'])
 
