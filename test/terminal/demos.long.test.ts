@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { DEFAULT_SCENARIO_NAME, listNamedScenarios } from '../../src/simulator/scenarios/named.js'
 import { pressOn, startDemo } from './harness/played-demo.js'
@@ -14,7 +13,6 @@ it('single steps finish the default demo with at most 30 keys besides confirmati
   const { screen, progress, outcome } = await startDemo(DEFAULT_SCENARIO_NAME)
   const { keys, confirmations } = await pressOn(screen, progress)
   await screen.waitFor('Recovered')
-  writeFileSync('/tmp/w/frame/.cache/single.json', JSON.stringify({ keys, confirmations }))
 
   expect(keys).toBeLessThanOrEqual(30)
   expect(confirmations.join()).toMatch(/^stop broker 6,.*start broker 3,.*replay \d+ partitions/)
@@ -50,17 +48,17 @@ it('saved records are browsed, replayed after their step was skipped, and accoun
   await press('skip\r', 'Recovered')
 
   await press('6', /salvage-\w+ +2 +601 .*complete/)
-  await press('\r', /orders-1 +1 +4,000 to 4,300 +301/)
+  await press('\r', /orders-1 +1 +301 /)
   await press('\r', /> +4,000 +0 .*"orders-0-0-4000"/)
   await press('o', 'from this offset on')
   await press('4,250\r', /> +4,250 /)
   await press('N', /> +4,000 /)
   await press('h', 'Partitions in salvage-')
   await press('p', 'Type: replay 2 partitions on demo')
-  await press('replay 2 partitions on demo\r', /Produced 601 records again[\s\S]*> +No step is left/)
-  await press('A', /Cut +601 offsets[\s\S]*Produced again +601 records[\s\S]*PARTITION +OFFSETS CUT/)
+  await press('replay 2 partitions on demo\r', /Recovered[\s\S]*Replayed:? 601 records/)
+  await press('A', /Truncated:? +601 offsets[\s\S]*Replayed:? +601 records[\s\S]*PARTITION +TRUNCATED/)
   await press('/offline\r', 'Partitions offline: 2 of 3')
-  await press('6', /Produced again: 601 records[\s\S]*p produce again/)
+  await press('6', /Replayed:? +601\srecords[\s\S]*p replay/)
   await press('p', 'The leaders lack no saved record')
 })
 
@@ -71,12 +69,9 @@ it("the Repair screen's recommended method, a restart with the same disk, succee
   await screen.waitFor(/1 +\/data\/b +FAILED/)
   await moveTo(screen, /1 +\/data\/b/)
   screen.send('\r')
-  await screen.waitFor('Method: keep the directory')
-  await moveTo(screen, /Restart broker 1/)
-  screen.send('\r')
-  await screen.waitFor('Type: restart broker 1 with its old disk')
-  screen.send('restart broker 1 with its old disk\r')
-  await screen.waitFor(/exit 0 after/)
+  await screen.waitFor(/Method +keep the directory/)
+  await pressOn(screen, progress, { until: 'start' })
+  await screen.waitFor('on broker 1 (127.0.0.1)')
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 

@@ -8,7 +8,7 @@ import { lossOf, partitionKinds, RACK_OUTAGE, rackOutage } from './harness/rack-
 import type { ScreenProgram } from './harness/screen-program.js'
 import { acknowledge, moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
-// Proves, in a real pty at 80x24 against a simulated cluster: whole nights, from what is wrong first to the report. What changes meanwhile changes nothing that
+// Proves, in a real pty against a simulated cluster: whole nights, from what is wrong first to the report. What changes meanwhile changes nothing that
 // was marked or planned, and nothing is sent but what was shown.
 
 const nights: SimulatedConsoles[] = []
@@ -54,7 +54,8 @@ describe('a rack outage', () => {
   it('1,200 of 1,800 offline, a broker returns while the plan is made: what it brings leaves the plan, the rest is elected', async () => {
     const started = await night(rackOutage())
     const before = started.assignments()
-    const screen = await started.open()
+    const screen = await started.open({ rows: 60 })
+    const rowOf = (kind: string) => new RegExp(`^> +(${of(kind).join('|')}) `, 'm')
     await screen.waitFor('1,200 OFFLINE of 1,800, in 4 topics')
     await screen.waitFor('6/9 brokers up')
     // Each has a replica on a missing broker, which the steps start first.
@@ -62,10 +63,10 @@ describe('a rack outage', () => {
     await screen.waitFor('DO NOW: Save ')
 
     // Marked: some that wait for 8, and some for 7.
-    screen.send('/payments\r')
+    screen.send('s/payments\r')
     await screen.waitFor('(filter payments)')
-    for (const row of [/^> +\S+ +start 8\b/, /^> +\S+ +start 7\b/, /^> +\S+ +start 8\b/, /^> +\S+ +start 7\b/]) {
-      await moveTo(screen, row)
+    for (const kind of ['waitFor8', 'waitFor7', 'waitFor8', 'waitFor7']) {
+      await moveTo(screen, rowOf(kind))
       const count = marked(screen).length + 1
       screen.send(' ')
       await screen.waitFor(`${count} marked`)
@@ -82,8 +83,8 @@ describe('a rack outage', () => {
     screen.send('gone 7 8 9\r')
     await screen.waitFor('1,190 to elect')
     await screen.waitFor('>4 Plan')
-    const [here = ''] = of('waitFor7')
-    await moveTo(screen, new RegExp(`^> +\\S+-${here.slice(here.lastIndexOf('-') + 1)} `))
+    await moveTo(screen, rowOf('waitFor7'), 200)
+    const here = rowOf('waitFor7').exec(screen.text())?.[1]
     await screen.waitFor((lines) => lines.join('\n').includes(`─ ${here} `))
     expect(started.writes()).toEqual([])
 

@@ -60,7 +60,7 @@ export async function pressOn(
   const isOver = async (): Promise<boolean> =>
     until === undefined ? (await progress()).finishedAt !== null : (await doneKinds()).includes(until)
   const mayStart = (): boolean =>
-    isAuto ? keys === 0 && /u auto/.test(screen.text()) : /enter do step/.test(screen.text())
+    isAuto ? keys === 0 && /u auto/.test(screen.text()) : /enter do (this )?step/.test(screen.text())
   const REFUSAL = /not current|No key is needed/
   for (;;) {
     await wait(async () => (await isOver()) || mayStart() || dialogOn(screen.lines()) !== null)
