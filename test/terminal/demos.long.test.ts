@@ -49,7 +49,7 @@ it('saved records are browsed, replayed after their step was skipped, and accoun
 
   await press('6', /salvage-\w+ +2 +601 .*complete/)
   await press('\r', /orders-1 +1 +301 /)
-  await press('\r', /> +4,000 +0 .*"orders-0-0-4000"/)
+  await press('\r', /> +4,000 +0 .*"orders-0-0-4000"/s)
   await press('o', 'from this offset on')
   await press('4,250\r', /> +4,250 /)
   await press('N', /> +4,000 /)

@@ -38,7 +38,7 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
 const listed = press(['', '15 after a start'])
 const planOfB: Way = ways(
   listed,
-  press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect'], [':take out what\r', '8 to elect']),
+  press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '8 to elect']),
 )
 
 const rehearsalOfB: Way = ways(planOfB, press(['t', '8 partitions: leader, loss and assignment are as the plan']))

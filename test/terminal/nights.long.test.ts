@@ -103,7 +103,8 @@ describe('a rack outage', () => {
     await screen.waitFor('660 after a start')
     await screen.waitFor('240 ready to elect')
     await screen.waitFor(/\(filter payments\).* 4 marked/)
-    expect(marked(screen)).toEqual(stays)
+    // A filter also finds partitions that have a leader again.
+    expect(marked(screen)).toEqual(marks)
     expect(screen.text()).toMatch(new RegExp(`^>\\* ${stays[1]} `, 'm'))
     screen.send('p')
     await screen.waitFor('Type "gone 7"')
@@ -203,7 +204,7 @@ describe('state Z', () => {
     screen.send('1')
     await screen.waitFor('after a start')
     screen.send('!')
-    await screen.waitFor(/Start broker 4/)
+    await screen.waitFor('broker 4, step ')
     await screen.waitFor((lines) => !/DANGER|Elect .* (15 partitions|ledger)/.test(lines.join('\n')))
     await started.simulator.apply({ brokerUp: 4 })
     await screen.waitFor((lines) => !lines[0]?.includes('OFFLINE'))

@@ -74,10 +74,11 @@ export function neededStep(assessment: Assessment | null, partition: TopicPartit
     : { step, number: assessment.done.length + assessment.steps.indexOf(step) + 1 }
 }
 
-/** "start 1, step 4" */
+/** "broker 1, step 4" */
 export function needText({ step: { kind, broker }, number }: NumberedStep): string {
   const texts: Partial<Record<Step['kind'], string>> = {
-    start: `start ${broker}`,
+    // Not "start 1": before its turn that would read as an instruction.
+    start: `broker ${broker}`,
     stop: `stop ${broker}`,
     elect: 'election',
     copy: 'copy',
