@@ -7,9 +7,9 @@ import type { Plan } from '../assessment/plan/plan.js'
 import { count, counted } from '../lib/text/wording.js'
 import { cutsRecords } from '../salvage/take/expected-salvage.js'
 import { type Document, section, sentences } from './document.js'
+import { reasonLines } from './grouping.js'
 import { listed, notNowText, planTotals, risksView, type ShownSaving } from './plan.js'
 import { riskSentences, riskText } from './risks.js'
-import { reasonLines } from './text/grouping.js'
 
 /** The one confirmation of an election. */
 export interface ShownElection {

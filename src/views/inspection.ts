@@ -8,9 +8,9 @@ import {
   logsOf,
 } from '../salvage/inspection/inspection.js'
 import { type Document, section, sentences, table } from './document.js'
+import { EXAMPLES, listsEach } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import { nextCommand, programOn } from './program.js'
-import { EXAMPLES, listsEach } from './text/grouping.js'
 
 /** Epochs of one log that a row names, the newest ones. */
 const EPOCHS_SHOWN = 3

@@ -4,10 +4,10 @@ import type { ClusterSnapshot, LogDir, PartitionState, TopicPartition } from '..
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
 import { type Document, sentences, table } from './document.js'
+import { namesText } from './grouping.js'
 import { barParts } from './layout/bar.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span, type Token } from './layout/line.js'
-import { namesText } from './text/grouping.js'
 
 export interface DirectoryRow extends ListedDirectory {
   /** The partitions whose replicas are offline because of it. Null: unknown. */

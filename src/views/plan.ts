@@ -18,9 +18,6 @@ import { brokerList, count, counted, lossText, offsetsText } from '../lib/text/w
 import { cutsRecords, type ExpectedSalvage } from '../salvage/take/expected-salvage.js'
 import { notReadTexts, onlyOnDisksLines } from '../salvage/take/saving-words.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
-import type { Column } from './layout/columns.js'
-import { span, type Token } from './layout/line.js'
-import { riskSentences, riskText } from './risks.js'
 import {
   byTopic,
   codesText,
@@ -30,7 +27,10 @@ import {
   namesText,
   type Remark,
   reasonLines,
-} from './text/grouping.js'
+} from './grouping.js'
+import type { Column } from './layout/columns.js'
+import { span, type Token } from './layout/line.js'
+import { riskSentences, riskText } from './risks.js'
 
 type Partitions = readonly PlannedPartition[]
 

@@ -1,5 +1,5 @@
+import { type ConnectionOptions, connectionWords, startedAs } from './command-line.js'
 import { type Document, sentences } from './document.js'
-import { type ConnectionOptions, connectionWords, startedAs } from './text/command-line.js'
 
 /** Makes a whole command of this program from its arguments. */
 export type Program = (words: readonly string[]) => readonly string[]

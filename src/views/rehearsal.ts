@@ -7,9 +7,9 @@ import type { ChangedPartition, ChangeResult } from '../recovery/rehearsal/what-
 import { changeText } from '../recovery/rehearsal/what-if/change.js'
 import { changeCaveats, changedText, changeSummary, whyNotPossible } from '../recovery/rehearsal/what-if/change-text.js'
 import { type Document, sentences } from './document.js'
+import { type Remark, reasonLines } from './grouping.js'
 import { listed } from './plan.js'
 import { reportView } from './report.js'
-import { type Remark, reasonLines } from './text/grouping.js'
 
 /** Stands above all that happened on a copy, which must not be taken for the election itself. */
 export const ON_A_COPY = 'DRY RUN on a simulated copy. The real cluster was only read.'

@@ -3,14 +3,14 @@ import { displayWidth } from '../lib/text/display-width.js'
 import { terminalText } from '../lib/text/terminal-text.js'
 import { counted } from '../lib/text/wording.js'
 import type { Block, Document, Fact, Table } from './document.js'
+import { EXAMPLES, listsEach } from './grouping.js'
 import { tableLayout } from './layout/columns.js'
 import { pad } from './layout/cut.js'
 import { type Glyphs, glyphsFor } from './layout/glyphs.js'
 import { type Line, plainText, span, spansOf, tokenOf } from './layout/line.js'
 import { wrapped } from './layout/sentence.js'
 import { wrapSentence } from './layout/wrap.js'
-import { EXAMPLES, listsEach } from './text/grouping.js'
-import type { TextLine } from './text/lines.js'
+import type { TextLine } from './lines.js'
 
 export interface Page {
   /** columns. Null: a pipe or a file, where nothing is wrapped or shortened. */

@@ -13,11 +13,11 @@ import { partitionName, someNames, type TopicPartition } from '../kafka/cluster/
 import { brokerList, capitalized, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import { endText } from '../recovery/drive/run-command.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import { namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import { span, type Token } from './layout/line.js'
 import { naming, rebuiltReplicas, standingText } from './log-dirs.js'
 import type { Program } from './program.js'
-import { namesText } from './text/grouping.js'
 
 export const PHASE_WORDS: Readonly<Record<RepairPhase, string>> = {
   nothing: 'nothing to repair',

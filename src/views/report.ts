@@ -22,10 +22,10 @@ import { count, counted, durationText, lossText, lostOffsetsText, secondsText, u
 import { foldersOf, type KeptRun } from '../recovery/history/kept-run.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import { byTopic, codesText, type Remark, reasonLines } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import { listed, unknownFact } from './plan.js'
-import { byTopic, codesText, type Remark, reasonLines } from './text/grouping.js'
 
 type Run = Pick<KeptRun, 'report' | 'plan' | 'salvage'>
 

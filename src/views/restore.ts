@@ -4,9 +4,9 @@ import type { RestoreReport } from '../election/restore/restore.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import { type Document, sentences, table } from './document.js'
+import { namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import { listed } from './plan.js'
-import { namesText } from './text/grouping.js'
 
 const COLUMNS: readonly Column<RestorePreview['toRestore'][number]>[] = [
   { title: 'PARTITION', cut: 'middle', cell: partitionName },

@@ -5,7 +5,7 @@ import type { SalvagedFile, SalvageManifest } from '../salvage/manifest.js'
 import type { SavedPartition } from '../salvage/reading/saved-partition.js'
 import { timesText } from '../salvage/report.js'
 import { type Document, sentences } from './document.js'
-import { namesText, reasonLines } from './text/grouping.js'
+import { namesText, reasonLines } from './grouping.js'
 
 export interface SavedAmounts {
   readonly partitions: number

@@ -11,9 +11,9 @@ import { skipCost } from '../recovery/drive/perform.js'
 import { type Document, facts, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
 import type { Column } from './layout/columns.js'
+import { replayPreview } from './produce-text.js'
 import { riskSentences, riskText } from './risks.js'
-import { replayPreview } from './text/produce-text.js'
-import { nodeAdvice } from './text/steps-text.js'
+import { nodeAdvice } from './steps-text.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
 export function stepView(preview: Preview, all: boolean): Confirmable {

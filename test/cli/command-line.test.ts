@@ -2,7 +2,7 @@ import { execa } from 'execa'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { commandLines } from '../../src/lib/text/command-text.js'
-import { connectionWords, startedAs } from '../../src/views/text/command-line.js'
+import { connectionWords, startedAs } from '../../src/views/command-line.js'
 
 describe('a command that can be copied', () => {
   test('begins as this program was started', () => {

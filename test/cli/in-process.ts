@@ -4,7 +4,7 @@ import { kafkaRecovery } from '../../src/cli/programs/kafka-recovery.js'
 import { kafkaUncleanRecovery } from '../../src/cli/programs/kafka-unclean-recovery.js'
 import { allCommands, runProgram } from '../../src/cli/programs/program.js'
 import { terminalJson } from '../../src/lib/text/terminal-text.js'
-import { plainText } from '../../src/views/text/lines.js'
+import { plainText } from '../../src/views/lines.js'
 import { uninterrupted } from './run-main.js'
 
 // Command lines run in the test's own process. The first word of each names the executable.

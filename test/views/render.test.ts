@@ -3,8 +3,8 @@ import { displayWidth } from '../../src/lib/text/display-width.js'
 import { facts, section, sentences, table } from '../../src/views/document.js'
 import type { Column } from '../../src/views/layout/columns.js'
 import { glyphsFor } from '../../src/views/layout/glyphs.js'
+import { plainText } from '../../src/views/lines.js'
 import { documentLines, documentMarkdown, documentText } from '../../src/views/render.js'
-import { plainText } from '../../src/views/text/lines.js'
 
 const LONG = `orders.${'x'.repeat(150)}-12`
 const COLUMNS: Column<[string, number]>[] = [

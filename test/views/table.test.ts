@@ -5,8 +5,8 @@ import { bytesText } from '../../src/lib/text/bytes.js'
 import { lossText } from '../../src/lib/text/wording.js'
 import { table } from '../../src/views/document.js'
 import type { Column } from '../../src/views/layout/columns.js'
+import { plainText } from '../../src/views/lines.js'
 import { documentText } from '../../src/views/render.js'
-import { plainText } from '../../src/views/text/lines.js'
 
 const heads: Column<readonly string[]>[] = [
   { title: 'PARTITION', cut: 'middle', cell: (row) => row[0]! },

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander'
-import type { ConnectionOptions } from '../../views/text/command-line.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import { formerName, integer, option, repeatable } from './values.js'
 
 /** Whether the options say where some cluster is. */

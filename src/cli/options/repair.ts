@@ -1,5 +1,5 @@
 import type { RepairMethod } from '../../assessment/repair/method.js'
-import type { ConnectionOptions } from '../../views/text/command-line.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import type { AllOption, JsonOption } from './connection.js'
 import type { AcceptOption } from './recovery.js'
 import type { SalvageBeforeOption } from './salvage.js'

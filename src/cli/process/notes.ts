@@ -1,9 +1,9 @@
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import type { ReadProblem } from '../../kafka/cluster/snapshot.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
+import { runLines } from '../../views/command-line.js'
+import { type Remark, reasonLines } from '../../views/grouping.js'
 import { failuresOf } from '../../views/report.js'
-import type { ConnectionOptions } from '../../views/text/command-line.js'
-import { runLines } from '../../views/text/command-line.js'
-import { type Remark, reasonLines } from '../../views/text/grouping.js'
 import type { Output } from './output.js'
 
 /**

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream'
 import { terminalJson, terminalText } from '../../lib/text/terminal-text.js'
-import { isCommand, lookOf, plainText, type TextLine, wrapLine } from '../../views/text/lines.js'
+import { isCommand, lookOf, plainText, type TextLine, wrapLine } from '../../views/lines.js'
 import { exitOfError, messageOf } from './exit.js'
 import { hasKeyboard } from './keyboard.js'
 

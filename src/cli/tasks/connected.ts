@@ -10,7 +10,7 @@ import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../kafka/config/resolve-connection.js'
 import { absoluteInput } from '../../lib/standard-input.js'
-import type { ConnectionOptions } from '../../views/text/command-line.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import {

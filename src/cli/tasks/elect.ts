@@ -9,7 +9,7 @@ import { type ConsumersRead, impactAfterElection } from '../../recovery/read/rea
 import { salvageToJson } from '../../salvage/report.js'
 import { documentText } from '../../views/render.js'
 import { failuresOf, reportView } from '../../views/report.js'
-import { savedBefore } from '../../views/text/taken-text.js'
+import { savedBefore } from '../../views/taken-text.js'
 import { withResetCommands } from '../json/consumers-json.js'
 import type { RecoveryOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'

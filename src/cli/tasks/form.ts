@@ -3,7 +3,7 @@ import type { Question, Reply } from '../../recovery/drive/operator.js'
 import { typedReply } from '../../recovery/drive/statement.js'
 import { type Document, facts, sentences } from '../../views/document.js'
 import { documentText } from '../../views/render.js'
-import { screenWidth } from '../../views/text/steps-text.js'
+import { screenWidth } from '../../views/steps-text.js'
 import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 

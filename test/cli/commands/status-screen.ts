@@ -1,6 +1,6 @@
 import { expect, onTestFinished } from 'vitest'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
-import { wrapLine } from '../../../src/views/text/lines.js'
+import { wrapLine } from '../../../src/views/lines.js'
 import { played, unwrapped } from '../played.js'
 
 const LONG_PATH = '/opt/kafka-tools/2026-12/lib/node_modules/kafka-recovery/bin/kafka-recovery.js'

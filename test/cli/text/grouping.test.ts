@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { noteReported } from '../../../src/cli/process/notes.js'
 import type { Output } from '../../../src/cli/process/output.js'
-import { groupedLines, isGrouped, type Remark, reasonLines } from '../../../src/views/text/grouping.js'
+import { groupedLines, isGrouped, type Remark, reasonLines } from '../../../src/views/grouping.js'
 
 const told = (partition: number, text: string, code = 'noCandidate'): Remark => ({
   topic: 'orders',

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { wrapLine } from '../../../src/views/text/lines.js'
+import { wrapLine } from '../../../src/views/lines.js'
 
 test('breaks at words, and indents what follows by two more', () => {
   expect(wrapLine('  one two three four', 12)).toEqual(['  one two', '    three', '    four'])

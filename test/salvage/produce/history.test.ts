@@ -10,7 +10,7 @@ import { rememberedSalvages, rememberSalvage } from '../../../src/salvage/produc
 import type { ProduceReport } from '../../../src/salvage/produce/produce.js'
 import { JOURNAL_NAME } from '../../../src/salvage/produce/produce-journal.js'
 import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
-import { plannedText, producedText } from '../../../src/views/text/produce-text.js'
+import { plannedText, producedText } from '../../../src/views/produce-text.js'
 import { batch, madeSalvage, record, TIME } from '../made-salvage.js'
 import { Incident, tableOf } from './incident.js'
 import { hurriedClock, LIMITS, PlayedTopics } from './played-topic.js'

@@ -19,7 +19,7 @@ import {
   repairSummary,
   restartCost,
 } from '../../../views/repair.js'
-import { hostAdvice } from '../../../views/text/steps-text.js'
+import { hostAdvice } from '../../../views/steps-text.js'
 import { documentScreen, lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { type Advised, doStep, stepHint } from '../../drive/steps.js'

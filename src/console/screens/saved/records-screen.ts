@@ -1,7 +1,7 @@
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import { sentences } from '../../../views/document.js'
-import { type RecordRow, recordColumns } from '../../../views/text/records-text.js'
+import { type RecordRow, recordColumns } from '../../../views/records-text.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'

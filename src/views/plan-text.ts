@@ -1,13 +1,13 @@
-import { missingAcknowledgements } from '../../assessment/plan/election-policy.js'
-import type { Plan } from '../../assessment/plan/plan.js'
-import type { BrokerChange } from '../../assessment/saved-plan.js'
-import { type PreviewedRequest, requestLines } from '../../election/apply/requests-preview.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { count, counted, durationText } from '../../lib/text/wording.js'
-import { kipPlanView, leftView, planView, type ShownTerms, termsView } from '../plan.js'
-import { documentText } from '../render.js'
+import { missingAcknowledgements } from '../assessment/plan/election-policy.js'
+import type { Plan } from '../assessment/plan/plan.js'
+import type { BrokerChange } from '../assessment/saved-plan.js'
+import { type PreviewedRequest, requestLines } from '../election/apply/requests-preview.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { count, counted, durationText } from '../lib/text/wording.js'
 import { byTopic, listsEach, type Remark, reasonLines } from './grouping.js'
 import type { TextLine } from './lines.js'
+import { kipPlanView, leftView, planView, type ShownTerms, termsView } from './plan.js'
+import { documentText } from './render.js'
 
 export interface PlanTextOptions {
   /** Of the terminal; null: a pipe. */

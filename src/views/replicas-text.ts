@@ -1,11 +1,11 @@
-import type { Assessment } from '../../assessment/assessment.js'
-import { type Comparison, comparisonIn } from '../../assessment/comparison/comparison.js'
-import { checkStarts } from '../../assessment/comparison/starts.js'
-import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { unknownLossText } from '../../kafka/replication/loss.js'
-import { groupBy } from '../../lib/groups.js'
-import { count, counted } from '../../lib/text/wording.js'
+import type { Assessment } from '../assessment/assessment.js'
+import { type Comparison, comparisonIn } from '../assessment/comparison/comparison.js'
+import { checkStarts } from '../assessment/comparison/starts.js'
+import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { unknownLossText } from '../kafka/replication/loss.js'
+import { groupBy } from '../lib/groups.js'
+import { count, counted } from '../lib/text/wording.js'
 import {
   barsView,
   comparisonNotes,
@@ -14,13 +14,13 @@ import {
   type RecordTimes,
   replicaFacts,
   replicaWarnings,
-} from '../comparison.js'
-import { type Document, sentences, table } from '../document.js'
-import type { Column } from '../layout/columns.js'
-import { type BarRow, barRows } from '../log-bars.js'
-import { documentText, type Page } from '../render.js'
+} from './comparison.js'
+import { type Document, sentences, table } from './document.js'
 import { EXAMPLES, examplesOf, listsEach } from './grouping.js'
+import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
+import { type BarRow, barRows } from './log-bars.js'
+import { documentText, type Page } from './render.js'
 
 /** Up to so many partitions, every replica is a row. */
 const LISTED_PARTITIONS = 50

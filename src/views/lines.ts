@@ -1,5 +1,5 @@
-import { displayWidth } from '../../lib/text/display-width.js'
-import { colourSequences, wantsColour } from '../../lib/text/terminal-colours.js'
+import { displayWidth } from '../lib/text/display-width.js'
+import { colourSequences, wantsColour } from '../lib/text/terminal-colours.js'
 
 /**
  * A line for people. An alarm is set off on a terminal that shows colours or bold text; the words say the same without it. A command is for a shell:

@@ -1,5 +1,5 @@
-import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { counted } from '../../lib/text/wording.js'
+import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
+import { counted } from '../lib/text/wording.js'
 
 /** What every text about a cluster begins with: which one it is, whether it is real, who is up, when it was read. */
 export function clusterHeading(snapshot: ClusterSnapshot, name: string | null, readOnly: boolean): string {

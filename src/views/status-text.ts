@@ -1,25 +1,25 @@
-import type { Assessment } from '../../assessment/assessment.js'
-import type { ClusterStatus } from '../../assessment/status.js'
-import { replacedDisks, replacedDiskText } from '../../incident/detectors/replaced-disks.js'
-import type { SeenFailure } from '../../incident/directories.js'
+import type { Assessment } from '../assessment/assessment.js'
+import type { ClusterStatus } from '../assessment/status.js'
+import { replacedDisks, replacedDiskText } from '../incident/detectors/replaced-disks.js'
+import type { SeenFailure } from '../incident/directories.js'
 import {
   type Broker,
   type ClusterSnapshot,
   controllerRole,
   fromControllersText,
   partitionName,
-} from '../../kafka/cluster/snapshot.js'
-import { unservedText } from '../../kafka/replication/reachability.js'
-import { addTo } from '../../lib/groups.js'
-import { brokerList, count, counted, utcText } from '../../lib/text/wording.js'
-import { NO_VERDICT, summaryOf } from '../../recovery/watch/outage.js'
-import { table } from '../document.js'
-import type { Column } from '../layout/columns.js'
-import { type OfflineRow, partitionColumns, startsOf } from '../partitions.js'
-import { documentText } from '../render.js'
+} from '../kafka/cluster/snapshot.js'
+import { unservedText } from '../kafka/replication/reachability.js'
+import { addTo } from '../lib/groups.js'
+import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
+import { NO_VERDICT, summaryOf } from '../recovery/watch/outage.js'
 import { alarmText } from './advice-text.js'
+import { table } from './document.js'
 import { byTopic, namesText } from './grouping.js'
+import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
+import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
+import { documentText } from './render.js'
 
 export interface StatusTextOptions {
   /** Of the terminal; null: a pipe. */

@@ -1,6 +1,6 @@
-import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
-import { count, counted } from '../../lib/text/wording.js'
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
+import { count, counted } from '../lib/text/wording.js'
 
 /** Up to so many partitions are listed one by one; of more, groups are shown and some examples. */
 const LISTED = 20

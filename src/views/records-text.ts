@@ -1,12 +1,12 @@
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { count, offsetsText } from '../../lib/text/wording.js'
-import type { SeenPartition, SeenReplica } from '../../salvage/compare/diverging-records.js'
-import { type RecordCells, recordCells } from '../../salvage/show/record-cells.js'
-import type { ShownEntry } from '../../salvage/show/shown-record.js'
-import { type Document, sentences, table } from '../document.js'
-import type { Column } from '../layout/columns.js'
-import { documentText } from '../render.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { count, offsetsText } from '../lib/text/wording.js'
+import type { SeenPartition, SeenReplica } from '../salvage/compare/diverging-records.js'
+import { type RecordCells, recordCells } from '../salvage/show/record-cells.js'
+import type { ShownEntry } from '../salvage/show/shown-record.js'
+import { type Document, sentences, table } from './document.js'
+import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
+import { documentText } from './render.js'
 
 export interface RecordRow {
   readonly cells: RecordCells

@@ -1,11 +1,11 @@
-import { brokerList, offsetsText, unreadText } from '../../lib/text/wording.js'
-import type { SalvageReport } from '../../salvage/events.js'
-import { salvageTotals, savedText } from '../../salvage/report.js'
-import { onlyOnDisksText } from '../../salvage/take/saving-words.js'
-import { type Document, sentences } from '../document.js'
-import { nextCommand, programOn } from '../program.js'
+import { brokerList, offsetsText, unreadText } from '../lib/text/wording.js'
+import type { SalvageReport } from '../salvage/events.js'
+import { salvageTotals, savedText } from '../salvage/report.js'
+import { onlyOnDisksText } from '../salvage/take/saving-words.js'
 import type { ConnectionOptions } from './command-line.js'
+import { type Document, sentences } from './document.js'
 import type { Remark } from './grouping.js'
+import { nextCommand, programOn } from './program.js'
 
 /**
  * What a take has saved, where, and how to look at it.

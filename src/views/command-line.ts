@@ -1,5 +1,5 @@
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import { commandLines } from '../../lib/text/command-text.js'
+import { commandLines } from '../lib/text/command-text.js'
 
 /** Commands that can be copied as they stand: started as this program was, and connected as it is. Never a secret: none is in an option. */
 

@@ -1,5 +1,5 @@
-import type { Assessment } from '../../assessment/assessment.js'
-import type { Alarm } from '../../incident/detectors/alarm.js'
+import type { Assessment } from '../assessment/assessment.js'
+import type { Alarm } from '../incident/detectors/alarm.js'
 import type { ConnectionOptions } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { dangerLines, labelled, nextStepLines, screenWidth } from './steps-text.js'
