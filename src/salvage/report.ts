@@ -30,7 +30,7 @@ export function salvageTotals({ partitions }: Pick<SalvageReport, 'partitions'>)
   }
 }
 
-/** "the plan cuts 4,461 offsets, saved 4,461 (3,912 records, 1.2 MiB, 02:11:07 to 02:14:55 UTC)". Fewer records than offsets: the rest are markers, or compacted. */
+/** "the plan truncates 4,461 offsets, saved 4,461 (3,912 records, 1.2 MiB, 02:11:07 to 02:14:55 UTC)". Fewer records than offsets: the rest are markers, or compacted. */
 export function savedText(totals: SalvageTotals): string {
   const { lost, saved, records, bytes, someNotRead } = totals
   const what = [counted(records, 'record'), bytesText(bytes), ...timesText(totals)]

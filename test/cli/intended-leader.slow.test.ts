@@ -103,5 +103,5 @@ test('history has the records that were saved before a guided election', async (
   const [run] = JSON.parse(listed.stdout).runs
   expect(run).toMatchObject({ saved: 500 })
   const shown = await runInProcess(['kafka-recovery', 'history', 'show', run.id])
-  expect(unwrapped(shown.stdout)).toMatch(/Saved before the plan cuts 500.*, saved 500 \(500 records/)
+  expect(unwrapped(shown.stdout)).toMatch(/Saved the plan truncates 500.*, saved 500 \(500 records/)
 })

@@ -39,7 +39,7 @@ test.each(['save-first', 'keep-offsets', 'all-brokers-down', 'emptied-leader', '
     const busy = await walked(loadNamedScenario(name), true)
     expect(busy.steps).toEqual(quiet.steps)
     expect(busy.alarms).toEqual(quiet.alarms)
-    expect(busy.said.match(/Produced \d+/g)).toEqual(quiet.said.match(/Produced \d+/g))
+    expect(busy.said.match(/Replayed \d+/g)).toEqual(quiet.said.match(/Replayed \d+/g))
     expect(busy.said).not.toMatch(/Not done|has changed|kept changing/)
   },
 )
@@ -79,9 +79,9 @@ test('a replay whose preview could not read the leader sends nothing until anoth
   )
   expect(asked).toEqual([
     { phrase: null, wasSent: false },
-    { phrase: expect.stringMatching(/^produce /), wasSent: false },
+    { phrase: expect.stringMatching(/^replay /), wasSent: false },
   ])
-  expect(unwrapped(said)).toMatch(/Not counted.*orders-0.*Not done.*: 500 records of .*Produced 500/)
+  expect(unwrapped(said)).toMatch(/Not counted.*orders-0.*Not done.*: 500 records of .*Replayed 500/)
 })
 
 test('a replay with nothing to send needs no confirmation', async () => {
@@ -90,6 +90,6 @@ test('a replay with nothing to send needs no confirmation', async () => {
   const before = contentsOf(night.simulator)
   const { exit, stdout } = await night.run('recover')
   expect(exit).toBe(0)
-  expect(stdout).toMatch(/Produced 0 records[\s\S]*No step is left/)
+  expect(stdout).toMatch(/Replayed 0 records[\s\S]*No step is left/)
   expect(contentsOf(night.simulator)).toEqual(before)
 })

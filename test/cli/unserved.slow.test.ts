@@ -45,7 +45,7 @@ test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR'] as const)(
       { topic: 'tolls', partition: 0, leader: 1, reason },
     ])
     const drawn = new DrawnConsole(await dataOf(checkScenario(scenario, 'test')), { columns: 160, rows: 40 })
-    expect(drawn.frame().text).toContain(sentence)
+    expect(unwrapped(drawn.frame().text)).toContain(sentence)
     const { text } = drawn.show('recovery')
     expect(text).toContain('LEADER CANNOT SERVE 1 partition')
     expect(text).not.toContain('Nothing to recover')

@@ -122,8 +122,9 @@ describe('a total loss', () => {
     await (await played(scenario)).run('declare', '--broker', '1', '--disks', 'gone')
     const data = await dataOf(checkScenario(scenario, 'test'), [], nodeSeenEmptyStorage(seenFolder()))
     const drawn = new DrawnConsole(data, { columns: 120, rows: 40 })
-    expect(drawn.frame().body[0]).toContain('LOST ENTIRELY: scratch-0')
-    expect(drawn.show('recovery').text).toMatch(/LOST ENTIRELY: scratch-0[\s\S]*Records +1 partition LOST ENTIRELY/)
+    const [, belowTitle] = drawn.frame().body
+    expect(belowTitle).toContain('LOST ENTIRELY: scratch-0')
+    expect(drawn.show('recovery').text).toMatch(/LOST ENTIRELY: scratch-0[\s\S]*So far +1 partition LOST ENTIRELY/)
   })
 
   test('is none if the readable disk of the only replica is saved', async () => {

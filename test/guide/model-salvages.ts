@@ -151,7 +151,7 @@ export class ModelSalvages {
       return [{ topic, partition: index, records: lacking.length, ranges: toProduce(watched, view.missingFolders) }]
     })
     const isDone = partitions.length === step.partitions.length
-    return { isDone, text: `Produced ${sent} records.`, events: [{ type: 'produced', partitions, at }] }
+    return { isDone, text: `Replayed ${sent} records.`, events: [{ type: 'produced', partitions, at }] }
   }
 
   #append(partition: SimulatedPartition, ids: readonly RecordId[], at: Date): void {

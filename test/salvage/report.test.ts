@@ -36,7 +36,7 @@ it('says what was lost, what of it was saved, and from when it is', () => {
     firstTimestamp: at('2026-12-01T02:11:07'),
   }
   expect(text(some, rest)).toBe(
-    'the plan cuts 4,461 offsets, saved 4,461 (3,912 records, 1.2 MiB, 02:11:07 to 02:14:55 UTC)',
+    'the plan truncates 4,461 offsets, saved 4,461 (3,912 records, 1.2 MiB, 02:11:07 to 02:14:55 UTC)',
   )
   expect(text(some, { ...rest, firstTimestamp: at('2026-11-30T23:59:00') })).toContain(
     '2026-11-30 23:59:00 to 2026-12-01 02:14:55 UTC',
@@ -44,6 +44,6 @@ it('says what was lost, what of it was saved, and from when it is', () => {
 })
 
 it('calls a loss a lower bound where a replica was not read, and names no time where there is none', () => {
-  expect(text(partition({ lost: 10, notRead: [3] }))).toBe('the plan cuts 10 + ? offsets, saved 0')
-  expect(text(partition({ lost: 1, saved: 1, bytes: 78 }))).toBe('the plan cuts 1 offset, saved 1 (0 records, 78 B)')
+  expect(text(partition({ lost: 10, notRead: [3] }))).toBe('the plan truncates 10 + ? offsets, saved 0')
+  expect(text(partition({ lost: 1, saved: 1, bytes: 78 }))).toBe('the plan truncates 1 offset, saved 1 (0 records, 78 B)')
 })

@@ -31,7 +31,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
   'an intact last leader is started, and no one is elected': [
     { ...USUAL, declared: { 1: 'intact' } },
     'save start-1',
-    /^Start broker 1 without/,
+    /^Start broker 1\.$/,
     'waiting',
   ],
   'the best running replica is elected once the last leader is gone': [
@@ -67,7 +67,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
       declared: { 3: 'gone' },
     },
     'save elect(committedLoss) produce',
-    /^Save 5 or more offsets/,
+    /^Save up to 5 at-risk records/,
     'ready',
   ],
   'an empty log is elected only with an acknowledgement': [
@@ -91,7 +91,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
   'the only copy is saved from its disk before the partition comes back empty': [
     { ...ONLY_COPY, history: [...ONLY_COPY.history, fate(1, 'readable')], declared: { 1: 'readable' }, mounted: [1] },
     'save-1 recreate(recreateEmpty) produce',
-    /^Save from the disk of broker 1: 5 offsets/,
+    /^Save from the disk of broker 1: up to 5 at-risk records/,
     'undecided',
   ],
   'a partition without any replica left comes back empty': [

@@ -29,7 +29,7 @@ test('status, plan and recover follow a leader that the console has saved in its
 
   const { exit, stdout } = await night.run('recover', '--yes', '--accept', 'committedLoss')
   expect(exit).toBe(0)
-  expect(unwrapped(stdout)).toMatch(/orders-0 broker 1 200 .*Produced 200 records/)
+  expect(unwrapped(stdout)).toMatch(/orders-0 1 200 .*Replayed 200 records/)
 })
 
 test.each([

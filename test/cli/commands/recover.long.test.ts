@@ -104,7 +104,7 @@ test.each([
 
   const { exit, stdout } = await night.run('recover', '--yes')
   expect(exit, stdout).toBe(0)
-  expect(unwrapped(stdout)).toContain('Produced again: 500 records')
+  expect(unwrapped(stdout)).toContain('Replayed: 500 records')
   const [orders] = contentsOf(night.simulator)
   expect(orders?.replicas).toEqual([1, 2, 3])
   expect(orders?.logs).toContainEqual(expect.objectContaining({ broker: 2, logEndOffset: 1_700 }))

@@ -24,7 +24,7 @@ describe('without a terminal', () => {
     const night = await played(DIVERGED)
     const { exit, stdout } = await night.run('recover', '--dry-run')
     expect(exit).toBe(0)
-    expect(stdout).toMatch(/^1 +Save .*500 or more offsets[\s\S]*^2 +Declare [\s\S]*Start broker 3/m)
+    expect(stdout).toMatch(/^1 +Save up to 500 at-risk records[\s\S]*^2 +Declare [\s\S]*Start broker 3/m)
     expect(night.writes).toEqual([])
     expect((await stepsOf(night)).filter(({ state }) => state === 'done')).toEqual([])
   })
@@ -39,9 +39,9 @@ describe('without a terminal', () => {
     await night.run(...GONE)
     const { exit, stdout } = await night.run('recover', '--yes')
     expect(exit).toBe(0)
-    expect(unwrapped(stdout)).toMatch(/orders-0 broker 2 500 .*To produce to .*: 500 records .*Produced 500 records/)
+    expect(unwrapped(stdout)).toMatch(/orders-0 2 500 .*To replay to .*: 500 records .*Replayed 500 records/)
     const { timeline } = JSON.parse((await night.run('incident', 'show', '--json')).stdout)
-    expect(JSON.stringify(timeline)).toMatch(/Saved 500 .*broker 3 gone.*has a leader.*Produced 500/)
+    expect(JSON.stringify(timeline)).toMatch(/Saved 500 .*broker 3 gone.*has a leader.*Replayed 500/)
   })
 
   test('a write needs --yes, and a read-only run refuses it', async () => {
@@ -80,7 +80,7 @@ describe('without a terminal', () => {
     await expect(night.run('recover', '--skip')).rejects.toMatchObject({ exit: 2 })
     for (const id of ['save', 'elect']) await night.run('recover', '--step', id, '--yes')
     expect((await night.run('recover', '--step', 'produce', '--skip')).stdout).toMatch(
-      /Skipped: Produce [\s\S]*No step[\s\S]*replace broker 3[\s\S]*Not produced again: 500 saved offsets/,
+      /Skipped: Replay [\s\S]*No step[\s\S]*replace broker 3[\s\S]*Not replayed: 500 saved offsets/,
     )
     expect(night.writes).not.toContain('Produce')
   })
@@ -94,7 +94,7 @@ describe('without a terminal', () => {
     }
     const { exit, stdout } = await night.run('recover', '--yes')
     expect(exit).toBe(3)
-    expect(stdout).toMatch(/^No broker answers[\s\S]*\] Start broker [23] /m)
+    expect(stdout).toMatch(/^No broker answers[\s\S]*\] Start broker [23]\./m)
   })
 })
 
@@ -180,6 +180,6 @@ test("the preview of an election counts what was read on a dead broker's disk", 
   const night = await played(loadNamedScenario('failing-directory'))
   await night.simulator.apply({ failLogDir: { broker: 1, path: '/data/b' } })
   const said = unwrapped(await night.walk(async ({ kind }) => kind !== 'start'))
-  expect(said).toMatch(/Read the logs on the disk of broker 1.* clicks-0 broker 2 1,000 (?!\+)/)
-  expect(said).not.toContain('? is what unavailable replicas may hold')
+  expect(said).toMatch(/Read the logs on the disk of broker 1.* clicks-0 2 1,000 (?!\+)/)
+  expect(said).not.toContain('may lose more')
 })

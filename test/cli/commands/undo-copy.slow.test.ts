@@ -40,7 +40,7 @@ async function stopped(): Promise<Night> {
   await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', night.target)
   const { stdout } = await night.run('recover', '--dry-run')
   expect(unwrapped(stdout)).toMatch(
-    /Stop broker 1 for the copy.* Copy orders-0 and orders-1 .* Start broker 1 .* Elect broker 1/,
+    /Stop broker 1 for the copy.* Copy orders-0 and orders-1 .* Start broker 1\. .* Elect broker 1/,
   )
   await night.simulator.apply({ brokerDown: 1 })
   return night
