@@ -23,7 +23,10 @@ export interface OperatorOptions {
   readonly yes?: boolean
   readonly accept?: readonly string[]
   readonly all?: boolean
-  /** For a run that no one confirms: no blank lines, and only the title of a repeated step that writes nothing. */
+  /**
+   * For a run that no one confirms, which says nothing twice: the dry run has only the totals, a step only its words,
+   * and a repeated step that writes nothing only its title.
+   */
   readonly isCompact?: boolean
 }
 
@@ -66,10 +69,14 @@ export function confirmableLines(
   indent = '',
 ): TextLine[] {
   const page = { width: screenWidth(output.columns) - indent.length, all }
-  const gap = indent === '' ? [''] : []
+  const gap = indent === '' && details.length > 0 ? [''] : []
   return [...documentText(details, page), ...gap, ...documentText(summary, page)].map((line) =>
     typeof line === 'string' ? `${indent}${line}`.trimEnd() : { ...line, text: indent + line.text },
   )
+}
+
+function shortened({ summary }: Confirmable, to: 'facts' | 'sentence'): Confirmable {
+  return { summary: summary.filter((block) => to in block), details: [] }
 }
 
 /** The questions of an election are answered by `electionDialog`, which has the plan's text. */
@@ -89,7 +96,8 @@ async function decide(
   }
   if (request.kind === 'dryRun') {
     const heading = [request.beyond, 'DRY RUN: what the recovery will do from here.'].filter(Boolean).join(' ')
-    const lines = confirmableLines(dryRunView(request, !isCompact), output, all)
+    const view = dryRunView(request)
+    const lines = confirmableLines(isCompact ? shortened(view, 'facts') : view, output, all)
     say(output, '', ...labelled('', heading, 0, screenWidth(output.columns)), ...lines)
     await output.flushed()
     if (isAsked) output.note('Enter stops here. With "steps" you confirm or skip each step by itself.')
@@ -160,7 +168,7 @@ class Printer {
       case 'saving':
         return
       case 'preview':
-        if (!this.#isBrief) say(output, ...confirmableLines(stepView(event, all), output, all, '  '))
+        if (!this.#isBrief) this.#preview(stepView(event, all))
         if (event.command === null) return
         say(output, '  Your profile runs, on this machine:', ...commandLines(event.command.argv, this.#width))
         return
@@ -236,6 +244,12 @@ class Printer {
 
   #tell(text: string): void {
     if (!this.#isBrief) say(this.context.output, ...labelled('', text, 2, this.#width))
+  }
+
+  #preview(view: Confirmable): void {
+    const { output } = this.context
+    const { all = false, isCompact = false } = this.options
+    say(output, ...confirmableLines(isCompact ? shortened(view, 'sentence') : view, output, all, '  '))
   }
 
   #title(step: Step): void {

@@ -9,18 +9,19 @@ ownFolder()
 /** What each demo has to show, in this order, to teach its lesson. */
 const LESSONS: Readonly<Record<string, RegExp>> = {
   'night-shift':
-    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Elect broker 2 for __consumer_offsets-3(?!.*Not produced again)/,
-  'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Produced 500 records again/,
-  'save-first': /Save .*Elect .*Produced 601 records again/,
-  'keep-offsets': /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Cut: 40 offsets, 40 of them saved/,
+    /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Elect broker 2 for __consumer_offsets-3(?!.*Not replayed)/,
+  'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Replayed 500 records/,
+  'save-first': /Save .*Elect .*Replayed 601 records/,
+  'keep-offsets':
+    /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Truncated: 40 offsets in 1 partition, all of them saved/,
   'all-brokers-down':
-    /comes from the controllers.*Start broker 2 .*Elect broker 2 .*Start broker 3 with its empty disks/,
-  'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1 /,
+    /comes from the controllers.*Start broker 2\..*Elect broker 2 .*Start broker 3 with its empty disks/,
+  'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1\./,
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,
   'failed-directory': /^(?!.*\] Elect).*Start broker 1 with \/data\/b repaired/,
-  'nobody-can-serve': /A later step saves what only broker 2 held.*back EMPTY.*Produced [\d,]+ records again/,
-  'slow-and-silent': /Wait for broker 3 .*Elect broker 2 .* unread /,
+  'nobody-can-serve': /Elect .*Save from the disk of broker 2.*back EMPTY.*Replayed 1,610 records/,
+  'slow-and-silent': /Wait for broker 3 .*Elect broker 2 .*! A running replica could not be read/,
   designated: /^(?!.*\] Stop).*Elect broker 2 .*ledger-0/,
 }
 
@@ -48,7 +49,7 @@ test('the default demo takes one command and under 800 words to a healthy cluste
   expect(exit).toBe(0)
   expect(stdout).toMatch(/^SIMULATED-night-shift/)
   expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
-  expect(stdout).toMatch(/Cut: at least ([\d,]+) offsets, \1 of them saved/)
+  expect(stdout).toMatch(/Truncated: at least [\d,]+ offsets in 6 partitions, all of them saved/)
   expect(stdout).not.toContain('never read')
   expect(`${stdout} ${stderr}`.trim().split(/\s+/).length).toBeLessThan(800)
   expectShort(`${stdout}${stderr}`)
