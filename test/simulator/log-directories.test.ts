@@ -46,6 +46,7 @@ test('directories tell their replicas; a failed one is listed with 56, without t
   ])
   expect(before.results[1]!.topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([0, 1])
   expect(before.results[1]!.topics[0]!.partitions[0]!.partitionSize).toBe(7000n)
+  expect(before.results[1]).toMatchObject({ totalBytes: 2n ** 20n, usableBytes: 2n ** 20n - 12_000n })
   await running.apply({ failLogDir: { broker: 1, path: '/data/b' } })
   const after = await ask(running, 1, DescribeLogDirs, 5, { topics: null })
   expect(after.errorCode).toBe(0)

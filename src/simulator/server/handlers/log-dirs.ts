@@ -3,7 +3,12 @@ import { DescribeLogDirs } from '../../../kafka/protocol/rpc/describe-log-dirs.j
 import { addTo, countUp } from '../../../lib/groups.js'
 import { api } from './api.js'
 
-const TOTAL_BYTES = 2n ** 40n
+/** Bytes. A scenario gives its disks no size, so those of a broker get the power of two that leaves the fullest at least half free. */
+function diskSize(used: Iterable<number>): number {
+  return 2 ** Math.ceil(Math.log2(2 * Math.max(LEAST_USED, ...used)))
+}
+
+const LEAST_USED = 2 ** 19
 
 export const describeLogDirs = api({
   rpc: DescribeLogDirs,
@@ -30,13 +35,14 @@ export const describeLogDirs = api({
         isFutureKey: false,
       })
     }
+    const size = diskSize(used.values())
     const results = broker.logDirs.map((logDir) => {
       if (!broker.isOnline(logDir)) {
         return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir, topics: [], totalBytes: -1n, usableBytes: -1n }
       }
       const topics = [...(replicas.get(logDir) ?? [])].map(([name, partitions]) => ({ name, partitions }))
-      const free = TOTAL_BYTES - BigInt(used.get(logDir) ?? 0)
-      return { errorCode: ErrorCode.NONE, logDir, topics, totalBytes: TOTAL_BYTES, usableBytes: free > 0n ? free : 0n }
+      const free = size - (used.get(logDir) ?? 0)
+      return { errorCode: ErrorCode.NONE, logDir, topics, totalBytes: BigInt(size), usableBytes: BigInt(free) }
     })
     return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, results }
   },
