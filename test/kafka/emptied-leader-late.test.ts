@@ -146,7 +146,7 @@ test('an alarm goes on when a follower that was cut takes over', async () => {
   await kafka.untilDescribed(TOPIC, 'led by 2', (views) => views.every(({ leader }) => leader === 2))
   const { stdout } = await recovery('status', '--all', ...server)
   expect(stdout).toMatch(
-    /^ALARM: Broker 2 .*leads 2 partitions with an EMPTY log.* on broker 3 are unavailable.*Broker 1 has cut/m,
+    /^ALARM: Broker 2 .*leads 2 partitions with an EMPTY log.* on broker 3 are unavailable.*Broker 1 has truncated/m,
   )
   expect(stopsAndStarts(await openSteps(server)).slice(0, 3)).toEqual(['stop 1', 'stop 2', 'start 3'])
   await rescueFrom3(writer)

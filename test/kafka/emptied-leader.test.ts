@@ -102,7 +102,7 @@ test.each<Case>([
   const left = await openSteps(server)
   expect(stopsAndStarts(left)).toEqual(['start 1'])
   expect(left.find(({ kind }) => kind === 'start')?.reason).toMatch(
-    `${all.length - names.length} partitions can recover`,
+    `can bring ${all.length - names.length} partitions online`,
   )
   await one.start()
   await kafka.untilDescribed(topic, 'all in sync', (views) => views.every(({ isr }) => isr.length === 3))

@@ -49,6 +49,8 @@ describe('over an SSH login', () => {
     first.send('b')
     await first.waitFor('"gone 1 2"')
     first.send('gone 1 2\r')
+    await first.waitFor('9 to elect')
+    first.send(':take out what\r')
     await first.waitFor('8 to elect')
     await detach(first)
 

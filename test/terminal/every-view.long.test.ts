@@ -1,6 +1,6 @@
-import { readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { ConsoleServices } from '../../src/console/model/services.js'
 import { createScreens } from '../../src/console/screens/all.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
@@ -36,12 +36,12 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
 }
 
 const listed = press(['', '15 after a start'])
-const planOfB: Way = ways(
-  listed,
-  press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '8 to elect']),
-)
+const planOfB: Way = ways(listed, press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect']))
 
-const rehearsalOfB: Way = ways(planOfB, press(['t', '8 partitions: leader, loss and assignment are as the plan']))
+const rehearsalOfB: Way = ways(
+  planOfB,
+  press([':take out what\r', '8 to elect'], ['t', '8 partitions: leader, loss and assignment are as the plan']),
+)
 
 const failedDir = press(['', '1 disk FAILED'], ['2', /^> +3 {2}\/data\/b +FAILED/m])
 const failedDirRepair: Way = ways(failedDir, press(['\r', /Steps for broker 3.*\n> /s]))
@@ -55,6 +55,8 @@ describe('a bad night', () => {
     const { events: _, ...still } = loadNamedScenario('night-shift')
     night = await simulatedConsoles(still)
   })
+  // A partition that one console took out of its plan would stay out of the next one's.
+  afterEach(() => rmSync(join(night.home, 'drafts'), { recursive: true, force: true }))
   afterAll(() => night.stop())
 
   const views: readonly [screen: string, Way][] = [
@@ -70,7 +72,7 @@ describe('a bad night', () => {
       ),
     ],
     ['recovery', ways(listed, press(['!', 'DANGER: Stop broker 6']))],
-    ['dry-run', ways(listed, press([':dry-run\r', 'The whole path']))],
+    ['dry-run', ways(listed, press([':dry-run\r', 'Dry run: nothing is sent']))],
     ['log-dirs', failedDir],
     ['repair', failedDirRepair],
     ['repair-text', ways(failedDirRepair, press(['i', 'Details of a repair']))],

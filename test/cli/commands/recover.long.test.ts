@@ -5,7 +5,8 @@ import { bin, contentsOf, start } from '../harness.js'
 import { type Played, played, unwrapped } from '../played.js'
 
 const DIVERGED = loadNamedScenario('longest-is-not-best')
-const ELECT = 'elect 1 SIMULATED-longest-is-not-best'
+const RECOVER = 'Type "recover cluster"'
+const ELECT = 'elect 1 partition'
 
 interface Terminal {
   /** Waits for a text after the last one that was awaited. */
@@ -50,9 +51,10 @@ function recoverOnTerminal({ server }: Played): Terminal {
 test('on a terminal a mistake is asked again, Ctrl-C sends nothing, and the next run goes on', async () => {
   const night = await played(DIVERGED)
   const first = recoverOnTerminal(night)
-  await first.answer('Answer (', '?')
+  await first.answer('Broker 3: ', '?')
   await first.answer('ls -l', 'yes')
   await first.answer('Answer intact, ', 'gone')
+  await first.answer(RECOVER, 'steps')
   await first.answer(`Type "${ELECT}"`, 'elect')
   await first.shows('did not match')
   await first.shows(`Type "${ELECT}"`)
@@ -62,7 +64,9 @@ test('on a terminal a mistake is asked again, Ctrl-C sends nothing, and the next
   expect(night.writes).toEqual([])
 
   const second = recoverOnTerminal(night)
-  await second.shows('[3/4] Elect')
+  await second.shows('3  Elect')
+  await second.answer(RECOVER, 'steps')
+  await second.shows('[Restore] Elect')
   await second.answer(`Type "${ELECT}"`, ELECT)
   await second.answer('or "skip"', 'skip')
   await second.shows('No step is left')
@@ -73,13 +77,14 @@ test('on a terminal a mistake is asked again, Ctrl-C sends nothing, and the next
 test('a step by hand is awaited, also after the connection was lost', async () => {
   const night = await played(loadNamedScenario('wait-for-the-return'))
   const first = recoverOnTerminal(night)
-  await first.answer('Answer (', 'intact')
-  await first.answer('Paths of the log directories', '')
+  await first.answer('Broker 1: ', 'intact')
+  await first.answer('Type "y" to run it', 'y')
   await first.shows('Waiting until the cluster shows it')
   first.kill('SIGHUP')
   expect(await first.exit).toBe(129)
 
   const second = recoverOnTerminal(night)
+  await second.answer('Type "y" to run it', 'y')
   await second.shows('Waiting until the cluster shows it')
   await night.simulator.apply({ brokerUp: 1 })
   await second.shows('All 2 partitions have a leader')
@@ -91,7 +96,7 @@ test.each([
   ['SIGHUP', 'ElectLeaders'],
   ['SIGKILL', 'Produce'],
   ['SIGINT', 'Produce'],
-] as const)('after %s during %s, the next run restores the assignment and produces once', async (signal, api) => {
+] as const)('after %s during %s, the next run restores the assignment and replays once', async (signal, api) => {
   const night = await played(DIVERGED)
   await night.run('declare', '--broker', '3', '--disks', 'gone')
   night.simulator.addFault({ api, delayMs: 1_500, times: 1 })

@@ -12,6 +12,7 @@ interface Step {
   readonly kind: string
   readonly state: string
   readonly title: string
+  readonly reason: string
 }
 
 /** A simulated cluster with an id of its own, so that it has an incident record of its own. */
@@ -72,7 +73,7 @@ describe('a salvage outside the steps', () => {
     await run('plan', '--all-offline-partitions', '--output', plan, ...ACCEPT_ALL)
     return { run, steps, plan, folder }
   }
-  const savesCut = ({ kind, title }: Step): boolean => kind === 'save' && / that may be cut\./.test(title)
+  const savesCut = ({ kind, reason }: Step): boolean => kind === 'save' && reason.includes('The logs differ by')
 
   test('by salvage take is not asked for again', async () => {
     const { run, steps, plan, folder } = await diverged('take')
@@ -82,11 +83,11 @@ describe('a salvage outside the steps', () => {
     expect((await steps()).filter(savesCut)).toEqual([])
   })
 
-  test('by elect is produced by a step', async () => {
+  test('by elect is replayed by a step', async () => {
     const { run, steps, plan, folder } = await diverged('elect')
     await run('elect', '--plan', plan, '--salvage', folder, '--yes', ...ACCEPT_ALL)
     expect(await steps()).toContainEqual(
-      expect.objectContaining({ kind: 'produce', title: 'Produce the saved records of orders-0 again.' }),
+      expect.objectContaining({ kind: 'produce', title: 'Replay the saved records of orders-0.' }),
     )
   })
 })

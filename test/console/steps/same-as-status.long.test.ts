@@ -23,7 +23,7 @@ test.each(scenariosWithBrokers().map(({ name }) => name))('on %s the console has
   ])
   const steps: Step[] = documentOf(status).steps
   expect(told(data.steps.assessment!.steps)).toEqual(told(steps))
-  const shown = new DrawnConsole(data, { columns: 160, rows: 24 }, 'recovery')
+  const shown = new DrawnConsole(data, { columns: 160, rows: 40 }, 'recovery')
     .frame()
     .body.join(' ')
     .replace(/ +/g, ' ')

@@ -249,7 +249,7 @@ describe('the open console logs in again when a login runs out', () => {
       columns: 120,
     })
     onTestFinished(() => opened.dispose())
-    await opened.waitFor('Brokers: 1 of 1 up')
+    await opened.waitFor('1/1 brokers up')
     const isRenewed = await prepare()
     const seen = new Set<string>()
     await until('a new ticket', async () => {
@@ -258,7 +258,9 @@ describe('the open console logs in again when a login runs out', () => {
     })
     opened.send('q')
     expect((await opened.exited).code).toBe(0)
-    expect([...seen].filter((line) => /error|refused|closed|broke during|[1-9] down|login/i.test(line))).toEqual([])
+    expect(
+      [...seen].filter((line) => /error|refused|closed|broke during|0\/1 brokers|down \d|login/i.test(line)),
+    ).toEqual([])
   }
 
   it('with the ticket of a new kinit', async () => {

@@ -204,7 +204,7 @@ describe('a login that runs out', () => {
       { cwd: folder.path('.'), env: { KAFKA_RECOVERY_HOME: folder.path('home') }, columns: 120 },
     )
     try {
-      await opened.waitFor('Brokers: 1 of 1 up')
+      await opened.waitFor('1/1 brokers up')
       const before = issuer.issued()
       const seen = new Set<string>()
       await until('three more tokens to be fetched', () => {
@@ -213,7 +213,7 @@ describe('a login that runs out', () => {
       })
       opened.send('q')
       expect((await opened.exited).code).toBe(0)
-      const trouble = /error|refused|closed|broke during|does not answer|stale|[1-9] down|login/i
+      const trouble = /error|refused|closed|broke during|does not answer|stale|0\/1 brokers|down \d|login/i
       expect([...seen].filter((line) => trouble.test(line))).toEqual([])
     } finally {
       issuer.lifeSeconds = 600
