@@ -18,6 +18,8 @@ interface Amounts {
   readonly truncated: number
   /** Of `truncated`. */
   readonly committed: number
+  /** Of `truncated`: the incident's total has them already, since an earlier leader was elected without them. */
+  readonly countedBefore: number
   /** Of `truncated`: a salvage holds them now. */
   readonly savedAlready: number
   /** Of `truncated`: a step of this path saves them. */
@@ -265,6 +267,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     recovers,
     truncated: all,
     committed: all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas))),
+    countedBefore: distinctOffsets(commonRanges(truncated, ledger.cut)),
     savedAlready: all - open,
     savedBySteps: open - lost,
     lost,
@@ -304,6 +307,7 @@ function totalsOf(effects: readonly PartitionEffect[]): Totals {
   return {
     truncated: sum('truncated'),
     committed: sum('committed'),
+    countedBefore: sum('countedBefore'),
     savedAlready: sum('savedAlready'),
     savedBySteps: sum('savedBySteps'),
     lost: sum('lost'),

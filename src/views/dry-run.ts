@@ -1,7 +1,7 @@
-import { type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
+import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { type Phase, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_CODES } from '../assessment/steps/step.js'
-import { partitionsText } from '../assessment/steps/text.js'
+import { ANSWERS, partitionsText } from '../assessment/steps/text.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
@@ -9,7 +9,7 @@ import type { PathPreview } from '../recovery/drive/operator.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
-import { riskSentences, riskText } from './risks.js'
+import { riskSentences, stepRiskText } from './risks.js'
 
 /**
  * What is to be confirmed. The console keeps the summary on screen above the details; a terminal prints it last, next
@@ -20,8 +20,8 @@ export interface Confirmable {
   readonly details: Document
 }
 
-/** The whole path. `isExplained`: with the reason of each step, and the leader of each partition. */
-export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true): Confirmable {
+/** The whole path, with the reason of each step and the leader of each partition. */
+export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
   const { steps, totals, assessment } = dryRun
   const numbers = new Map(steps.map(({ step }, index) => [step, String(assessment.done.length + index + 1)]))
   const width = String(assessment.done.length + steps.length).length
@@ -32,7 +32,7 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true)
     const figures = figuresText(forecast)
     const lines = facts(
       [(numbers.get(step) ?? '').padEnd(width), step.title, step.isUrgent ? 'danger' : 'title'],
-      isExplained ? ['', step.reason] : null,
+      ['', step.reason],
       figures === null ? null : ['', figures, forecast.totals.lost > 0 ? 'danger' : 'warning'],
       how === null ? null : ['', how],
     )
@@ -45,14 +45,18 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true)
     cell: ({ step }) => numbers.get(step) ?? '',
   }
   const risks = STEP_CODES.filter((code) => steps.some((forecast) => forecast.risks.includes(code))).map((code) => {
-    const at = steps.flatMap(({ step, risks: own }) => (own.includes(code) ? (numbers.get(step) ?? []) : []))
-    return `${at.length === 1 ? 'Step' : 'Steps'} ${at.join(', ')}: ${riskText(code)}`
+    const at = steps.flatMap(({ step, risks: own }) => (own.includes(code) ? step : []))
+    const where = at.map((step) => numbers.get(step)).join(', ')
+    return `${at.length === 1 ? 'Step' : 'Steps'} ${where}: ${stepRiskText(code, at, assessment)}`
   })
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
   const isCutShort = steps.at(-1)?.step.kind === 'restoreQuorum'
   return {
     summary: [
-      ...facts(['Recovers', counted(totals.recovers, 'partition')], ...totalFacts(totals)),
+      ...facts(
+        ['Recovers', counted(totals.recovers, 'partition')],
+        ...totalFacts(totals, { noAmount: undecidedText(dryRun) }),
+      ),
       ...riskSentences([...risks, ...unreplicatedText(effects)]),
       ...sentences(
         [
@@ -64,9 +68,23 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, isExplained = true)
     ],
     details: [
       ...section('Steps', steps.flatMap(stepBlocks)),
-      ...section('Leaders, worst first', isExplained ? table([stepColumn, ...EFFECT_COLUMNS], effects) : []),
+      ...section('Leaders, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
     ],
   }
+}
+
+/** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */
+function undecidedText({ steps, totals }: DryRun): string | null {
+  const actions = steps.map(({ step }) => step.action)
+  const differing = actions.reduce((sum, action) => sum + (action.kind === 'save' ? action.offsets : 0), 0)
+  const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
+  if (actions.some((action) => action.kind === 'declare' && action.question in ANSWERS))
+    return `not known until the disks are declared${difference}`
+  const hasUnreadLeader = ({ recovers, leader, unknownOn }: PartitionEffect): boolean =>
+    recovers && (leader === null || unknownOn.includes(leader))
+  const isOpen =
+    totals.unknown.length > 0 && (differing > 0 || steps.some(({ effects }) => effects.some(hasUnreadLeader)))
+  return isOpen ? `not known until the brokers return${difference}` : null
 }
 
 function unreplicatedText(effects: readonly PartitionEffect[]): string[] {
@@ -95,19 +113,36 @@ function figuresText({ totals, replays }: ForecastStep): string | null {
   return `${capitalized(parts.filter(Boolean).join('; '))}.`
 }
 
-/** Total losses come first. `savedLater`: how the steps save what is not saved yet. */
-export function totalFacts(totals: Totals, savedLater = 'by the steps'): (Fact | null)[] {
+interface TotalWords {
+  /** How the steps save what is not saved yet. */
+  readonly savedLater?: string
+  /** Stands for "nothing" where no offset is known to be truncated. */
+  readonly noAmount?: string | null
+}
+
+/** Total losses come first. */
+export function totalFacts(
+  totals: Totals,
+  { savedLater = 'by the steps', noAmount = null }: TotalWords,
+): (Fact | null)[] {
   const { truncated, truncatedIn, committed, savedAlready, savedBySteps, lost, lostEntirely, unknown } = totals
   const isOpen = unknown.length + lostEntirely.length > 0
   const ofThese = committed === 0 ? '' : `; ${committed === truncated ? 'all' : count(committed)} committed`
   const amount = `${isOpen ? 'at least ' : ''}${offsetsText(truncated)} in ${counted(truncatedIn, 'partition')}${ofThese}`
+  const nothing: Fact =
+    noAmount === null
+      ? ['Truncates', isOpen ? 'nothing in the logs that were read' : 'nothing']
+      : ['Truncates', noAmount, 'unknown']
+  const { countedBefore } = totals
+  const earlier = `${countedBefore === truncated ? 'all' : count(countedBefore)} of them: the incident's total counts them already`
   const saved = [
     savedAlready > 0 && (savedAlready === truncated ? 'all of them' : `${count(savedAlready)} already`),
     savedBySteps > 0 && `${savedBySteps === truncated ? 'all of them,' : count(savedBySteps)} ${savedLater}`,
   ].filter(Boolean)
   return [
     lostEntirely.length === 0 ? null : ['LOSES ALL', `records of ${someNames(lostEntirely)}`, 'danger'],
-    truncated === 0 ? ['Truncates', isOpen ? 'nothing in the logs that were read' : 'nothing'] : ['Truncates', amount],
+    truncated === 0 ? nothing : ['Truncates', amount],
+    countedBefore === 0 ? null : ['Not new', earlier],
     saved.length === 0 ? null : ['Saved', saved.join('; ')],
     lost === 0 ? null : ['LOST', `${offsetsText(lost)}, which no step saves`, 'danger'],
     unknown.length === 0

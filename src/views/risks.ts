@@ -1,4 +1,7 @@
-import type { StepCode } from '../assessment/steps/step.js'
+import type { Assessment } from '../assessment/assessment.js'
+import type { Step, StepCode } from '../assessment/steps/step.js'
+import { someNames } from '../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { counted } from '../lib/text/wording.js'
 import type { Document } from './document.js'
 
@@ -27,7 +30,24 @@ const RISKS: Readonly<Record<StepCode, string>> = {
 
 /** `partitions`: how many it concerns. Null: that is not counted. */
 export function riskText(code: StepCode, partitions: number | null = null): string {
-  return partitions === null ? RISKS[code] : `${RISKS[code].replace(/\.$/, '')} (${counted(partitions, 'partition')}).`
+  return partitions === null ? RISKS[code] : withDetail(code, counted(partitions, 'partition'))
+}
+
+/** A doubt about the leaders of these steps names its partitions, unless an earlier step has yet to make their logs readable. */
+export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts }: Assessment): string {
+  if (!ACCEPTABLE_CODES.some((doubt) => doubt === code)) return RISKS[code]
+  const own = steps.flatMap((step) =>
+    step.partitions.map((partition) => {
+      const verdict = verdicts.of(partition)
+      return step.kind === 'elect' && verdict?.step === step ? verdict : null
+    }),
+  )
+  const named = own.flatMap((verdict) => (verdict?.accept.includes(code) === true ? verdict : []))
+  return own.includes(null) || named.length === 0 ? RISKS[code] : withDetail(code, someNames(named))
+}
+
+function withDetail(code: StepCode, detail: string): string {
+  return `${RISKS[code].replace(/\.$/, '')} (${detail}).`
 }
 
 /** One marked sentence for each risk. */

@@ -12,7 +12,7 @@ import { type Document, facts, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
-import { riskSentences, riskText } from './risks.js'
+import { riskSentences, stepRiskText } from './risks.js'
 import { nodeAdvice } from './steps-text.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
@@ -22,8 +22,8 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
   return {
     summary: [
-      ...(hasTotals ? facts(...totalFacts(totals, savedLaterText(step, assessment))) : []),
-      ...riskSentences(step.accept.map((code) => riskText(code))),
+      ...(hasTotals ? facts(...totalFacts(totals, { savedLater: savedLaterText(step, assessment) })) : []),
+      ...riskSentences(step.accept.map((code) => stepRiskText(code, [step], assessment))),
       ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
         ...changeTexts(step, assessment),

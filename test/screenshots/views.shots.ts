@@ -41,7 +41,7 @@ it('the first screen, the dry run, and Auto with its form and its confirmation',
   await press('stop broker 6\r', 'Question 1 of', 'form')
   await press('\r', 'Type: recover demo', 'confirmation')
   await press('\x1b', 'enter do step')
-  await press('d', 'The whole path', 'dry-run')
+  await press('d', 'Dry run: nothing is sent', 'dry-run')
   await press('u', 'Type: recover demo')
   await press('recover demo\r', /AUTO: Save.* [1-9]\d? %/s)
   // The demo's steps are over in a moment, so the program is paused for the picture.

@@ -130,7 +130,7 @@ function formDialog(open: OpenForm, width: number, look: Look): Dialog {
       const top = Math.max(0, Math.min(at - Math.floor(shown / 2), fields.length - shown))
       const labels = Math.min(Math.floor(columns / 2), Math.max(0, ...fields.map(({ label }) => lineWidth(label))))
       const help = field === undefined ? [] : linesOf(helpOf(field, answerAt(open, at), labels), columns, look)
-      const position = `Question ${at + 1} of ${fields.length}${left === 0 ? '' : `, ${left} unanswered`}`
+      const position = `Question ${questionsIn(fields.slice(0, at + 1))} of ${questionsIn(fields)}${left === 0 ? '' : `, ${left} unanswered`}`
       const helpRows = room - above.length - shown
       return {
         title: form.title,
@@ -149,6 +149,10 @@ function formDialog(open: OpenForm, width: number, look: Look): Dialog {
       }
     },
   }
+}
+
+function questionsIn(fields: readonly Field[]): number {
+  return fields.filter(({ isDetail }) => isDetail !== true).length
 }
 
 function helpOf({ label, choices = {}, help }: Field, answer: string, labels: number): Document {

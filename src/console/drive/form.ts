@@ -46,6 +46,7 @@ function fieldsOf(question: Question, index: number, demo: DemoHands | null): Fi
     ],
     initial: refused?.reply.paths.join() ?? '',
     isRequired: false,
+    isDetail: hasStates,
   }
   return [...(hasStates ? [state] : []), ...(paths === null || demo !== null ? [] : [where])]
 }

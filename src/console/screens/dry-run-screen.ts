@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { previewingPath } from '../../recovery/drive/ceremony.js'
+import type { Document } from '../../views/document.js'
 import { type Confirmable, dryRunView } from '../../views/dry-run.js'
 import { documentScreen } from '../app/list-screen.js'
 import type { ActionContext, Screen } from '../app/screen.js'
@@ -13,26 +14,23 @@ import { RECOVERY_SCREEN } from './listing/open-recovery.js'
 type Context = ActionContext<ConsoleData>
 
 const DRY_RUN_SCREEN = 'dry-run'
-const NO_VIEW: Confirmable = { summary: [], details: [] }
 
-/** The whole path of the newest assessment, with its totals above it. */
+/** The whole path of the newest assessment, after its totals. They scroll with it, since they can fill a small terminal. */
 export function dryRunScreen(services: ConsoleServices): Screen<ConsoleData> {
   const views = new WeakMap<Assessment, Confirmable>()
-  const viewOf = ({ steps: { assessment }, place }: ConsoleData): Confirmable => {
-    if (assessment === null || assessment.steps.length === 0) return NO_VIEW
+  const documentOf = ({ steps: { assessment }, place }: ConsoleData): Document => {
+    if (assessment === null || assessment.steps.length === 0) return []
     const isDemo = services.stepTools.demo !== null
     const view = views.get(assessment) ?? dryRunView(runAtOnce(previewingPath(assessment, place, isDemo)))
     views.set(assessment, view)
-    return view
+    return [...view.summary, ...view.details]
   }
   return documentScreen({
     id: DRY_RUN_SCREEN,
     title: 'Dry run',
-    headTitle: () => 'Dry run: nothing is sent',
-    heading: () => 'The whole path',
-    head: ({ data }) => viewOf(data).summary,
+    heading: () => 'Dry run: nothing is sent',
     parts: ({ data }) => [data.steps.assessment],
-    document: ({ data }) => viewOf(data).details,
+    document: ({ data }) => documentOf(data),
     empty: 'No step is left.',
     actions: [{ ...autoAction(services), id: 'dryRun.auto', keys: ['u'], keysOnly: true, scope: DRY_RUN_SCREEN }],
   })

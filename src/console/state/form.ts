@@ -12,6 +12,8 @@ export interface Field {
   /** '': unanswered. */
   readonly initial: string
   readonly isRequired: boolean
+  /** It belongs to the question of the field above. */
+  readonly isDetail?: boolean
 }
 
 /** Several questions on one screen. */

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Step } from '../../assessment/steps/step.js'
+import type { StateQuestion, Step } from '../../assessment/steps/step.js'
 import { ANSWERS } from '../../assessment/steps/text.js'
 import { DISK_STATES, type DiskState } from '../../incident/detectors/declarations.js'
 import { disksIn } from '../../incident/disks.js'
@@ -29,10 +29,17 @@ export interface DeclarePorts extends IncidentStores {
 }
 
 const HOW_TO_CHECK =
-  'Not sure? On the host, run "ls -l" in each directory of log.dirs: an original disk has partition folders from before the outage. If the host does not answer and you cannot wait, say gone, and keep that broker stopped.'
+  'Not sure? On the host, run "ls -l" in each directory of log.dirs: an original disk has partition folders from before the outage.'
 
 const HOW_TO_MOUNT =
   'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
+
+const ADVICE: Readonly<Record<StateQuestion, string>> = {
+  down: `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.`,
+  directory:
+    'Not sure? On the host, run "ls -l" and "df" on the directory, and read "dmesg". A full disk, a lost mount or wrong permissions leave the data intact. Mount or copy the directory here, read-only, and the restart truncates nothing unsaved.',
+  returned: HOW_TO_CHECK,
+}
 
 /** Null: the step is no question. */
 export function questionOf(step: Step, assessment: Assessment): Question | null {
@@ -56,7 +63,7 @@ export function questionOf(step: Step, assessment: Assessment): Question | null 
         subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,
         choices: ANSWERS[question],
         paths: paths[question],
-        advice: question === 'returned' ? HOW_TO_CHECK : `${HOW_TO_CHECK} ${HOW_TO_MOUNT}`,
+        advice: ADVICE[question],
       }
     }
   }

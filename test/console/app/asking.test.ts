@@ -61,6 +61,15 @@ describe('a form', () => {
     expect(await answers).toEqual({ 1: 'gone', 2: 'emptied', path: '/mnt/a' })
   })
 
+  it('counts the details of an answer with their question', async () => {
+    const answers = open(broker(1), { ...path, isDetail: true })
+    await console.press('')
+    await console.press(DOWN)
+    expect(shown()).toMatch(/> Mount.*Question 1 of 1,/s)
+    await console.press('\x1b')
+    await answers
+  })
+
   it('keeps the field under the cursor in sight among many, and esc cancels it', async () => {
     const answers = open(...Array.from({ length: 40 }, (_, index) => broker(index + 1)))
     await console.press('')

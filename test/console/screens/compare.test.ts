@@ -75,13 +75,13 @@ describe('on a bad night', () => {
   })
 
   it('is words where it is spoken', () => {
-    const row =
-      'Broker 3 of orders-0: 11,900 shared; 750 truncated. It ends at 12,650, epoch 5. If elected: truncates 410 + ?.'
-    for (const lines of [
-      replicas(data, 'orders-0', true),
-      replicaBarLines(data, 'orders-0', 40, look(true)).map(plainText),
-    ]) {
-      expect(flat(lines)).toContain(row)
+    const row = (tail: string) =>
+      `Broker 3 of orders-0: 11,900 shared; 750 ${tail}. It ends at 12,650, epoch 5. If elected: truncates 410 + ?.`
+    for (const [lines, tail] of [
+      [replicas(data, 'orders-0', true), 'truncated'],
+      [replicaBarLines(data, 'orders-0', 40, look(true)).map(plainText), 'only here, kept'],
+    ] as const) {
+      expect(flat(lines)).toContain(row(tail))
       expect(flat(lines)).not.toContain('##')
     }
   })

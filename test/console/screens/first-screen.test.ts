@@ -1,6 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import { lookFor } from '../../../src/console/components/look.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { FIRST_SCREEN } from '../../../src/console/screens/all.js'
+import { replicaBarLines } from '../../../src/console/screens/compare/compared.js'
 import { offlineRows } from '../../../src/console/screens/recovery/panels/offline-rows.js'
 import { topView } from '../../../src/console/state/ui-state.js'
 import { neededStep } from '../../../src/console/steps/step-lines.js'
@@ -8,9 +10,13 @@ import { newlyWatched } from '../../../src/incident/observe-partitions.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { accountOf } from '../../../src/views/account.js'
+import { plainText } from '../../../src/views/layout/line.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
+
+const PLAIN = { colours: false, attributes: false, unicode: true, addressable: true, screenReader: false }
+const ORDERS = { topic: 'orders', partition: 0 }
 
 function shown(data: ConsoleData, columns: number, rows: number): string {
   return new DrawnConsole(data, { columns, rows }, FIRST_SCREEN).frame().text.replace(/[│\s]+/g, ' ')
@@ -48,12 +54,27 @@ describe('the first screen of the default night', () => {
   })
 
   it('offers z for the lines that a small terminal hides, and z shows them', () => {
-    const drawn = new DrawnConsole(data, { columns: 60, rows: 20 }, 'dry-run')
-    const risk = /You repair the disk yourself/
+    const drawn = new DrawnConsole(data, { columns: 60, rows: 20 }, 'partitions')
+    const hidden = /Internal: __consumer_offsets/
     expect(drawn.drawn()).toMatch(/\d more lines: z shows all/)
-    expect(drawn.drawn()).not.toMatch(risk)
-    drawn.ui = { ...drawn.ui, overlay: { kind: 'help', top: 99, isWhole: true } }
-    expect(drawn.drawn()).toMatch(risk)
+    expect(drawn.drawn()).not.toMatch(hidden)
+    drawn.ui = { ...drawn.ui, overlay: { kind: 'help', top: 0, isWhole: true } }
+    expect(drawn.drawn()).toMatch(hidden)
+  })
+
+  it('gives the dry run the whole body at 80x24, with the totals first', () => {
+    const drawn = new DrawnConsole(data, { columns: 80, rows: 24 }, 'dry-run')
+    expect(drawn.frame().body.slice(0, 3).join(' ')).toMatch(/nothing is sent.*Recovers +25 partitions.*Truncates/)
+    const { body } = drawn.changeList((list) => ({ ...list, cursor: '#28', index: 28 }))
+    expect(body.length).toBeGreaterThan(15)
+    expect(body.join(' ')).toMatch(/Stop broker 6\..*Declare/)
+    expect(body.join(' ')).not.toContain('Recovers  ')
+  })
+
+  it('shows no election for a partition whose steps wait for a broker', () => {
+    const lines = replicaBarLines(data, 'orders-0', 60, lookFor(PLAIN)).map(plainText).join('\n')
+    expect(lines).toContain(`The steps wait for broker ${data.steps.assessment!.verdicts.of(ORDERS)!.waitsFor}`)
+    expect(lines).not.toMatch(/x|best|elect|truncates/)
   })
 
   it('names for every offline partition the step that decides it', () => {
@@ -94,7 +115,7 @@ describe('the first screen of the default night', () => {
       saved: { ...data.saved, account: { account, problems: [] } },
     }
     expect(shown(over, 80, 24)).toMatch(/Recovered .* Truncated: unknown\. Replayed: 0 records\./)
-    expect(shown(over, 120, 40)).toContain('loss unknown in 2 partitions')
+    expect(shown(over, 120, 40)).toContain('So far loss unknown in 2 partitions, 0 replayed')
     const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
     for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
       expect(text).toMatch(/audit-0 and ledger-0 may have lost their/)

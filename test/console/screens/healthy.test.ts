@@ -87,13 +87,22 @@ describe('a healthy cluster', () => {
     const data = await dataOf(calm())
     const having = (snapshot: Partial<ClusterSnapshot>) => {
       const watched = { ...data.watched, snapshot: { ...data.watched.snapshot!, ...snapshot } }
-      return flat(healthLines({ ...data, watched } satisfies ConsoleData, 120).map(plainText))
+      return flat(healthLines({ ...data, watched } satisfies ConsoleData, 120, 20).map(plainText))
     }
     expect(having({ logDirs: null })).toContain('Log directories not read yet')
     expect(having({ quorum: null, controller: null })).toContain('Controllers not reported')
     expect(having({ logDirs: [] })).toContain('not reported by 1 2 3')
     const [dir, ...dirs] = data.watched.snapshot!.logDirs!
     expect(having({ logDirs: [{ ...dir!, state: 'offline' }, ...dirs] })).toContain('1 FAILED: see [2]; 2 online')
+  })
+
+  it('leaves out a fact for which a low panel has only some lines', async () => {
+    const partitions = [0, 1].map((partition) => ({ topic: 'orders', partition }))
+    const notices = [{ at: new Date(0), kind: 'leadersCameBack', partitions, leader: 2, byItself: true }] as const
+    const data = { ...(await dataOf(calm())), notices }
+    const within = (rows: number) => healthLines(data, 50, rows).map(plainText)
+    expect(within(20).join(' ')).toMatch(/Last change .*orders-1\.$/)
+    expect(within(within(20).length - 1).join(' ')).toMatch(/^Brokers(?!.*Last change).*Log directories/)
   })
 
   it('the brokers view counts the partitions that each leads, and names the controllers', async () => {

@@ -58,17 +58,24 @@ export function comparedPartition({ outage, watched, draft }: ConsoleData, name:
 /** Columns. A narrower panel has no room for IF ELECTED beside the bars. */
 const WITH_LOSS = 54
 
-/** One line for each replica, without titles, and what Kafka would elect: for a narrow panel. */
+/**
+ * One line for each replica, without titles, and what Kafka would elect: for a narrow panel. Where the steps wait for a
+ * broker, it shows no election, since they make none.
+ */
 export function replicaBarLines(data: ConsoleData, name: string, width: number, { glyphs, profile }: Look): Line[] {
   const compared = comparedPartition(data, name)
   if (compared.kind !== 'comparison') return [[span('muted', 'Reading the logs.')]]
-  const { kafkaTakes, chosen } = compared.comparison
-  const rows = barRows(compared.comparison)
-  const columns = BAR_COLUMNS.filter(({ title }) => title !== 'EPOCH' && (title !== 'IF ELECTED' || width >= WITH_LOSS))
+  const { comparison, partition } = compared
+  const { kafkaTakes, chosen, isByHand } = comparison
+  const awaited = isByHand ? null : (data.outage?.assessment?.verdicts.of(partition)?.waitsFor ?? null)
+  const rows = barRows(awaited === null ? comparison : { ...comparison, chosen: null })
+  const hasLoss = awaited === null && width >= WITH_LOSS
+  const columns = BAR_COLUMNS.filter(({ title }) => title !== 'EPOCH' && (title !== 'IF ELECTED' || hasLoss))
   const layout = tableLayout(columns, rows, width, glyphs)
   const bars = profile.screenReader
     ? rows.flatMap((row) => sentenceLines(spokenRow(row), width, 'plain', ''))
     : rows.map(layout.row)
+  if (awaited !== null) return [...bars, [span('muted', `The steps wait for broker ${awaited}`)]]
   if (kafkaTakes.kind !== 'broker') return bars
   return [
     ...bars,

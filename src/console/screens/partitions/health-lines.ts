@@ -21,10 +21,12 @@ export function healthFacts({ watched: { snapshot }, notices }: ConsoleData): Do
   )
 }
 
-export function healthLines(data: ConsoleData, width: number): Line[] {
-  return documentLines(healthFacts(data), { width, all: true, glyphs: glyphsFor({ unicode: false }) }).map((make) =>
-    make(),
-  )
+/** The facts that fit whole into this many rows, and at least the first. */
+export function healthLines(data: ConsoleData, width: number, rows: number): Line[] {
+  const all = healthFacts(data).flatMap((block) => ('facts' in block ? block.facts : []))
+  const page = { width, all: true, glyphs: glyphsFor({ unicode: false }) }
+  const choices = all.map((_, index) => documentLines(facts(...all.slice(0, index + 1)), page))
+  return (choices.findLast(({ length }) => length <= rows) ?? choices[0] ?? []).map((make) => make())
 }
 
 /** The good news, with its number. Leaders that cannot serve, or do not answer, are left out of it. */

@@ -1,7 +1,7 @@
 import { isInternal, systemTopic } from '../../../kafka/cluster/system-topics.js'
 import { unservedText } from '../../../kafka/replication/reachability.js'
 import { countUp } from '../../../lib/groups.js'
-import { brokerList, count, counted, lossText } from '../../../lib/text/wording.js'
+import { brokerList, count, counted, lostOffsetsText } from '../../../lib/text/wording.js'
 import { lossOver, type OfflinePartition, type Outage } from '../../../recovery/watch/outage.js'
 import { recentLossLine } from '../../../views/account-parts.js'
 import { type Document, sentences } from '../../../views/document.js'
@@ -31,8 +31,8 @@ const verdictCounts = onceFor((partitions: readonly OfflinePartition[]): string 
     return number === undefined ? [] : `${count(number)} ${words}`
   })
   const loss = lossOver(partitions)
-  const total = loss === null ? '' : ` Loss if elected now: ${lossText(loss)}.`
-  return parts.length === 0 ? '' : `Verdicts: ${parts.join(', ')}.${total}`
+  const total = loss === null ? '' : ` Loss if elected now: ${lostOffsetsText(loss)}.`
+  return parts.length === 0 ? '' : `${parts.join(', ')}.${total}`
 })
 
 /** The state of the whole cluster, the gravest fact first. */

@@ -41,7 +41,7 @@ export function offlinePanel({ data, ui, look: { glyphs } }: View, width: number
   const rows = offlineRows(data)
   const { snapshot } = data.watched
   if (data.outage === null || snapshot === null || rows.length === 0) {
-    return { title: 'Cluster', lines: healthLines(data, columns), width, height }
+    return { title: 'Cluster', lines: healthLines(data, columns, room), width, height }
   }
   const layout = tableLayout(columnsOf(data.steps.isCurrent), [], columns - 2, glyphs)
   const list = offlineList(ui, rows)

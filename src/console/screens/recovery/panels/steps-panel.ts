@@ -61,9 +61,9 @@ function totalsLine(totals: IncidentTotals | undefined): Line {
     span('muted', '  So far   '),
     span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
     span('unknown', unknown === 0 ? '' : `loss unknown in ${counted(unknown, 'partition')}, `),
-    span(cut > saved ? 'offline' : 'plain', `${count(cut)} truncated`),
-    cut === 0 ? '' : ` (${count(saved)} saved)`,
-    `, ${count(produced)} replayed`,
+    span(cut > saved ? 'offline' : 'plain', cut === 0 ? '' : `${count(cut)} truncated`),
+    cut > 0 ? ` (${count(saved)} saved), ` : unknown + lostEntirely.length === 0 ? '0 truncated, ' : '',
+    `${count(produced)} replayed`,
   ]
 }
 

@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { played, unwrapped } from '../cli/played.js'
+
+test("offsets that the incident's total has already are said not to be new", async () => {
+  const night = await played(loadNamedScenario('night-shift'))
+  await night.walk(async ({ kind, broker }) => kind !== 'stop' || broker !== 3)
+  const { stdout } = await night.run('recover', '--dry-run')
+  expect(unwrapped(stdout)).toMatch(/Truncates 5,139 offsets [^!]* Not new all of them: the incident's total/)
+})

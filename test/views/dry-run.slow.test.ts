@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest'
+import type { Question } from '../../src/recovery/drive/operator.js'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { type Played, played, unwrapped } from '../cli/played.js'
+
+async function dryRunOf(night: Played): Promise<string> {
+  return unwrapped((await night.run('recover', '--dry-run')).stdout)
+}
+
+test('the totals do not read as no loss while the leaders or their logs are unknown', async () => {
+  const night = await played(loadNamedScenario('longest-is-not-best'))
+  const difference = 'the logs that were read differ by 500 offsets'
+  expect(await dryRunOf(night)).toContain(`Truncates not known until the disks are declared; ${difference}`)
+  await night.run('declare', '--broker', '3', '--disks', 'intact')
+  expect(await dryRunOf(night)).toContain(`Truncates not known until the brokers return; ${difference}`)
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  expect(await dryRunOf(night)).toContain('Truncates at least 500 offsets')
+})
+
+test('a doubt about a leader names the partitions that it is about', async () => {
+  const partitions = [10, 90].map((diverges, partition) => {
+    const log = (logEndOffset: number, epochs: number[][]) => ({
+      logDir: '/data',
+      logStartOffset: 0,
+      logEndOffset,
+      epochs,
+    })
+    const logs = {
+      1: log(100, [[0, 0]]),
+      2: log(95, [
+        [0, 0],
+        [1, diverges],
+      ]),
+    }
+    return { partition, assignment: [1, 2], leader: -1, leaderEpoch: 2, isr: [], logs }
+  })
+  const brokers = [1, 2].map((id) => ({ id, logDirs: ['/data'] }))
+  const night = await played({ clusterId: 'SIMULATED-contested', brokers, topics: [{ name: 't', partitions }] })
+  const named = 'One replica loses most of its log (t-0).'
+  expect(await dryRunOf(night)).toContain(named)
+  expect(unwrapped(await night.walk())).toContain(`! ${named}`)
+})
+
+test.each(['failed-directory', 'wait-for-the-return'])('in %s the advice fits the question', async (name) => {
+  const night = await played(loadNamedScenario(name))
+  const asked: Question[] = []
+  await night.auto({
+    async ask(questions) {
+      asked.push(...questions)
+      return null
+    },
+  })
+  const [{ advice, choices, action }] = asked as [Question]
+  expect(advice.includes('say gone')).toBe('gone' in choices)
+  expect(advice.match(/broker stopped/g) ?? []).toHaveLength(action.question === 'down' ? 1 : 0)
+})
