@@ -38,7 +38,7 @@ it('the first screen, the dry run, and Auto with its form and its confirmation',
   await shoot('recovery')
   await press('c', 'IF ELECTED', 'compare')
   await press('0u', 'Type: stop broker 6')
-  await press('stop broker 6\r', 'Question 1 of', 'form')
+  await press('stop broker 6\r', /6 Saved *\n╭─ What became of the disks/, 'form')
   await press('\r', 'Type: recover demo', 'confirmation')
   await press('\x1b', 'enter do step')
   await press('d', 'Dry run: nothing is sent', 'dry-run')
@@ -60,12 +60,12 @@ it('the tabs, once the danger is contained', async () => {
   await press('1', /^> +\S+-\d+ /m, 'partitions')
   await press('3', /^> +\d+ +DOWN/m, 'brokers')
   await press('2', /^> +3 +\/data\/b +FAILED/m, 'log-dirs')
-  await press('\r', /Steps for broker.*\n> /s, 'repair')
+  await press('\r', /Method .*Steps for broker.*\n> /s, 'repair')
 })
 
 it('the records where logs part', async () => {
   const { press } = await demo('save-first')
   await press('c', 'IF ELECTED')
   await press('v', 'y confirm')
-  await press('y', /4,000 +7 /, 'records')
+  await press('y', /4,000 +0 /, 'records')
 })
