@@ -125,7 +125,7 @@ export function withSelection(command: Command): Command {
     .addOption(
       option(
         '--path-to-json-file <file>',
-        '{"partitions":[{"topic":"foo","partitions":[0,3]}]}, names, or output of kafka-topics --describe; - is stdin',
+        '{"partitions":[{"topic":"foo","partitions":[0,3]}]}, names, or output of kafka-topics --describe or kcat -L; - is stdin',
       ),
     )
     .addOption(

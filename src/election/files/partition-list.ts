@@ -24,6 +24,10 @@ const DESCRIBED_PARTITION = /\bTopic:\s*(\S+)\s+Partition:\s*(\S+)\s+Leader:/g
 const DESCRIBED_TOPIC = /\bTopic:\s*\S+\s+(?:TopicId|PartitionCount):/
 const DESCRIBED_FIELD = /\b(?:Topic|Partition):/g
 
+const KCAT_TOPIC = /\btopic "([^"]*)" with (\d+) partitions?:/
+const KCAT_PARTITION = /\bpartition (\S+), leader\b/
+const KCAT_OTHER = /^\s*(?:Metadata for |\d+ (?:brokers|topics):|broker \d+ at )/
+
 /** What `awk '{print $2, $4}'` leaves of describe output. */
 const TWO_COLUMNS = /^([\w.-]+)[\s,;]+(\d+)[\s,;]*$/
 
@@ -31,7 +35,7 @@ const TWO_COLUMNS = /^([\w.-]+)[\s,;]+(\d+)[\s,;]*$/
 const EMPTY_LINE = /^\s*(?:#|```|$)|^[\s,;]*$/
 
 /**
- * Reads the output of `kafka-topics --describe`, a table, or names as on the command line. Null: the file is meant as JSON.
+ * Reads the output of `kafka-topics --describe` or `kcat -L`, a table, or names as on the command line. Null: the file is meant as JSON.
  * @throws InputFileError with the line; it never quotes the file, which may be the wrong one and hold a secret
  */
 export function parsePartitionList(bytes: Uint8Array, file: string): PartitionList | null {
@@ -73,6 +77,7 @@ function readerFor(head: string, file: string): LineReader | null {
   const [first = ''] = lines
   if (first.trimStart().startsWith('{')) return null
   if (/\bTopic:\s*\S+\s+(?:Partition|TopicId|PartitionCount):/.test(head)) return describedIn
+  if (KCAT_TOPIC.test(head) || KCAT_PARTITION.test(head)) return kcatReader()
   if (file.endsWith('.json') || lines.some((line) => /^\s*[[{]/.test(line))) return null
   return tableReader(first) ?? namedIn
 }
@@ -86,6 +91,32 @@ function describedIn(line: string): ReturnType<LineReader> {
   // A topic's heading selects nothing: the lines below it may have been filtered.
   if (fields === 2 * found.length + (DESCRIBED_TOPIC.test(line) ? 1 : 0)) return found
   return 'expected "Topic: NAME Partition: NUMBER Leader: ...", as kafka-topics --describe prints it: copy the whole line'
+}
+
+/** kcat names a topic only in the heading above its partitions, so a lost heading must not give them to the one before. */
+function kcatReader(): LineReader {
+  let heading: { readonly topic: string; readonly count: number; readonly seen: Set<number> } | null = null
+  return (line) => {
+    const fields = line.match(/\btopic "|\bpartition \d/g)?.length ?? 0
+    if (fields === 0) return KCAT_OTHER.test(line) ? [] : null
+    const [, topic, count] = KCAT_TOPIC.exec(line) ?? []
+    if (fields === 1 && topic !== undefined) {
+      heading = { topic, count: Number(count), seen: new Set() }
+      return []
+    }
+    const found = partitionOf(heading?.topic ?? '', KCAT_PARTITION.exec(line)?.[1] ?? '')
+    if (
+      fields > 1 ||
+      found === null ||
+      heading === null ||
+      found.partition >= heading.count ||
+      heading.seen.has(found.partition)
+    ) {
+      return 'expected "partition NUMBER, leader ..." below the line of its topic, as kcat -L prints it: keep every topic line'
+    }
+    heading.seen.add(found.partition)
+    return [found]
+  }
 }
 
 /** For a table whose first line has the titles `topic` and `partition`, among any others. Null: it is no such line. */
