@@ -10,6 +10,7 @@ import type { ConnectionOptions } from './command-line.js'
 import { type Document, sentences } from './document.js'
 import { namesText, type Remark } from './grouping.js'
 import { plainText } from './lines.js'
+import { NOT_CARRIED_OVER } from './new-cluster.js'
 import { nextCommand, programOn } from './program.js'
 import { documentText } from './render.js'
 
@@ -39,12 +40,14 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
   const missing = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
   const blocked = routes.filter(({ history }) => history === null)
   const amount = `${counted(records, 'record')} of ${counted(routes.length, 'partition')}`
+  const isNew = choice.newCluster === true && routes.some(({ isOwnTopic }) => !isOwnTopic)
   const order = 'holds more records of these partitions. Name that folder too, to replay all in their original order.'
   return [
     ...sentences([
-      `To replay to ${choice.to ?? 'their own topics'}: ${amount}: ${namesText(routes.map(savedOf), all)}`,
+      `To replay to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${amount}: ${namesText(routes.map(savedOf), all)}`,
       named('Not counted, because nothing can be sent now', blocked.map(savedOf)),
       records === 0 ? null : 'They keep their keys, values, headers and order, and come after all that is there now.',
+      isNew ? NOT_CARRIED_OVER : null,
       resumedText(routes.filter(({ saved }) => !cut.includes(saved))),
       named('Replayed before, and truncated by an election since', cut),
       ...leftOutText(plan.leftOut),
@@ -115,6 +118,7 @@ export function pendingReplay({ pendingFolders, choice }: ProducePlan, connectio
     ...(choice.topic ?? []).flatMap((topic) => ['--topic', topic]),
     ...(choice.partition ?? []).flatMap((partition) => ['--partition', String(partition)]),
     ...(choice.to === null ? [] : ['--to', choice.to]),
+    ...(choice.newCluster === true ? ['--new-cluster'] : []),
   ]
   return nextCommand('replay the other saved records of these partitions', programOn(connection)(words))
 }

@@ -12,6 +12,7 @@ import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
 import { recentLossLine } from './account-parts.js'
 import type { ConnectionOptions } from './command-line.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
+import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
 
 export interface ScreenOptions {
@@ -85,7 +86,11 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
     partitions.length === 0 ? [] : [`${partitionsText(partitions)} ${what}`]
   const led = underMinIsr.filter(({ leader }) => leader !== null)
   const partitions = [
-    offline.length === 0 ? `all ${count(total)} have a leader` : `${count(offline.length)} of ${count(total)} OFFLINE`,
+    total === 0
+      ? 'none'
+      : offline.length === 0
+        ? `all ${count(total)} have a leader`
+        : `${count(offline.length)} of ${count(total)} OFFLINE`,
     ...some(reachability.unserved, 'with a leader that CANNOT SERVE'),
     ...some(reachability.ledByUnreachable, 'with a leader that does not answer'),
     ...some(reachability.notOnListener, 'led on another listener'),
@@ -149,6 +154,7 @@ function verdictOf(
   { healthy, underReplicated, snapshot, offline, reachability }: ClusterStatus,
   assessment: Assessment,
 ): string {
+  if (healthy && snapshot.partitions.length === 0) return NO_TOPICS
   if (healthy && underReplicated.length === 0) {
     return `all is well${recentLossLine(assessment) === null ? '' : ' apart from that loss'}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
   }

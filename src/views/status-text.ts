@@ -18,6 +18,7 @@ import { table } from './document.js'
 import { byTopic, namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
+import { NO_TOPICS } from './new-cluster.js'
 import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
 import { documentText } from './render.js'
 
@@ -195,6 +196,7 @@ function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
 function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number, hasLoss: boolean): string[] {
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
+  if (healthy && snapshot.partitions.length === 0) return [NO_TOPICS]
   const led = underMinIsr.filter(({ leader }) => leader !== null)
   const doubtful = status.doubts
     .filter(({ why }) => why !== 'mayLead')

@@ -203,7 +203,7 @@ describe('salvage take', () => {
     const other = await simulated(parted({ clusterId: 'SIMULATED-elsewhere' }))
     const output = ['--output', saved]
     const cases: [number, RegExp, string[]][] = [
-      [2, /give --plan FILE, or both --log-dir DIR and --report FILE$/, output],
+      [2, /give --plan FILE, or --log-dir DIR with or without --report FILE$/, output],
       [2, /names leaders alone, and not what they lose/, ['--plan', plain, ...output, ...server]],
       [4, /SIMULATED-parted.*SIMULATED-elsewhere/, ['--plan', plan, ...output, ...other.server]],
       [2, /the folder is not empty, and holds no salvage/, ['--plan', plan, '--output', folder.path('.'), ...server]],

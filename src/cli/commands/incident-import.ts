@@ -34,11 +34,19 @@ interface Parts {
   readonly runs: readonly RunRecord[]
 }
 
+/** A line at the top of the text that `inspect` prints. No line of a JSON file begins so. */
+const INSPECT_SUMMARY = /^\s*Cluster \S+, read on /m
+
 export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [path = '']) => {
   const file = inputName(path)
   const { output } = context
   const bytes = await readInputFile(path)
   if (looksLikeInspection(bytes)) return importInspection(context, options, parseInspection(bytes, file), file)
+  if (INSPECT_SUMMARY.test(Buffer.from(bytes.subarray(0, 4096)).toString())) {
+    throw new InputFileError(
+      `${file}: is the summary that inspect prints: run inspect with --output FILE, and import that file`,
+    )
+  }
   const exported = parseExport(bytes, file)
   const { clusterId, exportedAt, by } = exported
   const parts = partsOf(exported, file)

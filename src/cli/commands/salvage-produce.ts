@@ -25,6 +25,7 @@ export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, Al
   readonly topic?: readonly string[]
   readonly partition?: readonly number[]
   readonly to?: string
+  readonly newCluster?: boolean
   readonly includeUncommitted?: boolean
   readonly includeDeleted?: boolean
   readonly dryRun?: boolean

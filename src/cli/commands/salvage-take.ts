@@ -15,22 +15,28 @@ import { drivePortsOf, type SalvageLimits, saveWithProgress } from '../tasks/dri
 import { noteSalvage } from '../tasks/known-salvages.js'
 import { planningOptions, savedPlanFor } from '../tasks/plan.js'
 import { takeFromDisks } from '../tasks/take-from-disks.js'
+import { takeWholeDisks } from '../tasks/take-whole-disks.js'
 
 export interface SalvageTakeOptions extends ConnectionOptions, JsonOption, AllOption, SalvageLimits {
   readonly plan?: string
   readonly logDir?: readonly string[]
   readonly report?: string
+  readonly topic?: readonly string[]
   readonly output: string
 }
 
-/** Saves what an election cuts: before it from the brokers, or afterwards from the disk of one that was down. */
+/** Saves what an election cuts: before it from the brokers, or afterwards from the disk of one that was down. Or whole disks. */
 export const salvageTake: CommandHandler<SalvageTakeOptions> = (context, options) => {
   const { plan, logDir, report } = options
+  if (plan === undefined && logDir !== undefined && report === undefined)
+    return takeWholeDisks(context, logDir, options)
+  if (options.topic !== undefined)
+    throw new CliError(EXIT.usage, '--topic goes with --log-dir, without --plan and --report')
   if (plan !== undefined && logDir === undefined && report === undefined) return fromBrokers(context, plan, options)
   if (plan === undefined && logDir !== undefined && report !== undefined) {
     return takeFromDisks(context, logDir, report, options)
   }
-  throw new CliError(EXIT.usage, 'give --plan FILE, or both --log-dir DIR and --report FILE')
+  throw new CliError(EXIT.usage, 'give --plan FILE, or --log-dir DIR with or without --report FILE')
 }
 
 async function fromBrokers(context: CommandContext, path: string, options: SalvageTakeOptions): Promise<number> {

@@ -11,16 +11,22 @@ const ID = integer(0, 2_147_483_647)
 export function salvageCommands(group: Command, run: Run): void {
   run(
     withSalvageLimits(withAll(withJson(withConnection(group.command('take')))))
-      .description('save the records that an election truncates; writes nothing to the cluster')
+      .description('save the records that an election truncates, or whole disks; writes nothing to the cluster')
       .addOption(option('--plan <file>', 'read the records that this plan would truncate, from the brokers'))
       .addOption(
         option(
           '--log-dir <dir>',
-          "read the records that the elected leaders lack from a dead broker's mounted log directory; repeatable, or a comma list",
+          "read a stopped broker's log directory: all records, or with --report those that the elected leaders lack; repeatable, or a comma list",
         ).argParser(repeatable),
       )
       .addOption(
         option('--report <file>', 'with --log-dir: the report of that election, or the plan.json of its runbook'),
+      )
+      .addOption(
+        option(
+          '--topic <topic>',
+          'with --log-dir alone: save only the topic with this name or id; repeatable',
+        ).argParser(repeatable),
       )
       .addOption(
         option('--output <dir>', 'save to this new folder, or resume an interrupted save there').makeOptionMandatory(),
@@ -46,6 +52,9 @@ export function salvageCommands(group: Command, run: Run): void {
     )
       .description('replay saved records: produce them at the end of their partitions')
       .addOption(option('--to <topic>', 'replay to the same partitions of this topic instead').argParser(topicName))
+      .addOption(
+        option('--new-cluster', 'replay to the topics of the same names, although the cluster id or topic ids differ'),
+      )
       .addOption(option('--include-uncommitted', 'include transactions that were aborted, or whose outcome is unknown'))
       .addOption(
         option('--include-deleted', 'include records that retention, DeleteRecords or a tombstone may have deleted'),

@@ -28,7 +28,7 @@ import { type SalvageLimits, saveWithProgress } from './driving.js'
 import { journalsIn, localStores } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
 
-interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
+export interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits {
   readonly output: string
 }
 
@@ -103,11 +103,15 @@ async function compareDisks(
   if (replicas.every(({ logs, unreadable }) => logs.length + unreadable.length === 0)) {
     output.note(`${paths}: its broker was elected leader of all that it holds: that election truncated no record of it`)
   }
+  noteWarnings(output, warnings, all)
+  return lost
+}
+
+export function noteWarnings(output: CommandContext['output'], warnings: readonly string[], all: boolean): void {
   const shown = listsEach(warnings.length, all) ? warnings : warnings.slice(0, EXAMPLES)
   for (const warning of shown) output.note(`warning: ${warning}`)
   if (shown.length < warnings.length)
     output.note(`--all shows ${counted(warnings.length - shown.length, 'more warning')}`)
-  return lost
 }
 
 /** What the salvage of that election has, and the disks need not supply; with its folder, if that is intact. */
@@ -131,7 +135,7 @@ async function alreadySaved(
   return { saved: new AlreadySaved(files), folders: files.length > 0 && problems.length === 0 ? [salvageFolder] : [] }
 }
 
-function notCompared({ replicas }: LostOnDisk): Remark[] {
+export function notCompared({ replicas }: LostOnDisk): Remark[] {
   return [
     ...replicas.flatMap(({ elected: { topic, partition }, unreadable }) =>
       unreadable.map((text) => ({ topic, partition, code: 'unreadable', text })),
@@ -254,6 +258,6 @@ function stillUnsavedText({ broker, report, partitions }: UnreadDisk): string {
 }
 
 /** No cluster was asked, and the next command needs one. */
-function withServers(options: ConnectionOptions): ConnectionOptions {
+export function withServers(options: ConnectionOptions): ConnectionOptions {
   return namesCluster(options) ? options : { ...options, bootstrapServer: 'HOST:PORT' }
 }

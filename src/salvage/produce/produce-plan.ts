@@ -11,6 +11,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { systemTopic } from '../../kafka/cluster/system-topics.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
+import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
@@ -23,6 +24,8 @@ import { type ClusterToProduce, ProduceError, Target } from './target.js'
 export interface ProduceChoice extends SavedSelection {
   /** Another topic, to the partitions of the same numbers; null: each back to its own. */
   readonly to: string | null
+  /** The topics of the same names are meant, whichever ids they and their cluster have. */
+  readonly newCluster?: boolean
   readonly includeUncommitted: boolean
   /** Also records that Kafka or an application has deleted, or may have. */
   readonly includeDeleted: boolean
@@ -61,6 +64,8 @@ export interface ProducePlan {
 export const AT_ONCE = 8
 /** Timeout of each request, ms. */
 const TIMEOUT_MS = 30_000
+/** Missing topics that a refusal names. */
+const NAMED_TOPICS = 5
 
 /**
  * Reads what is saved, and where it would go. Sends nothing that writes.
@@ -100,7 +105,9 @@ export async function planProduce(
       isOwnTopic:
         salvage.manifest.clusterId === clusterId &&
         saved.topic === to.topic &&
-        sameTopic(saved, topicIds.get(to.topic) ?? null),
+        sameTopic(saved, topicIds.get(to.topic) ?? null) &&
+        // New controllers may have been given the old cluster id, so only a topic id proves a shared history.
+        (choice.newCluster !== true || saved.topicId !== null),
       limits: limits.get(to.topic) ?? null,
       includeUncommitted: choice.includeUncommitted,
       includeDeleted: choice.includeDeleted,
@@ -168,9 +175,9 @@ function refuseChoice(
     )
   }
   if (to === null) {
-    if (manifest.clusterId === clusterId) return
+    if (manifest.clusterId === clusterId || choice.newCluster === true) return
     throw refused(
-      `${folder}: is of cluster ${manifest.clusterId}, this is ${clusterId}: connect to that one, or name a topic of this one with --to`,
+      `${folder}: is of cluster ${manifest.clusterId}, this is ${clusterId}: connect to that one, add --new-cluster if this one replaces it, or name a topic of this one with --to`,
     )
   }
   if (INTERNAL_TOPICS.has(to)) throw refused(`${to} is an internal topic: no records are produced to it`)
@@ -187,11 +194,12 @@ function refused(message: string): RefusedError {
 async function refuseTargets(
   cluster: ClusterToProduce,
   routes: readonly { readonly saved: SavedPartition; readonly to: TopicPartition }[],
-  { to }: { readonly to: string | null },
+  { to, newCluster = false }: ProduceChoice,
 ): Promise<readonly PartitionState[]> {
   if (routes.length === 0) return []
   const { found, missing } = await cluster.readPartitions(routes.map((route) => route.to))
   if (to !== null && missing.length > 0) await refuseOtherTopic(cluster, to, missing)
+  if (newCluster) refuseUncreated(missing)
   const states = new Map(found.map((state) => [partitionName(state), state]))
   const unknown = new Map(missing.map((one) => [partitionName(one), one]))
   const faults = routes.flatMap((route) => {
@@ -199,13 +207,30 @@ async function refuseTargets(
     const state = states.get(name)
     return state === undefined
       ? `${name} ${missingText(unknown.get(name)?.code)}`
-      : (stateFault(route.saved, state, to !== null) ?? [])
+      : (stateFault(route.saved, state, to !== null || newCluster) ?? [])
   })
   const [first] = faults
   if (first === undefined) return found
   const more = faults.length === 1 ? '' : ` (and ${counted(faults.length - 1, 'more partition')} like it)`
-  const other = to === null ? ', or produce to another topic with --to' : ''
+  const other =
+    to === null && !newCluster
+      ? ', add --new-cluster if the metadata was lost, or produce to another topic with --to'
+      : ''
   throw refused(`${first}${more}: choose others with --topic and --partition${other}`)
+}
+
+/** A salvage holds no empty partition, so it shows only the least number of partitions. */
+function refuseUncreated(missing: PartitionsRead['missing']): void {
+  const absent = missing.filter(({ code }) => code === 'unknownTopic' || code === 'unknownPartition')
+  const needs = [...groupBy(absent, ({ topic }) => topic)].map(
+    ([topic, some]) =>
+      `${topic} with at least ${counted(Math.max(...some.map(({ partition }) => partition)) + 1, 'partition')}`,
+  )
+  if (needs.length === 0) return
+  const more = needs.length > NAMED_TOPICS ? `, and ${counted(needs.length - NAMED_TOPICS, 'more topic')}` : ''
+  throw refused(
+    `this cluster needs ${needs.slice(0, NAMED_TOPICS).join(', ')}${more}: create them as salvage take printed (it prints that again if repeated), or choose others with --topic`,
+  )
 }
 
 /** The topic that --to names has to have a partition for each that was saved. Returns where that is not what is wrong. */

@@ -1,0 +1,83 @@
+import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
+import { systemClock } from '../../lib/clock.js'
+import { systemProcesses } from '../../lib/files/process-table.js'
+import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { readManifest } from '../../salvage/manifest-file.js'
+import { salvageToJson } from '../../salvage/report.js'
+import { takeSalvage } from '../../salvage/take/take-salvage.js'
+import { type DiskTopic, topicsOn } from '../../salvage/whole-disks/disk-topics.js'
+import { fileOfOtherHistory, wholeLogs } from '../../salvage/whole-disks/whole-logs.js'
+import type { Remark } from '../../views/grouping.js'
+import { wholeDisksReport } from '../../views/new-cluster.js'
+import { documentText } from '../../views/render.js'
+import { incompleteIn } from '../../views/taken-text.js'
+import type { CommandContext } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { noteReported } from '../process/notes.js'
+import { noteSalvage } from './known-salvages.js'
+import { withOperator } from './operator.js'
+import { type DiskOptions, notCompared, noteWarnings, withServers } from './take-from-disks.js'
+
+/** Saves all records of mounted log directories, for a cluster whose metadata is lost. @returns the exit code */
+export async function takeWholeDisks(
+  context: CommandContext,
+  logDirs: readonly string[],
+  options: DiskOptions & { readonly topic?: readonly string[] },
+): Promise<number> {
+  const { output, interruption } = context
+  const [all, stop] = [options.all === true, interruption.signal]
+  const dirs = await openLogDirs(logDirs, 'stop the broker first')
+  const wanted = options.topic?.flatMap((list) => list.split(','))
+  const { clusterId, topics } = await interruption.whileReading(topicsOn(dirs, wanted, { now: new Date(), stop }))
+  const whole = await interruption.whileReading(wholeLogs(dirs, clusterId, topics))
+  if (whole.replicas.length === 0) {
+    const paths = dirs.map(({ path }) => path).join(',')
+    throw new CliError(EXIT.failed, `${paths}: holds no records, nothing was saved: name the old log directories`)
+  }
+  noteWarnings(output, whole.warnings, all)
+  // The take itself reports a folder that it cannot use.
+  const mixed = fileOfOtherHistory(whole, (await readManifest(options.output).catch(() => null))?.files ?? [])
+  if (mixed !== undefined) {
+    const what = `${options.output}: ${mixed.path} is no part of the best log on these disks`
+    throw new CliError(EXIT.usage, `${what}: name all disks in one command, and a new folder`)
+  }
+
+  // The incident state gets no note of it: its steps would take these records for the loss of an election.
+  const ports = { clock: systemClock, processes: systemProcesses }
+  const limits = { maxBytesPerSecond: null, requestTimeoutMs: 0, timeLimitMs: options.timeLimitMs ?? null, stop }
+  const taken = await withOperator(context, {}, async ({ progress }) => {
+    const taking = { ...limits, acceptedBrokers: new Set<number>() }
+    const report = await takeSalvage(whole.disk, whole.plan, options.output, ports, taking, (event) =>
+      // The opening line speaks of what partitions lose, and is not printed for none.
+      progress({ type: 'salvage', event: event.type === 'started' ? { ...event, partitions: 0 } : event }),
+    )
+    progress({ type: 'saved', report })
+    return report
+  })
+  stop.throwIfAborted()
+  await noteSalvage(output, clusterId, taken.folder)
+
+  const problems = [...incompleteIn(taken), ...notCompared(whole), ...topics.flatMap(namesakeRemarks)]
+  noteReported(output, problems, all)
+  if (output.json) {
+    const { notFound, diverged } = whole
+    const { missing } = await readManifest(taken.folder)
+    const found = topics.map(({ logs: _, namesakes: __, ...topic }) => topic)
+    output.document({ ...salvageToJson(taken), notFound, missing, problems, topics: found, diverged })
+  } else {
+    const tools = { servers: options.bootstrapServer ?? 'HOST:PORT', commandConfig: options.commandConfig ?? null }
+    const report = wholeDisksReport(taken, whole, topics, problems, { connection: withServers(options), tools, all })
+    output.text(documentText(report, { width: output.columns, all }))
+  }
+  return problems.length === 0 ? EXIT.done : EXIT.failed
+}
+
+/** A new cluster has internal topics of its own, and none of them is ever replayed. */
+function namesakeRemarks({ topic, topicId: saved, namesakes }: DiskTopic): Remark[] {
+  return (INTERNAL_TOPICS.has(topic) ? [] : namesakes).map(({ dir, folder, partition, topicId }) => ({
+    topic,
+    partition,
+    code: 'otherTopic',
+    text: `${dir.path}/${folder} is not saved: it has topic id ${topicId}, and the larger topic of that name has ${saved}. Save it to another folder with --topic ${topicId}`,
+  }))
+}

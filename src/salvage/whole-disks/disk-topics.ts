@@ -1,0 +1,81 @@
+import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { type InspectOptions, inspectDirs } from '../inspection/inspect-dirs.js'
+import { type InspectedLog, logsOf } from '../inspection/inspection.js'
+import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+
+export interface DiskLog extends InspectedLog {
+  readonly dir: MountedLogDir
+}
+
+/** A topic as far as disks show it, without any metadata. */
+export interface DiskTopic {
+  readonly topic: string
+  readonly topicId: string | null
+  /** The highest partition number, plus one. Disks that were not named may hold higher ones. */
+  readonly partitions: number
+  /** False: it is not, or no log cleaner has come to it. */
+  readonly isCompacted: boolean
+  readonly logs: readonly DiskLog[]
+  /** Logs with records of the same name and another topic id. A salvage holds one topic of each name. */
+  readonly namesakes: readonly DiskLog[]
+}
+
+/**
+ * The topics on these disks, by name. Of several with one name, the one with the most offsets is chosen.
+ * @param wanted names or topic ids; absent: all
+ * @throws InputFileError in one line
+ */
+export async function topicsOn(
+  dirs: readonly MountedLogDir[],
+  wanted: readonly string[] | undefined,
+  options: InspectOptions,
+): Promise<{ readonly clusterId: string; readonly topics: readonly DiskTopic[] }> {
+  const all: DiskLog[] = []
+  for (const dir of dirs) for (const log of logsOf(await inspectDirs([dir], options))) all.push({ ...log, dir })
+  // A topic that has only -delete folders was deleted on purpose, unless it is asked for.
+  const live = new Set(all.filter(({ role }) => role !== 'delete').map(({ topicId }) => topicId))
+  const isNamed = (log: DiskLog, word: string) => log.topic === word || log.topicId === word
+  const unknown = wanted?.find((word) => !all.some((log) => isNamed(log, word)))
+  if (unknown !== undefined) throw new InputFileError(`--topic: these log directories hold no log of ${unknown}`)
+  const chosen = all.filter((log) => wanted?.some((word) => isNamed(log, word)) ?? live.has(log.topicId))
+  const topics = [...groupBy(chosen, ({ topic }) => topic)].map(([topic, logs]) => topicOf(topic, logs))
+  return { clusterId: clusterOf(dirs, all), topics: topics.sort((a, b) => (a.topic < b.topic ? -1 : 1)) }
+}
+
+export function mayHoldRecords({ offsets, damage }: DiskLog): boolean {
+  return offsets === null || damage.length > 0 || offsets.logEndOffset > offsets.logStartOffset
+}
+
+function topicOf(topic: string, named: readonly DiskLog[]): DiskTopic {
+  const sizeOf = (same: readonly DiskLog[]) =>
+    same.reduce((sum, { offsets }) => sum + (offsets === null ? 1 : offsets.logEndOffset - offsets.logStartOffset), 0)
+  const byId = [...groupBy(named, (log) => log.topicId)].filter(([id]) => id !== null)
+  const topicId = byId.sort(([, a], [, b]) => sizeOf(b) - sizeOf(a))[0]?.[0] ?? null
+  const isOwn = (log: DiskLog) => log.topicId === null || log.topicId === topicId
+  const logs = named.filter(isOwn)
+  return {
+    topic,
+    topicId,
+    partitions: logs.reduce((most, { partition }) => Math.max(most, partition + 1), 0),
+    isCompacted: INTERNAL_TOPICS.has(topic) || logs.some((log) => log.dir.checkpointsOf(log).cleanedTo !== null),
+    logs,
+    namesakes: named.filter((log) => !isOwn(log) && mayHoldRecords(log)),
+  }
+}
+
+/** A disk that was started against new controllers has their cluster id. Its topic ids still show where it belongs. */
+function clusterOf(dirs: readonly MountedLogDir[], logs: readonly DiskLog[]): string {
+  const current = logs.filter((log) => log.role === 'current' && mayHoldRecords(log)).map(({ dir }) => dir)
+  const first = [...current, ...dirs].find(({ clusterId }) => clusterId !== null)
+  if (first?.clusterId == null) throw new InputFileError(`${dirs[0]?.path}: its meta.properties has no cluster.id`)
+  const isOwn = ({ dir }: DiskLog) => (dir.clusterId ?? first.clusterId) === first.clusterId
+  const ids = new Set(logs.filter(isOwn).flatMap(({ topicId }) => topicId ?? []))
+  const related = new Set(logs.filter(({ topicId }) => ids.has(topicId ?? '')).map(({ dir }) => dir.clusterId))
+  const foreign = logs.find((log) => !isOwn(log) && !related.has(log.dir.clusterId))?.dir
+  if (foreign === undefined) return first.clusterId
+  throw new InputFileError(
+    `${foreign.path}: is of cluster ${foreign.clusterId}, and ${first.path} of ${first.clusterId}: save each cluster to a folder of its own`,
+  )
+}

@@ -1,0 +1,106 @@
+import type { ElectedPartition } from '../../election/files/report-file.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { byEpoch, distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { rankOrder } from '../../kafka/replication/rank.js'
+import { groupBy } from '../../lib/groups.js'
+import { withoutSuffix } from '../log-dir/folder-names.js'
+import { type LostOnDisk, lostOnDisk } from '../log-dir/lost-on-disk.js'
+import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+import type { SalvagedFile } from '../manifest.js'
+import type { PartitionLoss } from '../take/partition-salvage.js'
+import { type DiskTopic, mayHoldRecords } from './disk-topics.js'
+
+/** Offsets of a log that the best log of its partition has replaced with others. */
+export interface DivergedTail extends TopicPartition {
+  readonly broker: number
+  readonly offsets: number
+}
+
+export interface WholeLogs extends LostOnDisk {
+  readonly diverged: readonly DivergedTail[]
+}
+
+/** A partition whose leader has an empty log. Compared with it, nothing of a disk is left out. */
+export function withEmptyLeader(
+  { topic, topicId, partition }: TopicPartition & { readonly topicId: string | null },
+  { isCompacted, isTiered }: { readonly isCompacted: boolean; readonly isTiered: boolean },
+): ElectedPartition {
+  return {
+    topic,
+    partition,
+    leader: Number.NaN,
+    leaderLog: { topicId, logStartOffset: 0, logEndOffset: 0, epochs: [], epochCoverage: 'whole' },
+    ...(isCompacted ? { isCompacted } : {}),
+    ...(isTiered ? { isTiered } : {}),
+  }
+}
+
+/** Plans to save the best log of each partition of these topics. The other logs supply what it cannot. */
+export async function wholeLogs(
+  dirs: readonly MountedLogDir[],
+  clusterId: string,
+  topics: readonly DiskTopic[],
+): Promise<WholeLogs> {
+  const filled = topics.map((topic) => ({ ...topic, logs: topic.logs.filter(mayHoldRecords) }))
+  const byDir = groupBy(
+    filled.flatMap(({ logs }) => logs),
+    ({ dir }) => dir,
+  )
+  const narrowed = dirs.map((dir) => {
+    const names = (byDir.get(dir) ?? []).map(({ folder }) => folder)
+    return { ...dir, clusterId, folders: groupBy(names, withoutSuffix) }
+  })
+  const elected = filled.flatMap(({ topic, topicId, isCompacted, logs }) =>
+    [...new Set(logs.map(({ partition }) => partition))]
+      .sort((a, b) => a - b)
+      .map((partition) => withEmptyLeader({ topic, topicId, partition }, { isCompacted, isTiered: false })),
+  )
+  const lost = await lostOnDisk(narrowed, { clusterId, elected })
+  const histories = lost.plan.partitions.map(bestHistory)
+  return {
+    ...lost,
+    plan: { ...lost.plan, partitions: histories.map(({ planned }) => planned) },
+    notFound: topics.flatMap(partitionsWithoutLog),
+    diverged: histories.flatMap(({ diverged }) => diverged),
+  }
+}
+
+function bestHistory(all: PartitionLoss): { readonly planned: PartitionLoss; readonly diverged: DivergedTail[] } {
+  const { topic, partition, evidence } = all
+  const logs = evidence.replicas.filter((log) => log.kind === 'read').sort(rankOrder(evidence.state, 'rank'))
+  const [best] = logs
+  if (best === undefined) return { planned: all, diverged: [] }
+  const history = byEpoch(best, best.logStartOffset, best.logEndOffset)
+  const perReplica = all.loss.perReplica.map(({ broker, offsets, ranges: held }) => {
+    const ranges = commonRanges(held, history)
+    return { broker, offsets: offsets === null ? null : offsetsIn(ranges), ranges }
+  })
+  const atLeast = distinctOffsets(perReplica.flatMap(({ ranges }) => ranges))
+  return {
+    planned: { ...all, loss: { known: all.loss.known === null ? null : atLeast, atLeast, perReplica } },
+    diverged: logs.flatMap((log) => {
+      const offsets = offsetsIn(lossOf(best, log).ranges)
+      return offsets === 0 ? [] : { topic, partition, broker: log.broker, offsets }
+    }),
+  }
+}
+
+/** A folder that someone named `backup-20260101` must not stand for millions of partitions. */
+const MOST_PARTITIONS = 100_000
+
+function partitionsWithoutLog({ topic, partitions, logs }: DiskTopic): TopicPartition[] {
+  const found = new Set(logs.map(({ partition }) => partition))
+  const all = Array.from({ length: partitions > MOST_PARTITIONS ? 0 : partitions }, (_, partition) => partition)
+  return all.filter((partition) => !found.has(partition)).map((partition) => ({ topic, partition }))
+}
+
+/** A file of an earlier take that is no part of the planned history: one folder would mix the two. */
+export function fileOfOtherHistory({ plan }: WholeLogs, files: readonly SalvagedFile[]): SalvagedFile | undefined {
+  const planned = new Map(plan.partitions.map((one) => [partitionName(one), one]))
+  return files.find((file) => {
+    const { topicId, loss } = planned.get(partitionName(file)) ?? {}
+    const history = loss?.perReplica.flatMap(({ ranges }) => ranges)
+    return history !== undefined && (topicId !== file.topicId || withoutRanges(file.ranges, history).length > 0)
+  })
+}
