@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import type { WantedRecords } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import type { ElectedPartition } from '../../election/files/report-file.js'
 import type { IncidentEvent, PartitionRanges } from '../../incident/event.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, isCompacted, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -19,6 +18,7 @@ import { rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
+import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import type { StepOutcome } from './operator.js'
 import type { Job, LocalPerformer } from './performing.js'
 import { rangesByPartition, savedEvent } from './record-salvage.js'
@@ -123,16 +123,9 @@ async function openDisk(
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
 ): Promise<LostOnDisk> {
-  const elected = states.map(({ topic, topicId, partition }): ElectedPartition => {
-    const config = snapshot.topicConfigs.get(topic)
-    return {
-      topic,
-      partition,
-      leader: Number.NaN,
-      leaderLog: { topicId, logStartOffset: 0, logEndOffset: 0, epochs: [], epochCoverage: 'whole' },
-      ...(isCompacted(config) ? { isCompacted: true } : {}),
-      ...(config?.remoteStorage === true ? { isTiered: true } : {}),
-    }
+  const elected = states.map((state) => {
+    const config = snapshot.topicConfigs.get(state.topic)
+    return withEmptyLeader(state, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
   })
   return lostOnDisk(await openLogDirs(mounts), { clusterId: snapshot.clusterId, elected })
 }
