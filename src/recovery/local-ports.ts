@@ -6,8 +6,10 @@ import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
 import { nodeRunRecords } from '../incident/repair-runs.js'
 import { nodeDirectoriesStore } from '../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../incident/store.js'
-import { identityOf, openLogDirs } from '../salvage/log-dir/mounted-log-dir.js'
+import type { Hosts } from '../salvage/files/hosts.js'
+import { identityOf, openLogDirs, pathsOf } from '../salvage/log-dir/mounted-log-dir.js'
 import { MANIFEST_NAME } from '../salvage/manifest-file.js'
+import { disksOf } from './drive/performing.js'
 import type { DeclarePorts } from './drive/statement.js'
 import type { RecordPorts } from './read/read-assessment.js'
 
@@ -18,16 +20,19 @@ export interface LocalState {
   readonly memory: SeenEmptyStorage
   readonly journals: Omit<JournalPlace, 'now'>
   readonly servers: readonly string[]
+  /** Absent: no host is reached. */
+  readonly hosts?: Hosts
 }
 
 /** The guide's ports on this machine's files. */
-export function localPorts({ folder, memory, journals, servers }: LocalState): RecordPorts & DeclarePorts {
+export function localPorts({ folder, memory, journals, servers, hosts }: LocalState): RecordPorts & DeclarePorts {
   return {
     memory,
     progress: nodeProgressStore(folder),
     directories: nodeDirectoriesStore(folder),
     runs: nodeRunRecords(folder),
     servers,
+    ...(hosts && { hosts }),
     async leftByElections(clusterId) {
       // That the journals cannot be read is said when a command starts, and refuses every election.
       const found = unfinishedOn(await findRestorable(journals.storage, journals.processes).catch(() => []), clusterId)
@@ -41,10 +46,11 @@ export function localPorts({ folder, memory, journals, servers }: LocalState): R
         () => true,
         () => false,
       ),
-    async identify(path, options) {
-      if (options?.mayRun === true) return identityOf(path)
-
-      const [dir] = await openLogDirs([path])
+    async identify(path, { assessment, mayRun }) {
+      const disks = disksOf(hosts, assessment)
+      const [first = path] = await pathsOf(disks, [path])
+      if (mayRun) return identityOf(disks, first)
+      const [dir] = await openLogDirs([path], { disks })
       if (dir === undefined) throw new Error(`'${path}' names no log directory`)
       return dir
     },

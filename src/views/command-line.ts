@@ -1,4 +1,5 @@
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
+import { HOST_FLAGS, type HostOptions } from '../kafka/config/host-settings.js'
 import { commandLines } from '../lib/text/command-text.js'
 
 /** Commands that can be copied as they stand: started as this program was, and connected as it is. Never a secret: none is in an option. */
@@ -40,7 +41,19 @@ export function connectionWords(options: ConnectionOptions): string[] {
     ...(controllerConfig === undefined ? [] : ['--controller-config', controllerConfig]),
     ...brokerEndpoint.flatMap((endpoint) => ['--broker-endpoint', endpoint]),
     ...(requestTimeoutMs === undefined ? [] : ['--request-timeout-ms', String(requestTimeoutMs)]),
+    ...hostWords(options),
   ]
+}
+
+/** The options that reach the brokers' hosts as this command did. */
+export function hostWords({ hostPrefix, serverProperties, hostLogDirs, serverLog }: HostOptions): string[] {
+  const given = [
+    [HOST_FLAGS.hostPrefix, hostPrefix],
+    [HOST_FLAGS.serverProperties, serverProperties],
+    [HOST_FLAGS.hostLogDirs, hostLogDirs],
+    [HOST_FLAGS.serverLog, serverLog],
+  ] as const
+  return given.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]))
 }
 
 /** What to do next: why, and the command that does it. */
@@ -68,7 +81,7 @@ export function runLines(connection: ConnectionOptions, words: readonly string[]
 }
 
 /** As given on the command line; config/ makes a connection of them. */
-export interface ConnectionOptions {
+export interface ConnectionOptions extends HostOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
   readonly bootstrapController?: string

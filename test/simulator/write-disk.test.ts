@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../../src/kafka/protocol/rpc/fetch.js'
+import { localFiles } from '../../src/salvage/files/local-files.js'
 import { listLogFiles } from '../../src/salvage/log-dir/log-files.js'
 import { openLogDirs } from '../../src/salvage/log-dir/mounted-log-dir.js'
 import { sendControl } from '../../src/simulator/control/control-client.js'
@@ -46,7 +47,7 @@ test('the disk of a dead broker holds what Fetch gave, and the salvage reader op
   expect(dir).toMatchObject({ broker: 1, clusterId: 'SIMULATED-test', warnings: [] })
   expect(dir!.checkpointsOf({ topic: 't', partition: 0 }).logStart).toBe(20)
   expect(readdirSync(into)).not.toContain('t-1')
-  const files = await listLogFiles(join(into, 't-0'), expect.unreachable)
+  const files = await listLogFiles(localFiles, join(into, 't-0'), expect.unreachable)
   expect(files.epochs).toEqual(epochs.map(([epoch, startOffset]) => ({ epoch, startOffset })))
   expect(files.segments).toMatchObject([{ baseOffset: 20 }])
   expect(files.bytes).toBeGreaterThan(380 * 20)

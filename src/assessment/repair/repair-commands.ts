@@ -55,4 +55,4 @@ export function fillCommand(
 
 const SAFE_PATH = /^\/[\w./@:+,=%-]*$/
 /** Must not begin with a dash: ssh would take it for an option. */
-const SAFE_HOST = /^(?!-)[\w.:-]+$/
+export const SAFE_HOST = /^(?!-)[\w.:-]+$/

@@ -19,7 +19,9 @@ interface InspectOptions extends JsonOption {
 export const inspect: CommandHandler<InspectOptions> = async ({ output, interruption }, options) => {
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
-  const dirs = await openLogDirs(options.logDir, 'stop the broker first, or read it over the network with replicas')
+  const dirs = await openLogDirs(options.logDir, {
+    ifRunning: 'stop the broker first, or read it over the network with replicas',
+  })
   if (file !== null) await checkNewFile(file)
   const inspection = await interruption.whileReading(inspectDirs(dirs, { now: new Date(), stop: interruption.signal }))
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import { parseBrokerEndpoints } from '../../kafka/config/bootstrap-servers.js'
 import { endpointText } from '../../kafka/config/endpoint.js'
+import { givenHostSettings, type HostOptions } from '../../kafka/config/host-settings.js'
 import { PROFILE_COLOURS, type RepairCommands } from '../../kafka/config/profile-schema.js'
 import { maskedProfile, type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
@@ -15,7 +16,7 @@ import { PROFILE_SETTINGS, type ProfileSetting } from '../options/profile.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 
-export interface AddProfileOptions extends JsonOption {
+export interface AddProfileOptions extends JsonOption, HostOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
   readonly bootstrapController?: string
@@ -179,6 +180,7 @@ function profileOf(name: string, options: AddProfileOptions): Profile {
     ...(colour === undefined ? {} : { colour }),
     ...(readOnly === true ? { readOnly } : {}),
     ...(brokerEndpoint === undefined ? {} : { brokerEndpoints: endpointsById(brokerEndpoint) }),
+    ...givenHostSettings(options),
     ...repairOf(options),
   }
 }

@@ -11,6 +11,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
 import { withCluster } from '../tasks/connected.js'
+import { withDisksOf } from '../tasks/disks.js'
 import { drivePortsOf, type SalvageLimits, saveWithProgress } from '../tasks/driving.js'
 import { noteSalvage } from '../tasks/known-salvages.js'
 import { planningOptions, savedPlanFor } from '../tasks/plan.js'
@@ -29,12 +30,12 @@ export interface SalvageTakeOptions extends ConnectionOptions, JsonOption, AllOp
 export const salvageTake: CommandHandler<SalvageTakeOptions> = (context, options) => {
   const { plan, logDir, report } = options
   if (plan === undefined && logDir !== undefined && report === undefined)
-    return takeWholeDisks(context, logDir, options)
+    return withDisksOf(context, options, logDir, (disks) => takeWholeDisks(context, disks, logDir, options))
   if (options.topic !== undefined)
     throw new CliError(EXIT.usage, '--topic goes with --log-dir, without --plan and --report')
   if (plan !== undefined && logDir === undefined && report === undefined) return fromBrokers(context, plan, options)
   if (plan === undefined && logDir !== undefined && report !== undefined) {
-    return takeFromDisks(context, logDir, report, options)
+    return withDisksOf(context, options, logDir, (disks) => takeFromDisks(context, disks, logDir, report, options))
   }
   throw new CliError(EXIT.usage, 'give --plan FILE, or --log-dir DIR with or without --report FILE')
 }

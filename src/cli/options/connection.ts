@@ -38,7 +38,7 @@ export function withConnection(command: Command): Command {
     '--command-config <file>',
     'read Java client properties: security.protocol, sasl.*, ssl.*, ...',
   )
-  return command
+  command
     .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers; write IPv6 as [::1]:9092'))
     .addOption(commandConfig)
     .addOption(adminConfigOption(commandConfig))
@@ -63,6 +63,15 @@ export function withConnection(command: Command): Command {
         integer(1, 2_147_483_647),
       ),
     )
+  return withHosts(command)
+}
+
+export function withHosts(command: Command): Command {
+  return command
+    .addOption(option('--host-prefix <command>', "reach a broker's disks through this prefix, as 'ssh {host} sudo -n'"))
+    .addOption(option('--server-properties <path>', 'find the log directories in this file on the host'))
+    .addOption(option('--host-log-dirs <path,...>', 'use these log directories on the host'))
+    .addOption(option('--server-log <path>', 'read why a start fails from this server.log on the host'))
 }
 
 export function withJson(command: Command): Command {

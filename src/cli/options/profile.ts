@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, type Option } from 'commander'
 import type { RepairCommands, StoredProfile } from '../../kafka/config/profile-schema.js'
-import { adminConfigOption, bootstrapControllerOption } from './connection.js'
+import { adminConfigOption, bootstrapControllerOption, withHosts } from './connection.js'
 import { option, repeatable } from './values.js'
 
 /** The options that a profile saves, each with its key in the stored profile or among its repair commands. */
@@ -13,6 +13,10 @@ export const PROFILE_SETTINGS = {
   color: 'colour',
   'read-only': 'readOnly',
   'broker-endpoint': 'brokerEndpoints',
+  'host-prefix': 'hostPrefix',
+  'server-properties': 'serverProperties',
+  'host-log-dirs': 'hostLogDirs',
+  'server-log': 'serverLog',
   'repair-check-disk': 'checkDisk',
   'repair-inspect': 'inspect',
   'repair-stop': 'stop',
@@ -25,7 +29,7 @@ export type ProfileSetting = keyof typeof PROFILE_SETTINGS
 /** The options of `profiles add` and `profiles set`. */
 export function withProfileSettings(command: Command): Command {
   const commandConfig = option('--command-config <file>', 'use these Java client properties; only the path is saved')
-  return command
+  command
     .addOption(option('--bootstrap-server <host:port,...>', 'connect to these brokers'))
     .addOption(commandConfig)
     .addOption(adminConfigOption(commandConfig))
@@ -39,6 +43,7 @@ export function withProfileSettings(command: Command): Command {
         repeatable,
       ),
     )
+  return withHosts(command)
     .addOption(option('--repair-check-disk <command>', "check a broker's disk with this command"))
     .addOption(option('--repair-inspect <command>', "read a stopped broker's disks with this command"))
     .addOption(option('--repair-stop <command>', 'stop a broker with this command'))

@@ -7,9 +7,11 @@ import { type ClusterSnapshot, fromControllersText } from '../../kafka/cluster/s
 import { serversToAdd, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import type { ConnectionSettings } from '../../kafka/config/connection-settings.js'
 import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import { resolveHosts } from '../../kafka/config/host-settings.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../kafka/config/resolve-connection.js'
 import { absoluteInput } from '../../lib/standard-input.js'
+import { Hosts } from '../../salvage/files/hosts.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
@@ -43,6 +45,7 @@ export interface Connected {
   readonly servers: readonly string[]
   /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
+  readonly hosts: Hosts
   /** For printed commands of Kafka's own tools. Its servers are completed as those of `connection`. */
   readonly tools: ToolConnection
   /**
@@ -84,13 +87,17 @@ export async function whileConnected<T>(
   try {
     return await use(connected)
   } finally {
+    target.hosts.close()
     await connected.cluster.close()
   }
 }
 
 /** A cluster as the options name it, whether or not it answers. */
 export interface Target
-  extends Pick<Connected, 'name' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'servers' | 'recordFolder'> {
+  extends Pick<
+    Connected,
+    'name' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'hosts' | 'servers' | 'recordFolder'
+  > {
   /** `others`: brokers to try beside the bootstrap servers. The caller closes the cluster. */
   connect(others?: readonly Endpoint[]): Promise<Connected>
 }
@@ -138,6 +145,7 @@ export async function resolveTarget(
     journals,
     memory: seenEmptyIn(servers, journalFolder),
     repairCommands,
+    hosts: new Hosts(resolveHosts(options, profile), settings.readOnly),
     servers,
     recordFolder: journalFolder ?? seenFolder(),
   }

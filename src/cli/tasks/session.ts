@@ -59,8 +59,8 @@ export function assessmentFor(connected: Connected, options: Partial<ReadOptions
 export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES) } as const
 
 export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DeclarePorts {
-  const { memory, journals, servers, recordFolder } = target
-  const ports = localPorts({ folder: recordFolder, memory, journals, servers })
+  const { memory, journals, servers, recordFolder, hosts } = target
+  const ports = localPorts({ folder: recordFolder, memory, journals, servers, hosts })
   const holdMs = configuredHoldMs()
   return {
     ...ports,
@@ -113,6 +113,7 @@ export async function withSession<T>(
   try {
     return await use({ target, ports, folder, read })
   } finally {
+    target.hosts.close()
     await disconnect()
   }
 }

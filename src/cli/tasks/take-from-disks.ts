@@ -9,6 +9,7 @@ import { groupBy } from '../../lib/groups.js'
 import { commandText, shellWord } from '../../lib/text/command-text.js'
 import { brokerList, count, counted } from '../../lib/text/wording.js'
 import type { SalvageReport } from '../../salvage/events.js'
+import type { Disks } from '../../salvage/files/hosts.js'
 import { foldersOf } from '../../salvage/log-dir/folder-names.js'
 import { AlreadySaved, intactFiles, type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
@@ -35,6 +36,7 @@ export interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits
 /** Saves what the election of a report has cut from mounted log directories. @returns the exit code */
 export async function takeFromDisks(
   context: CommandContext,
+  disks: Disks,
   logDirs: readonly string[],
   reportPath: string,
   options: DiskOptions,
@@ -42,7 +44,7 @@ export async function takeFromDisks(
   const { output, interruption } = context
   const all = options.all === true
   const report = parseReportFile(await readInputFile(reportPath), reportPath)
-  const dirs = await openLogDirs(logDirs)
+  const dirs = await openLogDirs(logDirs, { disks })
   const earlier = await interruption.whileReading(alreadySaved(context, dirs, report))
   const lost = await interruption.whileReading(compareDisks(context, dirs, report, earlier.saved, all))
   // No broker is asked: nothing is to be spared, and nothing times out.

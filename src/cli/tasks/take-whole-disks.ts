@@ -1,6 +1,7 @@
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
+import type { Disks } from '../../salvage/files/hosts.js'
 import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report.js'
@@ -21,12 +22,13 @@ import { type DiskOptions, notCompared, noteWarnings, withServers } from './take
 /** Saves all records of mounted log directories, for a cluster whose metadata is lost. @returns the exit code */
 export async function takeWholeDisks(
   context: CommandContext,
+  disks: Disks,
   logDirs: readonly string[],
   options: DiskOptions & { readonly topic?: readonly string[] },
 ): Promise<number> {
   const { output, interruption } = context
   const [all, stop] = [options.all === true, interruption.signal]
-  const dirs = await openLogDirs(logDirs, 'stop the broker first')
+  const dirs = await openLogDirs(logDirs, { disks, ifRunning: 'stop the broker first' })
   const wanted = options.topic?.flatMap((list) => list.split(','))
   const { clusterId, topics } = await interruption.whileReading(topicsOn(dirs, wanted, { now: new Date(), stop }))
   const whole = await interruption.whileReading(wholeLogs(dirs, clusterId, topics))

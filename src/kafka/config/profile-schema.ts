@@ -54,6 +54,15 @@ const command = z
     }
   })
 
+const hostPrefix = command.refine(
+  (argv) => !argv.some((word) => word.includes('{logDir}')),
+  '{logDir} has no value here; use {host} or {broker}',
+)
+
+const ABSOLUTE = "an absolute path on the broker's host is expected"
+const pathOnHost = text.startsWith('/', ABSOLUTE)
+const pathsOnHost = text.refine((list) => list.split(',').every((path) => path.trim().startsWith('/')), ABSOLUTE)
+
 /** An object with these fields and no others. */
 function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   const known = Object.keys(shape).join(', ')
@@ -103,6 +112,14 @@ const storedProfile = fields({
     })
     .readonly()
     .exactOptional(),
+  /** The command that `sh` is appended to, to get a shell on a broker's host. */
+  hostPrefix: hostPrefix.exactOptional(),
+  /** Path of server.properties on a broker's host. */
+  serverProperties: pathOnHost.exactOptional(),
+  /** `path,path` of the log directories there. */
+  hostLogDirs: pathsOnHost.exactOptional(),
+  /** Path of server.log there. */
+  serverLog: pathOnHost.exactOptional(),
   repair: fields({ commands: repairCommands.readonly().exactOptional() }).readonly().exactOptional(),
 }).readonly()
 

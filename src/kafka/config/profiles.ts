@@ -14,7 +14,8 @@ import { ensureFolder, FILE_MODE } from './state-folder.js'
 export type Profile = StoredProfile & { readonly name: string }
 
 /** A profile as it may be shown: what looks like a secret in its commands is not. */
-export function maskedProfile(profile: Profile): Profile {
+export function maskedProfile(stored: Profile): Profile {
+  const profile = { ...stored, ...(stored.hostPrefix && { hostPrefix: maskedCommand(stored.hostPrefix) }) }
   const commands = profile.repair?.commands
   if (commands === undefined) return profile
   const masked = Object.entries(commands).map(([name, argv]) => [name, maskedCommand(argv)])

@@ -1,4 +1,4 @@
-import { posix, resolve } from 'node:path'
+import { posix } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { CopyChoice, Step } from '../../assessment/steps/step.js'
 import { isPartOfCopy } from '../../assessment/steps/step.js'
@@ -9,6 +9,7 @@ import { record } from '../../incident/incident-stores.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -48,7 +49,7 @@ export async function declare(
   const mayBeMounts = disks === 'intact' || disks === 'readable' || isAsked('mount')
   const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
   const { mounts, named } = mayBeMounts
-    ? await sortPaths(statement, brokerPaths, snapshot.clusterId, ports)
+    ? await sortPaths(statement, brokerPaths, assessment, ports)
     : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
   const isUp = state === 'up'
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
@@ -148,19 +149,24 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
 async function sortPaths(
   { broker, disks, logDirs }: Statement,
   brokerPaths: readonly string[],
-  clusterId: string,
+  assessment: Assessment,
   { identify }: DeclarePorts,
 ): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
+  const { clusterId } = assessment.view.snapshot
   const mounts: string[] = []
   for (const path of logDirs) {
-    const found = await identify(path).catch(errorText)
+    const found = await identify(path, { assessment, mayRun: false }).catch(errorText)
     if (typeof found !== 'string' && found.broker === broker && (found.clusterId ?? clusterId) === clusterId)
-      mounts.push(resolve(path))
+      mounts.push(absolutePath(path))
     else if (brokerPaths.includes(path)) continue
     else if (typeof found === 'string') {
       const isPair = disks === 'readable' && logDirs.length > 1
       const hint = isPair ? ' (if it names a replaced directory on the broker, declare that emptied first)' : ''
       throw new InputFileError(`${found}${hint}; nothing was recorded`)
+    } else if (found.broker === broker) {
+      throw new InputFileError(
+        `${path}: is of cluster ${found.clusterId}, not of ${clusterId}, and Kafka refuses it too. Do not edit the id: every log can become a stray. Mount the right disk, or run inspect on it`,
+      )
     } else {
       const owner = `broker ${found.broker} of cluster ${found.clusterId ?? clusterId}`
       throw new InputFileError(`${path}: belongs to ${owner}; name a log directory of broker ${broker}`)
@@ -186,15 +192,15 @@ function copyQuestionFor(
  * @throws InputFileError for a wrong path; RefusedError if its file system cannot take a copy
  */
 async function nameCopyTarget(
-  { view: { snapshot } }: Assessment,
+  assessment: Assessment,
   { step, choice }: { readonly step: Step; readonly choice: CopyChoice },
   paths: readonly string[],
   ports: DeclarePorts,
 ): Promise<string> {
-  const { clusterId, readAt: at } = snapshot
+  const { clusterId, readAt: at } = assessment.view.snapshot
   let target: CopyChoice['targets'][number] | undefined
   for (const path of paths) {
-    const owner = await ports.identify(path, { mayRun: true })
+    const owner = await ports.identify(path, { assessment, mayRun: true })
     const candidates = target === undefined ? choice.targets : [target]
     target = candidates.find(({ broker }) => broker === owner.broker && (owner.clusterId ?? clusterId) === clusterId)
     if (target !== undefined) continue
@@ -209,7 +215,7 @@ async function nameCopyTarget(
     return text
   }
   const { broker, partitions } = target
-  const dirs = [...new Set(paths.map((path) => resolve(path)))]
+  const dirs = [...new Set(paths.map(absolutePath))]
   for (const dir of dirs) await refuseWithoutExchange(dir)
   const text = `Broker ${broker} takes the copy, in ${dirs.join(', ')}.`
   await record(

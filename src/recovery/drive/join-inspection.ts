@@ -19,7 +19,7 @@ import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { hasFolder, loadedLogs, replicasIn } from './loaded-logs.js'
 import type { StepOutcome } from './operator.js'
 import { type MatchedLog, whyOutdated } from './outdated-inspection.js'
-import type { Job, LocalPerformer } from './performing.js'
+import { disksOf, type Job, type LocalPerformer } from './performing.js'
 
 /** What joining needs. A `Performer` has it. */
 export interface JoinPorts extends IncidentStores {
@@ -165,10 +165,11 @@ async function diskReadOf(
 export async function inspect({ assessment, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { broker, mounts } = action
   const { clusterId, topicConfigs } = assessment.view.snapshot
+  const disks = disksOf(performer.hosts, assessment)
   const asked = assessment.incident.progress.asked?.step
   const isStarting = asked?.kind === 'start' && asked.broker === broker
-  if (!isStarting) await awaitRelease(mounts, performer.clock, performer.stop)
-  const dirs = await openLogDirs(mounts, 'if it is starting, go on once it is up')
+  if (!isStarting) await awaitRelease(disks, mounts, performer.clock, performer.stop)
+  const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'if it is starting, go on once it is up' })
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
   if (other !== undefined) {
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`

@@ -12,7 +12,7 @@ import { freeName } from '../../lib/files/free-name.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { counted } from '../../lib/text/wording.js'
 import { type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
-import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
@@ -20,7 +20,7 @@ import type { ClusterToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import type { StepOutcome } from './operator.js'
-import type { Job, LocalPerformer } from './performing.js'
+import { disksOf, type Job, type LocalPerformer } from './performing.js'
 import { rangesByPartition, savedEvent } from './record-salvage.js'
 
 /** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
@@ -101,12 +101,16 @@ interface Source {
 
 async function sourceOf(
   { assessment, action }: Omit<Job<'save'>, 'step'>,
-  { cluster }: LocalPerformer,
+  { cluster, hosts }: LocalPerformer,
 ): Promise<Source> {
   const { snapshot, logs } = assessment.view
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
-    const { disk, plan } = await openDisk(action.disk.mounts, snapshot, states)
+    const dirs = await openLogDirs(action.disk.mounts, {
+      disks: disksOf(hosts, assessment),
+      broker: action.disk.broker,
+    })
+    const { disk, plan } = await openDisk(dirs, snapshot, states)
     return { cluster: disk, partitions: plan.partitions }
   }
   if (cluster === null) throw new TypeError('a save from brokers needs a broker')
@@ -119,7 +123,7 @@ async function sourceOf(
 
 /** Opens the logs of these partitions on mounted directories. They are compared with an empty log, so none is left out. */
 async function openDisk(
-  mounts: readonly string[],
+  dirs: readonly MountedLogDir[],
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
 ): Promise<LostOnDisk> {
@@ -127,5 +131,5 @@ async function openDisk(
     const config = snapshot.topicConfigs.get(state.topic)
     return withEmptyLeader(state, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
   })
-  return lostOnDisk(await openLogDirs(mounts), { clusterId: snapshot.clusterId, elected })
+  return lostOnDisk(dirs, { clusterId: snapshot.clusterId, elected })
 }

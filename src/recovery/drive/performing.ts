@@ -1,9 +1,11 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { Clock } from '../../lib/clock.js'
+import { type Disks, type Hosts, localDisks } from '../../salvage/files/hosts.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
@@ -14,6 +16,8 @@ export interface DrivePorts extends IncidentStores {
   readonly cluster: Cluster & ClusterToSave & ClusterToProduce
   readonly journals: Omit<JournalPlace, 'now'>
   readonly clock: Clock
+  /** Absent: no host is reached. */
+  readonly hosts?: Hosts
   /** `salvages`: each salvage is a new folder below it. */
   readonly folders: { readonly salvages: string; readonly salvageIndex: string; readonly reports: string }
   /** What reports call the cluster. */
@@ -23,6 +27,11 @@ export interface DrivePorts extends IncidentStores {
   readonly requestTimeoutMs: number
   /** For each broker; null: no limit. */
   readonly maxBytesPerSecond: number | null
+}
+
+/** The disks for one step, on hosts as the cluster or the record names them. */
+export function disksOf(hosts: Hosts | undefined, { view, incident }: Assessment): Disks {
+  return hosts?.disks((broker) => lastHostOf(broker, view, incident.progress)) ?? localDisks
 }
 
 /** For the steps that work on disks and on the record. `cluster` null: no broker answers. */

@@ -19,12 +19,12 @@ export interface Statement {
 
 export interface DeclarePorts extends IncidentStores {
   /**
-   * The broker and cluster that a directory of this machine belongs to. Rejects with one line if it is no log directory,
+   * The broker and cluster that a directory belongs to. Rejects with one line if it is no log directory,
    * or if its broker runs and must not.
    */
   identify(
     path: string,
-    options?: { readonly mayRun: boolean },
+    options: { readonly assessment: Assessment; readonly mayRun: boolean },
   ): Promise<{ readonly broker: number; readonly clusterId: string | null }>
 }
 

@@ -36,6 +36,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import type { Hosts } from '../../salvage/files/hosts.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 import { type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
 
@@ -52,6 +53,8 @@ export interface RecordPorts extends IncidentStores {
   readonly choices?: (clusterId: string) => Promise<Choices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
+  /** Absent: no host is reached. */
+  readonly hosts?: Hosts
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
   readonly holdMs?: number
 }

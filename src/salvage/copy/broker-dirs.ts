@@ -5,8 +5,9 @@ import { refuseInLogDir } from '../../lib/files/log-directories.js'
 import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { errorCode } from '../files/files.js'
+import { localDisks } from '../files/hosts.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { errorCode } from '../log-dir/disk-file.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
 import { identityOf, type MountedLogDir, NO_CHECKPOINTS, openLogDirs } from '../log-dir/mounted-log-dir.js'
 import { HEADER_NAME, readHeader } from './journal.js'
@@ -26,7 +27,7 @@ export async function openBrokerDirs(
   if (dirs.length === 0) throw new RefusedError('step', `No log directory of broker ${broker} is named.`)
   const opened: MountedLogDir[] = []
   for (const path of new Set(await Promise.all(dirs.map((dir) => realpath(dir).catch(() => resolve(dir)))))) {
-    const isRunning = await isInUse(path)
+    const isRunning = await isInUse(localDisks, path)
     if (isRunning && !mayRun) throw runningRefusal(broker, path)
     try {
       opened.push(...(isRunning ? [await runningDir(path)] : await openLogDirs([path])))
@@ -52,8 +53,9 @@ export function runningRefusal(broker: number, dir: string): RefusedError {
 
 /** A running broker's checkpoints lag behind its logs, so they are left out. */
 async function runningDir(path: string): Promise<MountedLogDir> {
-  const [identity, folders] = [await identityOf(path), groupBy(await readdir(path), withoutSuffix)]
+  const [identity, folders] = [await identityOf(localDisks, path), groupBy(await readdir(path), withoutSuffix)]
   return {
+    files: localDisks,
     path,
     ...identity,
     folders,

@@ -1,7 +1,8 @@
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncFolder } from '../../lib/files/sync-folder.js'
-import { readOffsetCheckpoint } from '../log-dir/checkpoints.js'
+import { localFiles } from '../files/local-files.js'
+import { checkpointText, readOffsetCheckpoint } from '../log-dir/checkpoints.js'
 import { ownershipIn, textFile, writeVerified } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
 
@@ -18,16 +19,11 @@ const KINDS = Object.keys(FILES) as Kind[]
 /** A partition's entries in the four checkpoints of a log directory. Null: no entry, which Kafka reads as 0. */
 export type Offsets = Readonly<Record<Kind, number | null>>
 
-/** Kafka's checkpoint format: a version, a count, and one line for each entry. */
-export function checkpointText(lines: readonly string[]): string {
-  return `${[0, lines.length, ...lines].join('\n')}\n`
-}
-
 /** @param name the partitionName */
 export async function readOffsets(dir: string, name: string): Promise<Offsets> {
   const offsets: [Kind, number | null][] = []
   for (const kind of KINDS) {
-    offsets.push([kind, (await readOffsetCheckpoint(join(dir, FILES[kind]), () => {})).get(name) ?? null])
+    offsets.push([kind, (await readOffsetCheckpoint(localFiles, join(dir, FILES[kind]), () => {})).get(name) ?? null])
   }
   return Object.fromEntries(offsets) as Offsets
 }
@@ -47,7 +43,7 @@ export async function writeOffsets(dir: string, name: string, offsets: Offsets, 
   for (const kind of KINDS) {
     const path = join(dir, FILES[kind])
     const entries = new Map(
-      await readOffsetCheckpoint(path, () => {
+      await readOffsetCheckpoint(localFiles, path, () => {
         throw new PartitionRefusal(`${path} is damaged or unreadable`)
       }),
     )

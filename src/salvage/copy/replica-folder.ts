@@ -4,12 +4,12 @@ import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot
 import { readEpochCheckpoint } from '../log-dir/checkpoints.js'
 import { foldersOf } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'
+import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { JournalledLog } from './journal.js'
 import { type PlannedFile, sha256Of } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
 
-export const EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
 /** The unit in which stat counts allocated blocks. */
 export const BLOCK_BYTES = 512
 
@@ -42,7 +42,7 @@ export async function findFolder(dirs: readonly MountedLogDir[], wanted: Wanted)
   }
   if (second !== undefined) throw new PartitionRefusal(`both ${dir.path} and ${second.path} have a folder ${name}`)
   const path = join(dir.path, name)
-  const topicId = (await topicIdIn(path)) ?? wanted.topicId
+  const topicId = (await topicIdIn(dir.files, path)) ?? wanted.topicId
   if (wanted.topicId !== null && topicId !== wanted.topicId) {
     throw new PartitionRefusal(`${path} holds another topic of that name (id ${topicId}, not ${wanted.topicId})`)
   }
@@ -69,7 +69,7 @@ export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: W
     files.push({ name, from, bytes: found.size })
     bytes += name.endsWith('index') ? Math.min(found.size, found.blocks * BLOCK_BYTES) : found.size
   }
-  const epochs = await readEpochCheckpoint(join(folder.path, EPOCH_CHECKPOINT), () => {})
+  const epochs = await readEpochCheckpoint(folder.dir.files, join(folder.path, EPOCH_CHECKPOINT), () => {})
   return { ...folder, files, bytes, lastEpoch: epochs.at(-1)?.epoch ?? null }
 }
 

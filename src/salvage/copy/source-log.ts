@@ -4,11 +4,14 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
 import { fitsEpochs, type Run } from '../log-dir/batch-runs.js'
+import { checkpointText } from '../log-dir/checkpoints.js'
+import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { StoredLog } from '../log-dir/stored-log.js'
 import { type Depth, type SegmentName, StoredSegment } from '../log-dir/stored-segment.js'
-import { checkpointText, type Offsets, readOffsets } from './offsets.js'
+import { type Offsets, readOffsets } from './offsets.js'
 import { type PlannedFile, textFile } from './owned-files.js'
-import { EPOCH_CHECKPOINT, type ReplicaFolder } from './replica-folder.js'
+import type { ReplicaFolder } from './replica-folder.js'
 import { PartitionRefusal, type PartitionToCopy } from './request.js'
 
 /** A verified source, as the files and checkpoint entries that the target gets. */
@@ -27,7 +30,13 @@ interface IntactSegment {
 
 export function openLog({ dir, path }: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
   const checkpoints = dir.checkpointsOf(wanted)
-  const context = { broker: dir.broker, checkpoints, isTiered: false, leaderEnd: Number.POSITIVE_INFINITY }
+  const context = {
+    files: dir.files,
+    broker: dir.broker,
+    checkpoints,
+    isTiered: false,
+    leaderEnd: Number.POSITIVE_INFINITY,
+  }
   return StoredLog.open(path, { ...context, isCompacted: isCompacted(dir, wanted) }, () => {}, depth)
 }
 
@@ -67,7 +76,7 @@ export async function readSourceLog(
   if ((segments[0]?.name.baseOffset ?? logEndOffset) > logStartOffset) files.unshift(emptyAt(logStartOffset))
   if (segments.at(-1)?.runs.at(-1)?.to !== logEndOffset - 1) files.push(emptyAt(logEndOffset))
   files.push(textFile(EPOCH_CHECKPOINT, checkpointText(epochs.map((start) => `${start.epoch} ${start.startOffset}`))))
-  if (source.topicId !== null) files.push(textFile('partition.metadata', `version: 0\ntopic_id: ${source.topicId}`))
+  if (source.topicId !== null) files.push(textFile(TOPIC_ID_FILE, topicIdText(source.topicId)))
 
   const { highWatermark, cleanedTo } = await readOffsets(source.dir.path, partitionName(wanted))
   const withinLog = (offset: number): number => Math.min(Math.max(offset, logStartOffset), logEndOffset)

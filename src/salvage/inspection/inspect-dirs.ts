@@ -1,10 +1,10 @@
-import { access, constants } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
+import { absolutePath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../lib/text/wording.js'
+import { errorCode } from '../files/files.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { errorCode } from '../log-dir/disk-file.js'
 import { parseFolder } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'
 import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from '../log-dir/mounted-log-dir.js'
@@ -14,6 +14,8 @@ import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS,
 const METADATA_TOPIC = '__cluster_metadata'
 /** Logs that are read at once: enough to keep a disk's queue busy, and far below any limit on open files. */
 const AT_ONCE = 16
+/** The same on a host, where what is read at once shares its commands. */
+const AT_ONCE_ON_HOST = 256
 
 export interface InspectOptions {
   readonly now: Date
@@ -29,9 +31,9 @@ export interface InspectOptions {
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
   const identity = commonOwnerOf(dirs)
   const directories: InspectedDirectory[] = []
-  for (const dir of dirs) directories.push(await inspectDir({ ...dir, path: resolve(dir.path) }, options))
-  for (const { path } of dirs) {
-    if (await isInUse(path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
+  for (const dir of dirs) directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options))
+  for (const { files, path } of dirs) {
+    if (await isInUse(files, path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
   }
   return { ...identity, host: hostname(), inspectedAt: options.now.toISOString(), directories }
 }
@@ -61,15 +63,7 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<
       return name === null ? [] : [{ folder, ...name }]
     })
   if (named.length > MOST_LOGS) throw new InputFileError(`${path}: has more than ${count(MOST_LOGS)} logs`)
-  const read: (InspectedLog | null)[] = []
-  const queue = named.entries()
-  const work = async (): Promise<void> => {
-    for (const [index, name] of queue) {
-      options.stop?.throwIfAborted()
-      read[index] = await inspectLog(dir, name, options)
-    }
-  }
-  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  const read = await forEachIn(path, named, (name) => inspectLog(dir, name, options), options.stop)
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   return {
@@ -83,6 +77,25 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<
   }
 }
 
+/** Reads something of each entry of a directory, as many at once as suits its place. */
+export async function forEachIn<Entry, Result>(
+  dir: string,
+  entries: readonly Entry[],
+  read: (entry: Entry) => Promise<Result>,
+  stop?: AbortSignal,
+): Promise<Result[]> {
+  const results: Result[] = []
+  const queue = entries.entries()
+  const work = async (): Promise<void> => {
+    for (const [index, entry] of queue) {
+      stop?.throwIfAborted()
+      results[index] = await read(entry)
+    }
+  }
+  await Promise.all(Array.from({ length: parseHostPath(dir) === null ? AT_ONCE : AT_ONCE_ON_HOST }, work))
+  return results
+}
+
 /** Null: it is a file with the name of a log, which Kafka ignores too. */
 async function inspectLog(
   dir: MountedLogDir,
@@ -92,12 +105,12 @@ async function inspectLog(
   const path = join(dir.path, name.folder)
   const context = contextOf(dir, name, options)
   const warnings: string[] = []
-  const identity = { ...name, topicId: await topicIdIn(path) }
+  const identity = { ...name, topicId: await topicIdIn(dir.files, path) }
   try {
     const stored = await StoredLog.open(path, context, (text) => warnings.push(text), 'tail')
     // What this user may not read, the broker may.
     for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
-      if (!stored.files.absent.includes(segment)) await access(segment, constants.R_OK)
+      if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
     }
     const { damage: found, ...loaded } = await stored.loading()
     const offsets = offsetsSchema.safeParse(offsetsOf(stored, context.checkpoints)).data ?? null
@@ -114,6 +127,7 @@ async function inspectLog(
 function contextOf(dir: MountedLogDir, name: NamedFolder, { isCompacted }: InspectOptions): LogContext {
   const recorded = dir.checkpointsOf(name)
   return {
+    files: dir.files,
     broker: dir.broker,
     checkpoints: name.role === 'current' ? recorded : NO_CHECKPOINTS,
     isCompacted: recorded.cleanedTo !== null || isCompacted?.(name.topic) === true,

@@ -1,19 +1,25 @@
 import type { EpochStart } from '../../kafka/cluster/replica-log.js'
-import { readIfThere } from '../../lib/files/cluster-file.js'
-import { errorCode } from './disk-file.js'
+import { errorCode, type Files, readEnd } from '../files/files.js'
 
 /** Receives one line about a problem that does not stop the salvage. */
 export type Warn = (text: string) => void
 
+export const OFFSET_ENTRY = /^\S+\s+\d+\s+-?\d{1,15}$/
+export const EPOCH_ENTRY = /^\d{1,9}\s+\d{1,15}$/
+
 /** Offsets by partitionName (Kafka's OffsetCheckpointFile). Empty if the file is missing or damaged. */
-export async function readOffsetCheckpoint(path: string, warn: Warn): Promise<ReadonlyMap<string, number>> {
-  const entries = await readEntries(path, /^\S+\s+\d+\s+-?\d{1,15}$/, warn)
+export async function readOffsetCheckpoint(
+  files: Files,
+  path: string,
+  warn: Warn,
+): Promise<ReadonlyMap<string, number>> {
+  const entries = await readEntries(files, path, OFFSET_ENTRY, warn)
   return new Map(entries.map(([topic, partition, offset]) => [`${topic}-${partition}`, Number(offset)]))
 }
 
 /** Kafka's LeaderEpochCheckpointFile. Empty if the file is missing or damaged. */
-export async function readEpochCheckpoint(path: string, warn: Warn): Promise<readonly EpochStart[]> {
-  const entries = await readEntries(path, /^\d{1,9}\s+\d{1,15}$/, warn)
+export async function readEpochCheckpoint(files: Files, path: string, warn: Warn): Promise<readonly EpochStart[]> {
+  const entries = await readEntries(files, path, EPOCH_ENTRY, warn)
   const epochs = entries.map(([epoch, offset]) => ({ epoch: Number(epoch), startOffset: Number(offset) }))
   const isAscending = epochs.every(({ epoch, startOffset }, index) => {
     const before = epochs[index - 1]
@@ -22,17 +28,24 @@ export async function readEpochCheckpoint(path: string, warn: Warn): Promise<rea
   return isAscending ? epochs : ignored(path, 'is damaged', warn)
 }
 
-/** A checkpoint has a version, a count, and one line for each entry. */
-async function readEntries(path: string, entry: RegExp, warn: Warn): Promise<string[][]> {
-  const bytes = await readIfThere(path).catch(errorCode)
+async function readEntries(files: Files, path: string, entry: RegExp, warn: Warn): Promise<string[][]> {
+  const bytes = await readEnd(files, path).catch(errorCode)
   if (typeof bytes === 'string') return ignored(path, `cannot be read (${bytes})`, warn)
+  return entriesOf(String(bytes ?? ''), entry) ?? ignored(path, 'is damaged', warn)
+}
+
+/** A checkpoint has a version, a count, and one line for each entry. Null: it is damaged. */
+export function entriesOf(text: string, entry: RegExp): string[][] | null {
   // Kafka creates its checkpoints as empty files.
-  if (bytes === null || bytes.length === 0) return []
-  const [, count, ...lines] = String(bytes)
-    .trim()
-    .split(/\s*[\r\n]\s*/)
+  if (text === '') return []
+  const [, count, ...lines] = text.trim().split(/\s*[\r\n]\s*/)
   const isWhole = Number(count) === lines.length && lines.every((line) => entry.test(line))
-  return isWhole ? lines.map((line) => line.split(/\s+/)) : ignored(path, 'is damaged', warn)
+  return isWhole ? lines.map((line) => line.split(/\s+/)) : null
+}
+
+/** Kafka's checkpoint format: a version, a count, and one line for each entry. */
+export function checkpointText(lines: readonly string[]): string {
+  return `${[0, lines.length, ...lines].join('\n')}\n`
 }
 
 function ignored(path: string, problem: string, warn: Warn): never[] {

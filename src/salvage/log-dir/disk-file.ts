@@ -1,5 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises'
-import { errorText } from '../../lib/text/error-text.js'
+import { errorCode, type Files, type OpenFile } from '../files/files.js'
 
 /** Bytes read at once. */
 export const WINDOW_BYTES = 1024 * 1024
@@ -22,7 +21,7 @@ export class DiskFile {
   private windowAt = 0
 
   private constructor(
-    private readonly handle: FileHandle,
+    private readonly handle: OpenFile,
     readonly size: number,
     private readonly windowBytes: number,
   ) {}
@@ -31,10 +30,15 @@ export class DiskFile {
    * @param windowBytes read at once; small for a reader that jumps
    * @throws the system's error if the file cannot be opened
    */
-  static async use<T>(path: string, read: (file: DiskFile) => Promise<T>, windowBytes = WINDOW_BYTES): Promise<T> {
-    const handle = await open(path, 'r')
+  static async use<T>(
+    files: Files,
+    path: string,
+    read: (file: DiskFile) => Promise<T>,
+    windowBytes = WINDOW_BYTES,
+  ): Promise<T> {
+    const handle = await files.open(path)
     try {
-      return await read(new DiskFile(handle, (await handle.stat()).size, windowBytes))
+      return await read(new DiskFile(handle, handle.size, windowBytes))
     } finally {
       await handle.close()
     }
@@ -84,7 +88,7 @@ export class DiskFile {
     try {
       // A read that reaches a bad sector returns the bytes before it. Only the next read fails.
       for (let done = 0; done < buffer.length; ) {
-        const { bytesRead } = await this.handle.read(buffer, done, buffer.length - done, at + done)
+        const bytesRead = await this.handle.read(buffer.subarray(done), at + done)
         if (bytesRead === 0) return 'unexpected end of file'
         done += bytesRead
       }
@@ -97,9 +101,4 @@ export class DiskFile {
 
 export function errorWithin(errors: readonly ReadError[], from: number, end: number): ReadError | undefined {
   return errors.find((error) => error.at < end && error.end > from)
-}
-
-/** Such as EIO; the message for an error without a code. */
-export function errorCode(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : errorText(error)
 }

@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ElectedPartition } from '../../election/files/report-file.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { type Files, readEnd, unusable } from '../files/files.js'
 import { foldersOf } from './folder-names.js'
 import type { MountedLogDir } from './mounted-log-dir.js'
 
@@ -22,7 +22,7 @@ export async function copiesOf(dirs: readonly MountedLogDir[], elected: ElectedP
     for (const folder of foldersOf(dir.folders, elected)) {
       const path = join(dir.path, folder)
       const copy = { dir, path, isCurrent: folder === partitionName(elected), mismatch: null }
-      const [found, expected] = [await topicIdIn(path), elected.leaderLog.topicId]
+      const [found, expected] = [await topicIdIn(dir.files, path), elected.leaderLog.topicId]
       if (found === null || expected === null) {
         const mismatch = `${path} has no topic id to compare, and may be of a deleted topic. To save it, name a copy of the directory in which it is called ${partitionName(elected)}`
         copies.push(copy.isCurrent ? copy : { ...copy, mismatch })
@@ -35,8 +35,14 @@ export async function copiesOf(dirs: readonly MountedLogDir[], elected: ElectedP
   return copies.sort((a, b) => Number(b.isCurrent) - Number(a.isCurrent))
 }
 
+export const TOPIC_ID_FILE = 'partition.metadata'
+
+export function topicIdText(topicId: string): string {
+  return `version: 0\ntopic_id: ${topicId}`
+}
+
 /** Null: none is recorded (before Kafka 2.8), or the file is damaged. */
-export async function topicIdIn(folder: string): Promise<string | null> {
-  const text = await readFile(join(folder, 'partition.metadata'), 'utf8').catch(() => '')
+export async function topicIdIn(files: Files, folder: string): Promise<string | null> {
+  const text = String((await readEnd(files, join(folder, TOPIC_ID_FILE)).catch(unusable)) ?? '')
   return /^topic_id: *([\w-]{1,255})\s*$/m.exec(text)?.[1] ?? null
 }

@@ -1,6 +1,6 @@
-import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { EpochStart } from '../../kafka/cluster/replica-log.js'
+import { type Files, unusable } from '../files/files.js'
 import { readEpochCheckpoint, type Warn } from './checkpoints.js'
 import type { EndEvidence } from './segment-index.js'
 import type { SegmentName } from './stored-segment.js'
@@ -21,12 +21,14 @@ export interface LogFiles {
   readonly bytes: number
 }
 
+export const EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
+
 /** Offsets in a segment are int32 relative to its base offset. */
 const SEGMENT_OFFSETS = 2 ** 31
 
 /** @throws the system's error if the folder cannot be listed */
-export async function listLogFiles(folder: string, warn: Warn): Promise<LogFiles> {
-  const names = (await readdir(folder)).filter((name) => /^\d{20}\./.test(name)).sort()
+export async function listLogFiles(files: Files, folder: string, warn: Warn): Promise<LogFiles> {
+  const names = (await files.list(folder)).filter((name) => /^\d{20}\./.test(name)).sort()
   const offsetsOf = (...suffixes: string[]) =>
     new Set(names.filter((name) => suffixes.includes(name.slice(20))).map((name) => Number(name.slice(0, 20))))
   const pathOf = (offset: number, suffix: string) => join(folder, String(offset).padStart(20, '0') + suffix)
@@ -35,6 +37,7 @@ export async function listLogFiles(folder: string, warn: Warn): Promise<LogFiles
     (base) => logs.has(base) || swaps.has(base) || !deleted.has(base),
   )
   const named = (baseOffset: number, isSwap: boolean, endOffset = baseOffset + SEGMENT_OFFSETS): SegmentName => ({
+    files,
     path: pathOf(baseOffset, isSwap ? '.log.swap' : '.log'),
     baseOffset,
     endOffset,
@@ -44,9 +47,9 @@ export async function listLogFiles(folder: string, warn: Warn): Promise<LogFiles
   const segments = bases.map((base, index) =>
     swaps.has(base) && !logs.has(base) ? named(base, true) : named(base, false, bases[index + 1]),
   )
-  const checkpoint = join(folder, 'leader-epoch-checkpoint')
-  const epochs = await readEpochCheckpoint(checkpoint, warn)
-  const sizes = await Promise.all(segments.map(async ({ path }) => (await stat(path).catch(() => null))?.size ?? 0))
+  const checkpoint = join(folder, EPOCH_CHECKPOINT)
+  const epochs = await readEpochCheckpoint(files, checkpoint, warn)
+  const sizes = await Promise.all(segments.map(async ({ path }) => (await files.stat(path).catch(unusable))?.size ?? 0))
   return {
     folder,
     segments,

@@ -8,6 +8,7 @@ import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { errorCode } from '../files/files.js'
 import type { SalvagedFile, SalvageManifest } from '../manifest.js'
 import { readManifest } from '../manifest-file.js'
 import { damageOf, savedPartitions } from '../reading/saved-partition.js'
@@ -15,7 +16,6 @@ import type { Gap, LogAnswer, LogRequest } from '../take/log-source.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
 import type { Warn } from './checkpoints.js'
-import { errorCode } from './disk-file.js'
 import { copiesOf, type LogCopy } from './log-copies.js'
 import { type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
 import { StoredLog } from './stored-log.js'
@@ -99,7 +99,14 @@ async function openReplica(
     }
     const checkpoints = isCurrent ? dir.checkpointsOf(elected) : NO_CHECKPOINTS
     const isCompacted = elected.isCompacted === true || dir.checkpointsOf(elected).cleanedTo !== null
-    const context = { broker, checkpoints, isCompacted, isTiered: elected.isTiered === true, leaderEnd }
+    const context = {
+      files: dir.files,
+      broker,
+      checkpoints,
+      isCompacted,
+      isTiered: elected.isTiered === true,
+      leaderEnd,
+    }
     try {
       const stored = await StoredLog.open(path, context, warn)
       if (!(isLeader && isCurrent && isElectedLog(elected, stored))) logs.push(stored)

@@ -1,19 +1,19 @@
-import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
-import { readIfThere } from '../../lib/files/cluster-file.js'
-import { realPathOf } from '../../lib/files/log-directories.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { errorCode, type Files, readEnd, unusable } from '../files/files.js'
+import { type Disks, localDisks, unreadable } from '../files/hosts.js'
 import { isInUse } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
-import { errorCode } from './disk-file.js'
-import { withoutSuffix } from './folder-names.js'
+import { parseFolder, withoutSuffix } from './folder-names.js'
 import type { EndEvidence } from './segment-index.js'
 
 /** A log directory of a broker that does not run. */
 export interface MountedLogDir {
+  readonly files: Disks
   readonly path: string
   /** Null: it was written by a version that notes none. */
   readonly clusterId: string | null
@@ -51,28 +51,44 @@ export const NO_CHECKPOINTS: LogCheckpoints = {
   isCleanShutdown: false,
 }
 
+export interface OpenOptions {
+  /** Default: this machine alone. */
+  readonly disks?: Disks
+  /** What the operator can do instead, if a broker uses one. */
+  readonly ifRunning?: string
+  /** The owner of a directory that has lost its meta.properties. Absent: such a one is refused. */
+  readonly broker?: number
+}
+
 /**
  * Opens each directory once.
- * @param lists paths, or comma-separated lists of them as in log.dirs
- * @param ifRunning what the operator can do instead, if a broker uses one
+ * @param lists paths, comma-separated lists of them as in log.dirs, or `broker-3:` for all on that broker's host
  * @throws InputFileError in one line
  */
-export async function openLogDirs(
-  lists: readonly string[],
-  ifRunning = 'its records are read over the network, with --plan',
-): Promise<MountedLogDir[]> {
+export async function openLogDirs(lists: readonly string[], options: OpenOptions = {}): Promise<MountedLogDir[]> {
+  const { disks = localDisks } = options
   const dirs = new Map<string, MountedLogDir>()
-  for (const list of lists) {
-    const paths = await pathsIn(list)
-    if (paths.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
-    for (const path of paths) dirs.set(realPathOf(path), await openLogDir(path, ifRunning))
+  for (const path of await pathsOf(disks, lists)) {
+    dirs.set(await disks.realPath(path), await openLogDir(disks, path, options))
   }
   return [...dirs.values()]
 }
 
+/** The single directories that these lists name. @throws InputFileError in one line */
+export async function pathsOf(disks: Disks, lists: readonly string[]): Promise<string[]> {
+  const paths: string[] = []
+  for (const list of lists) {
+    const remote = parseHostPath(list)
+    const named = remote?.path === '' ? (await disks.layoutOf(remote.broker)).logDirs : await pathsIn(disks, list)
+    if (named.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
+    paths.push(...named)
+  }
+  return paths
+}
+
 /** A comma separates two paths, unless it is part of a path that exists. */
-async function pathsIn(list: string): Promise<string[]> {
-  const exists = async (path: string) => (await stat(path).catch(() => null)) !== null
+async function pathsIn(files: Files, list: string): Promise<string[]> {
+  const exists = async (path: string) => (await files.stat(path).catch(unusable)) !== null
   if (await exists(list)) return [list]
   const parts = list.split(',')
   const paths: string[] = []
@@ -84,27 +100,27 @@ async function pathsIn(list: string): Promise<string[]> {
   return paths.filter((path) => path !== '')
 }
 
+/** A broker holds the lock of a log directory. */
+export class InUseError extends InputFileError {}
+
 /** @throws InputFileError in one line: it is no log directory, or in use */
-async function openLogDir(path: string, ifRunning: string): Promise<MountedLogDir> {
-  const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
-    throw new InputFileError(
-      `${path}: ${error.code === 'ENOENT' ? 'no such directory' : `cannot be read (${error.code})`}`,
-    )
-  })
-  if (!found.isDirectory())
+async function openLogDir(files: Disks, path: string, options: OpenOptions): Promise<MountedLogDir> {
+  const { ifRunning = 'its records are read over the network, with --plan', broker } = options
+  const found = await files.stat(path).catch(errorCode)
+  if (found === 'ENOENT') throw new InputFileError(`${path}: no such directory`)
+  if (typeof found === 'string') throw unreadable(path, found)
+  if (found.kind !== 'directory')
     throw new InputFileError(`${path}: is no directory, the log directory of a broker is expected`)
-  if (await isInUse(path)) {
-    throw new InputFileError(`${path}: a running broker uses it: ${ifRunning}`)
-  }
-  const identity = await identityOf(path)
-  const names = await readdir(path).catch((error: unknown) => {
-    throw new InputFileError(`${path}: cannot be read (${errorCode(error)})`)
-  })
+  if (await isInUse(files, path)) throw new InUseError(`${path}: a running broker uses it: ${ifRunning}`)
+  const identity = await identityOf(files, path, broker)
+  const names = await files.list(path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
   const warnings: string[] = []
-  const cleanShutdown = names.includes(CLEAN_SHUTDOWN) ? { brokerEpoch: await shutdownEpochIn(path) } : null
-  const { checkpointsOf, listed } = await readCheckpoints(path, cleanShutdown !== null, (text) => warnings.push(text))
+  const cleanShutdown = names.includes(CLEAN_SHUTDOWN) ? { brokerEpoch: await shutdownEpochIn(files, path) } : null
+  const warn: Warn = (text) => warnings.push(text)
+  const { checkpointsOf, listed } = await readCheckpoints(files, path, cleanShutdown !== null, warn)
   const present = new Set(names)
   return {
+    files,
     path,
     ...identity,
     cleanShutdown,
@@ -115,34 +131,62 @@ async function openLogDir(path: string, ifRunning: string): Promise<MountedLogDi
   }
 }
 
-/** Whose log directory this is, also while its broker runs. @throws InputFileError in one line */
-export async function identityOf(path: string): Promise<Pick<MountedLogDir, 'broker' | 'clusterId' | 'directoryId'>> {
-  const meta = await propertiesIn(join(path, 'meta.properties'))
+export const META_PROPERTIES = 'meta.properties'
+
+export type Identity = Pick<MountedLogDir, 'broker' | 'clusterId' | 'directoryId'>
+
+/** What meta.properties says. Null: it is missing, or names no broker. @throws InputFileError if it cannot be read */
+export async function metaIn(files: Files, dir: string): Promise<Identity | null> {
+  const meta = await propertiesIn(files, join(dir, META_PROPERTIES))
   const broker = Number(meta.get('node.id') ?? meta.get('broker.id') ?? Number.NaN)
-  if (!Number.isSafeInteger(broker) || broker < 0) {
-    throw new InputFileError(`${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`)
-  }
+  if (!Number.isSafeInteger(broker) || broker < 0) return null
   return { broker, clusterId: meta.get('cluster.id') ?? null, directoryId: meta.get('directory.id') ?? null }
+}
+
+/** Entries of a directory in which a log directory is looked for. */
+const MOST_BELOW = 50
+
+/**
+ * Whose log directory this is, also while its broker runs.
+ * @param broker its owner if no file names one
+ * @throws InputFileError in one line
+ */
+export async function identityOf(files: Files, path: string, broker?: number): Promise<Identity> {
+  const meta = await metaIn(files, path)
+  if (meta !== null) return meta
+  const names = (await files.list(path).catch(unusable)) ?? []
+  for (const name of names.toSorted().slice(0, MOST_BELOW)) {
+    if ((await files.stat(join(path, name, META_PROPERTIES)).catch(unusable)) === null) continue
+    throw new InputFileError(`${path}: is no log directory, but ${join(path, name)} below it is one: name that`)
+  }
+  if (broker !== undefined) return { broker, clusterId: null, directoryId: null }
+  const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
+  throw new InputFileError(
+    logs.length === 0
+      ? `${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`
+      : `${path}: has logs of ${someNames(logs)}, but no meta.properties that names a broker, so Kafka exits; for the remedy, run inspect with --broker ID`,
+  )
 }
 
 const MAX_ID_LENGTH = 255
 const CLEAN_SHUTDOWN = '.kafka_cleanshutdown'
 
 /** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. */
-async function shutdownEpochIn(path: string): Promise<number | null> {
-  const text = await textOf(join(path, CLEAN_SHUTDOWN)).catch(() => '')
+async function shutdownEpochIn(files: Files, path: string): Promise<number | null> {
+  const text = String(await readEnd(files, join(path, CLEAN_SHUTDOWN)).catch(unusable))
   const epoch = /"brokerEpoch"\s*:\s*(\d{1,15})\b/.exec(text)?.[1]
   return epoch === undefined ? null : Number(epoch)
 }
 
 async function readCheckpoints(
+  files: Files,
   path: string,
   isCleanShutdown: boolean,
   warn: Warn,
 ): Promise<Pick<MountedLogDir, 'checkpointsOf'> & { readonly listed: readonly string[] }> {
   const read = async (kind: string) => {
     const file = join(path, `${kind}-offset-checkpoint`)
-    return { file, offsets: await readOffsetCheckpoint(file, warn) }
+    return { file, offsets: await readOffsetCheckpoint(files, file, warn) }
   }
   const starts = await read('log-start')
   const cleaned = await read('cleaner')
@@ -162,17 +206,10 @@ async function readCheckpoints(
   return { checkpointsOf, listed: [...highWatermarks.offsets.keys()] }
 }
 
-async function textOf(path: string): Promise<string> {
-  try {
-    return String((await readIfThere(path)) ?? '')
-  } catch (error) {
-    throw new InputFileError(`${path}: cannot be read (${errorCode(error)})`)
-  }
-}
-
 /** Empty if the file is damaged. Kafka writes it with Java's escapes, as in `cluster.id=abc\=\=`. */
-async function propertiesIn(path: string): Promise<ReadonlyMap<string, string>> {
-  const bytes = Buffer.from(await textOf(path))
+async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<string, string>> {
+  const read = await readEnd(files, path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
+  const bytes = Buffer.from(String(read ?? ''))
   try {
     const entries = [...readJavaProperties(bytes, path).entries].map(([key, { value }]) => [key, value.trim()] as const)
     return new Map(entries.filter(([, value]) => value.length > 0 && value.length <= MAX_ID_LENGTH))

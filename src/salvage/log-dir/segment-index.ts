@@ -1,3 +1,4 @@
+import { type Files, unusable } from '../files/files.js'
 import { DiskFile, PAGE_BYTES } from './disk-file.js'
 
 /** A file that shows that a log once reached `endOffset` (exclusive). */
@@ -16,13 +17,14 @@ const TIME_ENTRY_BYTES = 12
  * @param tail the bytes of the segment after its last intact batch
  */
 export async function indexedEnds(
+  files: Files,
   segmentPath: string,
   baseOffset: number,
   tail: { readonly at: number; readonly end: number },
 ): Promise<EndEvidence[]> {
   const evidence = async (suffix: string, read: (file: DiskFile) => Promise<number | null>) => {
     const file = indexPath(segmentPath, suffix)
-    const relative = await DiskFile.use(file, read).catch(() => null)
+    const relative = await DiskFile.use(files, file, read).catch(unusable)
     return relative === null || relative < 0 ? [] : [{ file, endOffset: baseOffset + relative + 1 }]
   }
   return [
@@ -47,6 +49,7 @@ export interface IndexEntry {
  * active index is padded with zeros, and keeps stale entries after a truncation. Null: no entry gave one.
  */
 export function fromLastEntry<T>(
+  files: Files,
   segmentPath: string,
   segmentBytes: number,
   read: (entry: IndexEntry) => Promise<T | null>,
@@ -61,7 +64,7 @@ export function fromLastEntry<T>(
     }
     return null
   }
-  return DiskFile.use(indexPath(segmentPath, '.index'), search, PAGE_BYTES).catch(() => null)
+  return DiskFile.use(files, indexPath(segmentPath, '.index'), search, PAGE_BYTES).catch(unusable)
 }
 
 /**

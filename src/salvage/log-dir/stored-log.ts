@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { type EpochStart, type ReplicaLog, writtenEpoch } from '../../kafka/cluster/replica-log.js'
 import { count } from '../../lib/text/wording.js'
+import type { Files } from '../files/files.js'
 import type { Gap } from '../take/log-source.js'
 import { appendAscending, epochAt, fitsEpochs, type Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'
@@ -12,6 +13,7 @@ import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
 /** What is known about a log from outside its folder. */
 export interface LogContext {
+  readonly files: Files
   readonly broker: number
   readonly checkpoints: LogCheckpoints
   /** There is evidence that the topic is, or was, compacted. */
@@ -55,7 +57,7 @@ export class StoredLog {
    * @throws the system's error if the folder cannot be listed
    */
   static async open(folder: string, context: LogContext, warn: Warn, depth: Depth = 'whole'): Promise<StoredLog> {
-    const files = await listLogFiles(folder, warn)
+    const files = await listLogFiles(context.files, folder, warn)
     const { broker, checkpoints, isCompacted } = context
     const stored = (names: LogFiles['segments'], epochs: readonly EpochStart[]) =>
       names.map((name) => new StoredSegment(name, { isCompacted: isCompacted || name.isSwap, epochs }, depth))

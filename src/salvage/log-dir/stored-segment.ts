@@ -1,6 +1,7 @@
 import { AT } from '../../kafka/records/layout.js'
+import { errorCode, type Files, unusable } from '../files/files.js'
 import { BatchRuns, type Run, type RunRules } from './batch-runs.js'
-import { DiskFile, errorCode, errorWithin, type ReadError } from './disk-file.js'
+import { DiskFile, errorWithin, type ReadError } from './disk-file.js'
 import {
   headerAt,
   intactBatches,
@@ -13,6 +14,7 @@ import {
 import { type EndEvidence, fromLastEntry, type IndexEntry, indexedEnds } from './segment-index.js'
 
 export interface SegmentName extends OffsetBounds {
+  readonly files: Files
   readonly path: string
   /** A `.log.swap` file: finished output of the log cleaner that Kafka had not yet renamed. */
   readonly isSwap: boolean
@@ -57,29 +59,31 @@ export class StoredSegment {
     private readonly depth: Depth = 'whole',
   ) {}
 
-  /** Never rejects: a file that cannot be opened is damaged as a whole. */
+  /** Rejects only with HostError: a file that cannot be opened is damaged as a whole. */
   scan(): Promise<SegmentScan> {
-    this.scanned ??= DiskFile.use(this.name.path, (file) => this.scanFile(file, WHOLE_FILE)).catch((error: unknown) =>
-      this.unreadable(error),
+    this.scanned ??= DiskFile.use(this.name.files, this.name.path, (file) => this.scanFile(file, WHOLE_FILE)).catch(
+      (error: unknown) => this.unreadable(error),
     )
     return this.scanned
   }
 
-  /** A scan that shows how the segment ends, as deep as was asked for. Never rejects. */
+  /** A scan that shows how the segment ends, as deep as was asked for. Rejects only with HostError. */
   ending(): Promise<SegmentScan> {
     if (this.depth === 'whole') return this.scan()
-    this.tailScanned ??= DiskFile.use(this.name.path, (file) => this.scanTail(file), TAIL_BYTES).catch(
+    this.tailScanned ??= DiskFile.use(this.name.files, this.name.path, (file) => this.scanTail(file), TAIL_BYTES).catch(
       (error: unknown) => this.unreadable(error),
     )
     return this.tailScanned
   }
 
-  /** At least the runs that begin below this offset. Never rejects. */
+  /** At least the runs that begin below this offset. Rejects only with HostError. */
   async runsBelow(offset: number): Promise<readonly Run[]> {
     if (this.depth === 'whole' || offset >= this.name.endOffset) return (await this.scan()).runs
     const read = async (file: DiskFile): Promise<readonly Run[]> =>
       (await this.runsOf(file, WHOLE_FILE, offset)).finish()
-    return DiskFile.use(this.name.path, read, TAIL_BYTES).catch(() => [])
+    return DiskFile.use(this.name.files, this.name.path, read, TAIL_BYTES).catch(
+      (error: unknown) => unusable(error) ?? [],
+    )
   }
 
   /**
@@ -87,7 +91,7 @@ export class StoredSegment {
    * @returns one line instead if the disk has failed since the scan
    */
   read(run: Run, from: number, to: number, maxBytes: number): Promise<Buffer | string> {
-    return DiskFile.use(this.name.path, async (file) => {
+    return DiskFile.use(this.name.files, this.name.path, async (file) => {
       let start = this.resume.offset <= from ? Math.max(run.at, this.resume.at) : run.at
       let end = start
       while (end < run.end && end - start < maxBytes) {
@@ -122,7 +126,8 @@ export class StoredSegment {
       const scan = await this.scanFile(file, { from: entry.position, zeros: TAIL_BYTES })
       return scan.runs[0]?.at === entry.position ? scan : null
     }
-    const tail = file.size > TAIL_BYTES ? await fromLastEntry(this.name.path, file.size, fromEntry) : null
+    const tail =
+      file.size > TAIL_BYTES ? await fromLastEntry(this.name.files, this.name.path, file.size, fromEntry) : null
     return tail ?? this.scanFile(file, { from: 0, zeros: TAIL_BYTES })
   }
 
@@ -162,8 +167,10 @@ export class StoredSegment {
   }
 
   private async indexed(at: number, end: number): Promise<EndEvidence[]> {
-    const { path, baseOffset, endOffset } = this.name
-    return (await indexedEnds(path, baseOffset, { at, end })).filter((evidence) => evidence.endOffset <= endOffset)
+    const { files, path, baseOffset, endOffset } = this.name
+    return (await indexedEnds(files, path, baseOffset, { at, end })).filter(
+      (evidence) => evidence.endOffset <= endOffset,
+    )
   }
 
   private failureText(error: unknown): string {

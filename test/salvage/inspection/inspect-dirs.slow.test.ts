@@ -4,6 +4,7 @@ import { execa } from 'execa'
 import fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { AT } from '../../../src/kafka/records/layout.js'
+import { localFiles } from '../../../src/salvage/files/local-files.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
 import { inspectionDocument, logsOf } from '../../../src/salvage/inspection/inspection.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
@@ -226,7 +227,7 @@ it('finds the last index entry within a segment, however the entries are spread'
         })
       const bytes = Math.floor((position * share) / 90)
       const path = join(madeDisk({ [INDEX]: index(entries, padding) }), LOG)
-      const found = await fromLastEntry(path, bytes, async ({ offset }) => offset)
+      const found = await fromLastEntry(localFiles, path, bytes, async ({ offset }) => offset)
       expect(found).toBe(entries.findLast(([, at]) => at < bytes)?.[0] ?? null)
     },
   )

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { systemCalls } from '../../../src/salvage/copy/system-calls.js'
+import { localFiles } from '../../../src/salvage/files/local-files.js'
 import { isInUse } from '../../../src/salvage/log-dir/broker-lock.js'
 import { canMount } from '../../crash/small-disk.js'
 
@@ -18,7 +19,7 @@ it.runIf(canMount())('tells the lock files of two disks apart, although their in
   try {
     expect(new Set(disks.map((disk) => statSync(join(disk, '.lock')).ino)).size).toBe(1)
     expect(systemCalls().tryLock(handle.fd)).toBe(true)
-    expect(await Promise.all(disks.map(isInUse))).toEqual([true, false])
+    expect(await Promise.all(disks.map((disk) => isInUse(localFiles, disk)))).toEqual([true, false])
   } finally {
     await handle.close()
     for (const disk of disks) {

@@ -1,0 +1,41 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { onlyIfAllDown } from '../../kafka/cluster/connections.js'
+import { resolveHosts } from '../../kafka/config/host-settings.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
+import { disksOf } from '../../recovery/drive/performing.js'
+import { type Disks, Hosts } from '../../salvage/files/hosts.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
+import { namesCluster } from '../options/connection.js'
+import type { CommandContext } from '../process/context.js'
+import { withSession } from './session.js'
+
+/**
+ * The disks for a command that needs no cluster. One that the options name gives the addresses of the hosts.
+ * `assessment` null: none is named, or nothing is known of it.
+ */
+export async function withDisks<T>(
+  context: CommandContext,
+  options: ConnectionOptions,
+  use: (disks: Disks, assessment: Assessment | null) => Promise<T>,
+): Promise<T> {
+  if (namesCluster(options)) {
+    return withSession(context, options, async ({ read, target: { hosts } }) => {
+      const reading = await read().catch(onlyIfAllDown)
+      if (reading instanceof Error) return use(hosts.disks(), null)
+      return use(disksOf(hosts, reading.assessment), reading.assessment)
+    })
+  }
+  const hosts = new Hosts(resolveHosts(options), options.readOnly === true)
+  return use(hosts.disks(), null).finally(() => hosts.close())
+}
+
+/** The same for these paths. The cluster is not asked if all of them are on this machine. */
+export function withDisksOf<T>(
+  context: CommandContext,
+  options: ConnectionOptions,
+  paths: readonly string[],
+  use: (disks: Disks) => Promise<T>,
+): Promise<T> {
+  const isLocal = paths.every((path) => parseHostPath(path) === null)
+  return withDisks(context, isLocal ? { readOnly: options.readOnly === true } : options, use)
+}

@@ -1,0 +1,98 @@
+import { InputFileError } from '../../lib/input-file-error.js'
+import { errorText } from '../../lib/text/error-text.js'
+
+export interface FileInfo {
+  readonly kind: 'file' | 'directory' | 'other'
+  /** Bytes. */
+  readonly size: number
+  /** The permission bits. */
+  readonly mode: number
+  readonly uid: number
+  readonly gid: number
+  /** Tells the file systems of one machine apart. */
+  readonly device: number
+  /** Seconds since 1970. */
+  readonly modifiedAt: number
+}
+
+export interface OpenFile {
+  /** Bytes. */
+  readonly size: number
+  /** Returns the number of bytes, which is less than the buffer holds before an unreadable sector and at the end. */
+  read(buffer: Buffer, at: number): Promise<number>
+  close(): Promise<void>
+}
+
+export interface Space {
+  /** For a user other than root. Bytes. */
+  readonly freeBytes: number
+  /** Null: the file system does not count its inodes. */
+  readonly freeInodes: number | null
+}
+
+/** Reads the disks of this machine or of a broker's host. A failure rejects with the system's `code`, or with HostError. */
+export interface Files {
+  /** Follows links. */
+  stat(path: string): Promise<FileInfo>
+  list(path: string): Promise<string[]>
+  open(path: string): Promise<OpenFile>
+  /** Without links. A path that does not exist is returned as it is. */
+  realPath(path: string): Promise<string>
+  space(path: string): Promise<Space>
+  /** Whether a process holds a lock on the file. Of one in a container that the reader cannot see, it is not known: false. */
+  isLocked(path: string): Promise<boolean>
+}
+
+/** A host cannot be reached, or its connection has ended. The message is one line. */
+export class HostError extends InputFileError {}
+
+/**
+ * Such as EIO; the message for an error without a code.
+ * @throws HostError, since a lost connection must never count as a damaged or missing file
+ */
+export function errorCode(error: unknown): string {
+  if (error instanceof HostError) throw error
+  return error instanceof Error && 'code' in error ? String(error.code) : errorText(error)
+}
+
+/** For `catch`: the file cannot be used, whatever the reason. @throws HostError */
+export function unusable(error: unknown): null {
+  errorCode(error)
+  return null
+}
+
+/** At most the last `most` bytes of a file. Null: there is no such file. */
+export async function readEnd(files: Files, path: string, most = Number.POSITIVE_INFINITY): Promise<Buffer | null> {
+  const file = await files.open(path).catch((error: unknown) => {
+    if (errorCode(error) === 'ENOENT') return null
+    throw error
+  })
+  if (file === null) return null
+  try {
+    const buffer = Buffer.allocUnsafe(Math.min(file.size, most))
+    for (let done = 0; done < buffer.length; ) {
+      const read = await file.read(buffer.subarray(done), file.size - buffer.length + done)
+      if (read === 0) return buffer.subarray(0, done)
+      done += read
+    }
+    return buffer
+  } finally {
+    await file.close()
+  }
+}
+
+/**
+ * Whether /proc/locks lists the inode.
+ * @param mountOf /proc/self/fdinfo of the open file, and /proc/self/mountinfo: on btrfs and overlayfs, stat gives
+ * another device than the list has
+ */
+export async function isListedAsLocked(locks: string, inode: string, mountOf: () => Promise<string>): Promise<boolean> {
+  const devices = [...locks.matchAll(new RegExp(` ([0-9a-f]+):([0-9a-f]+):${inode} `, 'g'))].map(
+    ([, major = '', minor = '']) => `${Number.parseInt(major, 16)}:${Number.parseInt(minor, 16)}`,
+  )
+  if (devices.length === 0) return false
+  const info = (await mountOf().catch(unusable)) ?? ''
+  const mount = /^mnt_id:\s*(\d+)$/m.exec(info)?.[1]
+  const device = new RegExp(`^${mount} \\d+ (\\d+:\\d+) `, 'm').exec(info)?.[1]
+  return device === undefined || devices.includes(device)
+}

@@ -1,0 +1,160 @@
+import { resolve } from 'node:path'
+import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
+import type { HostSettings } from '../../kafka/config/host-settings.js'
+import { readJavaProperties } from '../../kafka/config/java-properties.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { RefusedError } from '../../lib/refused.js'
+import { readOnlyText } from '../../lib/text/wording.js'
+import { errorCode, type Files, HostError, readEnd } from './files.js'
+import { localFiles } from './local-files.js'
+import { Shell } from './shell.js'
+import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
+
+/** Where a broker keeps its files, as `hostPath` gives them. */
+export interface Layout {
+  /** With the directory of the metadata log, if that is a separate one. */
+  readonly logDirs: readonly string[]
+  /** Whether the node also votes, and whether it is the only voter. Null: its server.properties is not named. */
+  readonly role: 'broker' | 'voter' | 'onlyVoter' | null
+  /** Null: none is named. */
+  readonly serverLog: string | null
+}
+
+/** The disks of this machine and of the brokers' hosts, for one piece of work. A connection that is lost stays lost in it. */
+export interface Disks extends Files {
+  layoutOf(broker: number): Promise<Layout>
+  /** The shell that changes a file, and the file's path in it. @throws RefusedError if nothing may be changed */
+  writerOf(path: string): { readonly shell: Shell; readonly path: string }
+}
+
+interface Connection {
+  readonly shell: Shell
+  readonly files: Files
+}
+
+/** Keeps one shell for each broker's host, from its first use on. */
+export class Hosts {
+  /** By broker. Null: this machine. */
+  readonly #connections = new Map<number | null, Connection>()
+
+  /** @param settings null: only this machine is reached */
+  constructor(
+    readonly settings: HostSettings | null = null,
+    private readonly readOnly = false,
+  ) {}
+
+  /** @param addressOf the host name of a broker. Null: it is not known. */
+  disks(addressOf: (broker: number) => string | null = () => null): Disks {
+    const used = new Map<number | null, Connection>()
+    const connectionTo = (broker: number | null): Connection => {
+      const connection = used.get(broker) ?? this.#connect(broker, broker === null ? null : addressOf(broker))
+      used.set(broker, connection)
+      return connection
+    }
+    const routed =
+      <Result>(call: (files: Files, path: string) => Promise<Result>) =>
+      async (path: string): Promise<Result> => {
+        const remote = parseHostPath(path)
+        return remote === null ? call(localFiles, path) : call(connectionTo(remote.broker).files, remote.path)
+      }
+    const disks: Disks = {
+      stat: routed((files, path) => files.stat(path)),
+      list: routed((files, path) => files.list(path)),
+      open: routed((files, path) => files.open(path)),
+      space: routed((files, path) => files.space(path)),
+      isLocked: routed((files, path) => files.isLocked(path)),
+      async realPath(path) {
+        const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]
+        return remote === null ? real : hostPath(remote.broker, real)
+      },
+      layoutOf: (broker) => layoutOf(disks, broker, this.#filled(broker, addressOf(broker))),
+      writerOf: (path) => {
+        if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
+        const remote = parseHostPath(path)
+        return { shell: connectionTo(remote?.broker ?? null).shell, path: remote?.path ?? resolve(path) }
+      },
+    }
+    return disks
+  }
+
+  close(): void {
+    for (const { shell } of this.#connections.values()) shell.close()
+  }
+
+  #connect(broker: number | null, address: string | null): Connection {
+    const known = this.#connections.get(broker)
+    if (known !== undefined && !known.shell.isLost) return known
+    const prefix = broker === null ? [] : this.#filled(broker, address).hostPrefix
+    const shell = new Shell(prefix, broker === null ? 'this machine' : `the host of broker ${broker}`, FILE_FUNCTIONS)
+    const connection = { shell, files: shellFiles(shell) }
+    this.#connections.set(broker, connection)
+    return connection
+  }
+
+  #filled(broker: number, address: string | null): HostSettings {
+    if (this.settings === null) {
+      throw new HostError(`The host of broker ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
+    }
+    const fill = (text: string): string =>
+      text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
+        if (address !== null && SAFE_HOST.test(address)) return address
+        throw new HostError(
+          `The host name of broker ${broker} is not known: write it, or {broker}, in place of {host}.`,
+        )
+      })
+    const { hostPrefix, ...paths } = this.settings
+    const filled = Object.entries(paths).map(([key, path]) => [key, fill(path)])
+    return { hostPrefix: hostPrefix.map(fill), ...Object.fromEntries(filled) }
+  }
+}
+
+/** This machine alone. */
+export const localDisks: Disks = {
+  ...localFiles,
+  layoutOf: (broker) => new Hosts().disks().layoutOf(broker),
+  writerOf: (path) => LOCAL.disks().writerOf(path),
+}
+const LOCAL = new Hosts()
+
+/** Kafka's own default of log.dir. */
+const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
+
+async function layoutOf(files: Files, broker: number, settings: HostSettings): Promise<Layout> {
+  const { serverProperties, hostLogDirs, serverLog } = settings
+  const file = serverProperties === undefined ? null : hostPath(broker, serverProperties)
+  const config = file === null ? new Map<string, string>() : await configIn(files, file)
+  const list = (text = ''): string[] => text.split(',').flatMap((item) => item.trim() || [])
+  const paths = [
+    ...list(hostLogDirs ?? config.get('log.dirs') ?? config.get('log.dir') ?? DEFAULT_LOG_DIR),
+    ...(hostLogDirs === undefined ? list(config.get('metadata.log.dir')) : []),
+  ]
+  const relative = paths.find((path) => !path.startsWith('/') || path.includes('${'))
+  if (relative !== undefined) {
+    throw new InputFileError(`${file}: its log directory ${relative} is no absolute path; give --host-log-dirs`)
+  }
+  const voters = list(config.get('controller.quorum.voters') ?? config.get('controller.quorum.bootstrap.servers'))
+  const votes = list(config.get('process.roles')).includes('controller')
+  return {
+    logDirs: [...new Set(paths.map((path) => hostPath(broker, resolve(path))))],
+    role: file === null ? null : !votes ? 'broker' : voters.length === 1 ? 'onlyVoter' : 'voter',
+    serverLog: serverLog === undefined ? null : hostPath(broker, serverLog),
+  }
+}
+
+/** The file holds passwords, so no message quotes it. */
+async function configIn(files: Files, file: string): Promise<ReadonlyMap<string, string>> {
+  const bytes = await readEnd(files, file).catch(errorCode)
+  if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
+  if (typeof bytes === 'string') throw unreadable(file, bytes)
+  // Kafka reads it as ISO-8859-1, in which every byte is valid.
+  const { entries } = readJavaProperties(Buffer.from(bytes.toString('latin1')), file)
+  return new Map([...entries].map(([key, { value }]) => [key, value]))
+}
+
+/** A file that is needed cannot be read. */
+export function unreadable(path: string, code: string): InputFileError {
+  const isDenied = code === 'EACCES' && parseHostPath(path) !== null
+  const advice = isDenied ? "; the host prefix must lead to the broker's user or root, as sudo -n does" : ''
+  return new InputFileError(`${path}: cannot be read (${code})${advice}`)
+}

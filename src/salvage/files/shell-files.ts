@@ -1,0 +1,153 @@
+import { constants } from 'node:fs'
+import { type FileInfo, type Files, isListedAsLocked } from './files.js'
+import { quoted, type Shell } from './shell.js'
+
+/**
+ * What `shellFiles` needs in its shell. `why` gives the code of a failure without parsing a message. `names` lists a
+ * directory with globs, since no output of `ls` is unambiguous for every name.
+ */
+export const FILE_FUNCTIONS = `
+why() {
+  p=$1
+  while [ -n "$p" ] && [ ! -e "$p" ]; do p=\${p%/*}; done
+  if [ "$p" = "$1" ]; then if [ -r "$p" ]; then printf EIO; else printf EACCES; fi
+  elif [ ! -d "$p/" ]; then printf ENOTDIR
+  elif [ -x "$p/" ]; then printf ENOENT
+  else printf EACCES; fi
+}
+matches() { case $1 in *'*') [ -e "$1" ] || return 0;; esac; printf '%s/' "$@"; }
+names() { cd "$1" && matches * && matches .[!.]* && matches ..?* && cd / && printf '\\0'; }`
+
+/** Paths in one command: with the longest paths that is still below the limit of a command line. */
+const BATCH = 256
+/** The ends of files are read in batches of these sizes. Bytes. */
+const END_SIZES = [4096, 65_536]
+/** No name contains a slash, so two of them end a path. */
+const STAT_FORMAT = "'%f %s %u %g %d %Y %n//'"
+
+interface Span {
+  readonly path: string
+  readonly size: number
+}
+
+/**
+ * The files behind a shell. A process for each file would take minutes for a broker's logs, so requests that are made
+ * at the same time share one command.
+ */
+export function shellFiles(shell: Shell): Files {
+  const text = async (script: string): Promise<string | null> => {
+    const { status, output } = await shell.run(script)
+    return status === 0 ? String(output) : null
+  }
+  const failure = async (path: string): Promise<never> => {
+    const code = (await text(`why ${quoted(path)}`)) ?? 'EIO'
+    throw Object.assign(new Error(`${code}: ${path}`), { code })
+  }
+  const infoOf = batched(async (paths: readonly string[]) => {
+    const { output } = await shell.run(`stat -L -c ${STAT_FORMAT} ${words(paths)}`)
+    const found = new Map(String(output).split('//\n').map(parseInfo))
+    return paths.map((path) => found.get(path) ?? null)
+  })
+  const namesIn = batched(async (paths: readonly string[]) => {
+    // A glob takes a directory that cannot be read for an empty one, and `ls` does not.
+    const listed = await text(`ls -A ${words(paths)} >/dev/null && for d in ${words(paths)}; do names "$d"; done`)
+    const lists = listed?.split('\0').slice(0, -1)
+    return lists?.length === paths.length ? lists.map((names) => names.split('/').slice(0, -1)) : null
+  })
+  const endsBy = (program: 'head' | 'tail') =>
+    END_SIZES.map((most) => ({
+      most,
+      read: batched(async (files: readonly Span[]) => {
+        const { status, output } = await shell.run(`${program} -q -c ${most} ${words(files.map(({ path }) => path))}`)
+        let end = 0
+        const parts = files.map(({ size }) => {
+          const start = end
+          end += Math.min(size, most)
+          return output.subarray(start, end)
+        })
+        return status === 0 && end === output.length ? parts : null
+      }),
+    }))
+  const [heads, tails] = [endsBy('head'), endsBy('tail')]
+  const bytesAt = async (file: Span, at: number, length: number): Promise<Buffer> => {
+    const head = heads.find(({ most }) => at + length <= most)
+    const tail = head === undefined ? tails.find(({ most }) => file.size - at <= most) : undefined
+    const end = await (head ?? tail)?.read(file)
+    if (end != null) return end.subarray(tail === undefined ? at : end.length - (file.size - at))
+    // Small blocks lose the least around a bad sector.
+    const block = length > 65_536 ? 65_536 : 4096
+    const [skip, before] = [Math.floor(at / block), at % block]
+    const blocks = `bs=${block} skip=${skip} count=${Math.ceil((before + length) / block)}`
+    const { status, output } = await shell.run(`dd if=${quoted(file.path)} ${blocks}`)
+    return status !== 0 && output.length <= before ? failure(file.path) : output.subarray(before)
+  }
+  const stat = async (path: string): Promise<FileInfo> => (await infoOf(path)) ?? failure(path)
+  return {
+    stat,
+    list: async (path) => (await namesIn(path)) ?? failure(`${path}/.`),
+    async open(path) {
+      const [{ size, kind }, mayRead] = await Promise.all([stat(path), text(`[ -r ${quoted(path)} ]`)])
+      // Reading a named pipe would hold up the shell.
+      if (mayRead === null || kind !== 'file') return failure(path)
+      return {
+        size,
+        read: async (buffer, at) => (at >= size ? 0 : (await bytesAt({ path, size }, at, buffer.length)).copy(buffer)),
+        close: async () => {},
+      }
+    },
+    realPath: async (path) => (await text(`readlink -f ${quoted(path)}`))?.slice(0, -1) || path,
+    async space(path) {
+      const found = (await text(`stat -f -c '%a %S %c %d' ${quoted(path)}`)) ?? (await failure(path))
+      const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = found.split(' ').map(Number)
+      return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes }
+    },
+    async isLocked(path) {
+      const [inode, ...locks] = (await text(`stat -L -c %i ${quoted(path)} && cat /proc/locks`))?.split('\n') ?? []
+      const mountOf = async (): Promise<string> =>
+        (await text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`)) ?? ''
+      return inode !== undefined && isListedAsLocked(locks.join('\n'), inode, mountOf)
+    },
+  }
+}
+
+/** The paths are absolute, so none is taken for an option. */
+function words(paths: readonly string[]): string {
+  return paths.map(quoted).join(' ')
+}
+
+function parseInfo(line: string): [string, FileInfo] {
+  const [bits = '', size, uid, gid, device, time, ...name] = line.split(' ')
+  const mode = Number.parseInt(bits, 16)
+  const type = mode & constants.S_IFMT
+  const kind = type === constants.S_IFREG ? 'file' : type === constants.S_IFDIR ? 'directory' : 'other'
+  const numbers = { size: Number(size), uid: Number(uid), gid: Number(gid), device: Number(device) }
+  return [name.join(' '), { kind, mode: mode & 0o7777, modifiedAt: Number(time), ...numbers }]
+}
+
+/**
+ * Collects the requests of one turn of the event loop. `answer` gives null if a batch failed as a whole, which is then
+ * halved until the request at fault is alone, and gets null.
+ */
+function batched<Request, Answer>(
+  answer: (requests: readonly Request[]) => Promise<readonly Answer[] | null>,
+): (request: Request) => Promise<Answer | null> {
+  const halving = async (requests: readonly Request[]): Promise<readonly (Answer | null)[]> => {
+    const answers = await answer(requests)
+    if (answers !== null || requests.length === 1) return answers ?? [null]
+    const half = requests.length >> 1
+    return (await Promise.all([requests.slice(0, half), requests.slice(half)].map(halving))).flat()
+  }
+  let open: { readonly requests: Request[]; readonly answers: Promise<readonly (Answer | null)[]> } | null = null
+  return async (request) => {
+    if (open === null || open.requests.length === BATCH) {
+      const requests: Request[] = []
+      const answers = new Promise((resolve) => setImmediate(resolve)).then(() => {
+        if (open?.requests === requests) open = null
+        return halving(requests)
+      })
+      open = { requests, answers }
+    }
+    const index = open.requests.push(request) - 1
+    return (await open.answers)[index] ?? null
+  }
+}
