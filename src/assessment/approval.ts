@@ -30,6 +30,8 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
     case 'recreate':
     case 'reassign':
       return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
+    case 'fix':
+      return [`${broker}`]
     case 'disableUnclean':
       return [...action.topics]
     case 'save':
@@ -82,7 +84,8 @@ export class Approval {
     const isFree = ['wait', 'inspect', 'save'].includes(step.kind) && risks.length === 0
     if (isFree || this.#givesUpAsShown(fresh)) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
-    if (step.kind === 'declare' || alike.length === 0 || !this.#covers(alike, step))
+    // The dry run does not show the files that a remedy changes.
+    if (step.kind === 'declare' || step.kind === 'remedy' || alike.length === 0 || !this.#covers(alike, step))
       return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
     const isShown = (code: StepCode): boolean =>

@@ -1,5 +1,5 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { Broker, ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import type { Examined } from './detectors/alarms.js'
 import type { Declaration } from './detectors/declarations.js'
@@ -8,7 +8,7 @@ import type { ShownEmpty } from './detectors/seen-empty-now.js'
 import type { Election, SavedLog } from './detectors/unread-disks.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
-import type { CopyTarget, HandledDisk, Incident, Progress, StepResult, StepSummary } from './record.js'
+import type { CopyTarget, HandledDisk, HostRead, Incident, Progress, StepResult, StepSummary } from './record.js'
 
 export interface PartitionRanges extends TopicPartition {
   readonly ranges: readonly LostRange[]
@@ -91,6 +91,11 @@ export type IncidentEvent = { readonly at: Date } & (
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  | ({ readonly type: 'hostRead' } & HostRead)
+  /** The broker's disks were changed, so no look at its host holds. */
+  | { readonly type: 'hostChanged'; readonly broker: number }
+  /** The only node of a cluster that does not answer was found by its disks. */
+  | { readonly type: 'nodeFound'; readonly broker: Broker; readonly servers: readonly string[] }
   | { readonly type: 'diskGivenUp'; readonly broker: number }
   | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
   /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */

@@ -10,6 +10,7 @@ import {
   type FailedDir,
   type HandledDisk,
   type Hold,
+  type HostRead,
   type Progress,
   type SeenLog,
   STEP_RESULTS,
@@ -18,6 +19,7 @@ import {
   type Voter,
   type WatchedPartition,
 } from './record.js'
+import { startFaultSchema } from './start-faults.js'
 
 export const PROGRESS_FORMAT = 1
 
@@ -144,6 +146,13 @@ const hold = z.object({
   returns: z.int().min(0),
 } satisfies Fields<Hold>)
 
+const look = z.object({
+  broker: z.int(),
+  logDir: z.string().nullable(),
+  faults: z.array(startFaultSchema),
+  at: date,
+} satisfies Fields<HostRead>)
+
 const progressFields = {
   id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
@@ -161,6 +170,7 @@ const progressFields = {
   isUncleanOffByDefault: flag,
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),
+  looks: z.array(look).exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
 } satisfies Fields<Progress>

@@ -4,6 +4,7 @@ import type { LostRange } from '../kafka/replication/ranges.js'
 import type { StopKind } from '../kafka/replication/return-effect.js'
 import type { Remembered } from './detectors/remembered.js'
 import type { SeenCluster } from './seen-placements.js'
+import type { StartFault } from './start-faults.js'
 
 /**
  * All that is known of an incident beyond the present state of the cluster. The parts are stored apart because every
@@ -50,6 +51,8 @@ export interface Progress {
   readonly voters?: readonly Voter[]
   /** The protective stops that were advised. Absent: none. */
   readonly holds?: readonly Hold[]
+  /** The last look at each broker's host, and at each failed directory. Absent: none. */
+  readonly looks?: readonly HostRead[]
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
@@ -74,6 +77,16 @@ export const NO_PROGRESS: Progress = {
 /** Whether a reading of the broker's logs can still show all that it held when it became unavailable. */
 export function isUntruncated({ truncatedBrokers = [] }: Progress, broker: number): boolean {
   return !truncatedBrokers.includes(broker)
+}
+
+/** A look at a broker's disks on its host, also one that failed. */
+export interface HostRead {
+  readonly broker: number
+  /** Null: all of them. */
+  readonly logDir: string | null
+  /** What keeps the broker from starting, or from serving its logs. */
+  readonly faults: readonly StartFault[]
+  readonly at: Date
 }
 
 export interface Voter {

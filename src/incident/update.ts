@@ -11,6 +11,7 @@ import { replicasWithNothing, withLossKnown } from './detectors/seen-empty.js'
 import { disksLeftUnread, type Election, withNewer, withoutElections, withoutSaved } from './detectors/unread-disks.js'
 import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
 import type { FactEvent, IncidentEvent } from './event.js'
+import { withHostRead } from './host-reads.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
@@ -80,6 +81,16 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'diskRead':
       return diskRead(incident, event)
+    case 'hostRead':
+      return { remembered, progress: withHostRead(progress, event) }
+    case 'hostChanged':
+      return withProgress({ looks: (progress.looks ?? []).filter(({ broker }) => broker !== event.broker) })
+    case 'nodeFound': {
+      const opened = begun(incident, event.at).progress
+      const others = opened.brokers.filter(({ id }) => id !== event.broker.id)
+      const servers = [...new Set([...opened.servers, ...event.servers])].sort()
+      return { remembered, progress: { ...opened, finishedAt: null, servers, brokers: [event.broker, ...others] } }
+    }
     case 'diskSaved': {
       const partitions = changed(progress, event.partitions, (watched) =>
         withoutUnknown(watched, event.broker, progress),

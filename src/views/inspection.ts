@@ -1,4 +1,6 @@
+import { isHarmful, type StartFault } from '../incident/start-faults.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
+import { parseHostPath } from '../lib/files/host-path.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { count, counted, utcText } from '../lib/text/wording.js'
 import {
@@ -7,7 +9,9 @@ import {
   type Inspection,
   logsOf,
 } from '../salvage/inspection/inspection.js'
-import { type Document, section, sentences, table } from './document.js'
+import { type Change, changeWords } from '../salvage/remedy/changes.js'
+import type { ConnectionOptions } from './command-line.js'
+import { type Document, facts, section, sentences, table } from './document.js'
 import { EXAMPLES, listsEach } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import { nextCommand, programOn } from './program.js'
@@ -35,6 +39,7 @@ const COLUMNS: readonly Column<InspectedLog>[] = [
     align: 'right',
     cell: known(({ highWatermark }) => (highWatermark === null ? '?' : count(highWatermark))),
   },
+  { title: 'SERVED', cell: ({ served }) => (served === undefined ? '?' : served ? 'yes' : 'NO') },
   { title: 'SIZE', align: 'right', drop: 2, cell: known(({ sizeBytes }) => bytesText(sizeBytes)) },
   { title: 'EPOCH@OFFSET', drop: 1, cell: known(epochsText) },
 ]
@@ -47,14 +52,46 @@ function epochsText({ epochs }: Offsets): string {
 export function inspectionHeadline(inspection: Inspection): string {
   const logs = logsOf(inspection)
   const damaged = logs.filter(({ damage }) => damage.length > 0).length
-  const found = damaged === 0 ? 'no damage found' : `${count(damaged)} damaged`
-  return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}, ${found}.`
+  const worst = inspection.faults?.find(isHarmful)?.reaction
+  const found = damaged > 0 ? `, ${count(damaged)} damaged` : worst === undefined ? ', no damage found' : ''
+  const served = logs.filter((log) => log.served).length
+  const start =
+    worst === 'exits'
+      ? 'Kafka will NOT START on these directories.'
+      : `Kafka will start, and serve ${served === logs.length ? 'all' : `${worst === undefined ? '' : 'ONLY '}${count(served)}`} of them.`
+  return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${start}`
+}
+
+function faultFacts({ cause, remedy, cost, reaction }: StartFault): Document {
+  if (reaction === 'starts') return sentences([cause], 'muted')
+  const rows = facts(
+    ['Cause', cause, 'danger'],
+    remedy === null ? null : ['Remedy', remedy],
+    cost === null ? null : ['Cost', cost, 'warning'],
+  )
+  return [{ line: '' }, ...rows]
+}
+
+/** What a remedy does, file by file. */
+export function changesTable(changes: readonly Change[]): Document {
+  const columns: Column<Change>[] = [
+    { title: 'CHANGE', cell: (change) => changeWords(change)[0] },
+    { title: 'FILE', cut: 'middle', cell: (change) => changeWords(change)[1] },
+  ]
+  return table(columns, changes)
 }
 
 /** `file`: where the inspection was written. Null: nowhere. */
-export function inspectionReport(inspection: Inspection, file: string | null, all: boolean): Document {
-  const { clusterId, broker, host, inspectedAt, directories } = inspection
+export function inspectionReport(
+  inspection: Inspection,
+  file: string | null,
+  all: boolean,
+  connection: ConnectionOptions = {},
+): Document {
+  const { clusterId, broker, host, inspectedAt, directories, faults = [], lastStart = null } = inspection
   const run = programOn({})
+  const isOnHost = directories.some(({ path }) => parseHostPath(path) !== null)
+  const isRemedied = faults.some(({ isAutomatic }) => isAutomatic)
   const again = ['inspect', '--log-dir', ...directories.map(({ path }) => path), '--output', `broker-${broker}.json`]
   const where = 'import it where you run the recovery, with your connection options'
   return [
@@ -62,14 +99,21 @@ export function inspectionReport(inspection: Inspection, file: string | null, al
       inspectionHeadline(inspection),
       `Cluster ${clusterId ?? 'unknown'}, read on ${host} at ${utcText(new Date(inspectedAt))}.`,
     ]),
+    ...sentences([lastStart === null ? null : `At its last start: ${lastStart}`], 'warning'),
+    ...faults.flatMap(faultFacts),
     ...directories.flatMap((directory) => directorySection(directory, all)),
     { line: '' },
-    ...(file === null
-      ? nextCommand('write this to a file for the recovery', run(again))
-      : [
-          { sentence: `Wrote ${file}. It holds only while broker ${broker} stays stopped.` },
-          ...nextCommand(where, run(['incident', 'import', file])),
-        ]),
+    ...sentences([
+      isRemedied && !isOnHost ? 'With --host-prefix, recover previews these remedies and applies them.' : null,
+    ]),
+    ...(file === null && isOnHost
+      ? nextCommand(isRemedied ? 'preview the remedies, and apply them' : 'go on', programOn(connection)(['recover']))
+      : file === null
+        ? nextCommand('write this to a file for the recovery', run(again))
+        : [
+            { sentence: `Wrote ${file}. It holds only while broker ${broker} stays stopped.` },
+            ...nextCommand(where, run(['incident', 'import', file])),
+          ]),
   ]
 }
 
@@ -78,7 +122,8 @@ function directorySection(directory: InspectedDirectory, all: boolean): Document
   const epoch = cleanShutdown?.brokerEpoch == null ? '' : ` in broker epoch ${cleanShutdown.brokerEpoch}`
   const shutdown = cleanShutdown === null ? 'No clean shutdown' : `Clean shutdown${epoch}`
   const bytes = logs.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0)
-  const isNotable = ({ damage, role }: InspectedLog): boolean => damage.length > 0 || role !== 'current'
+  const isNotable = ({ damage, role, served }: InspectedLog): boolean =>
+    damage.length > 0 || role !== 'current' || served === false
   const listed = listsEach(logs.length, all) ? logs : logs.filter(isNotable).slice(0, EXAMPLES)
   const remarks = [
     ...logs.flatMap(({ damage }) => damage.map((text) => `damage: ${text}`)),

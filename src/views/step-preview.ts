@@ -3,6 +3,7 @@ import type { CopiedLog, Move, Step } from '../assessment/steps/step.js'
 import { alternativeText } from '../assessment/steps/text.js'
 import { costOfStopping } from '../incident/detectors/stopping-cost.js'
 import { disksIn } from '../incident/disks.js'
+import { faultText } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
@@ -10,6 +11,7 @@ import type { Preview } from '../recovery/drive/operator.js'
 import { skipCost } from '../recovery/drive/perform.js'
 import { type Document, facts, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
+import { changesTable } from './inspection.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
 import { riskSentences, stepRiskText } from './risks.js'
@@ -17,7 +19,7 @@ import { nodeAdvice } from './steps-text.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
 export function stepView(preview: Preview, all: boolean): Confirmable {
-  const { step, assessment, forecast, replay, copying } = preview
+  const { step, assessment, forecast, replay, remedy, copying } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
   return {
@@ -28,11 +30,21 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
       ...sentences([
         ...changeTexts(step, assessment),
         ...copying,
+        ...(remedy?.findings ?? []).map((finding, index) =>
+          index === 0 ? [finding.remedy, finding.cost].filter(Boolean).join(' ') : faultText(finding),
+        ),
+        remedy === undefined || remedy.asides.length === 0
+          ? null
+          : `Nothing is deleted: what is moved goes to ${remedy.asides.join(', ')}.`,
         keepingText(step, assessment),
         step.kind === 'save' && step.isOptional ? skipCost(step) : null,
       ]),
     ],
-    details: [...changeTable(step), ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : [])],
+    details: [
+      ...changeTable(step),
+      ...changesTable(remedy?.changes ?? []),
+      ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : []),
+    ],
   }
 }
 
@@ -79,6 +91,8 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
       return [action.cause === 'copy' ? stopCostText(action.broker, assessment) : null, ...nodeAdvice(action, view)]
     case 'copy':
       return [`Replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
+    case 'fix':
+      return ['Confirm when that is done, and the disks are read again.']
     case 'disableUnclean':
       return ['Sets unclean.leader.election.enable=false on these topics. A later step restores it.']
     default:

@@ -84,6 +84,7 @@ export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps
 }
 
 const LABEL_WIDTH = 8
+const RECIPES = 'For Kubernetes, see docs/recipes.md in this package.'
 
 /** What can cost records at any moment; nothing if there is no such thing. */
 export function dangerLines({ steps }: Pick<Assessment, 'steps'>, width: number): TextLine[] {
@@ -108,7 +109,7 @@ export function hostAdvice(
     const otherwise = action.changed.length === 0 ? 'Leave its disks as they are.' : ''
     return `${accept.includes('repairDisk') ? first : otherwise} ${where}`.trim()
   }
-  const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it.'
+  const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
   return `${where} ${hold}${pause}${action.cause === 'repair' || action.cause === 'copy' ? '' : ' Start no other broker.'}`.trim()
 }
@@ -124,8 +125,7 @@ export function nodeAdvice(
     return action.restoreRoles ? [...roles, restore] : roles
   }
   const lock = 'A controller locks its metadata directory: if the copy writes there, leave the node stopped instead.'
-  const hold =
-    'To hold it down, use "systemctl stop", pause the Kubernetes operator and remove the pod for good, or move meta.properties out of a log directory, unless the start script formats.'
+  const hold = `To hold it down, use "systemctl stop", or move meta.properties out of a log directory, unless the start script formats. ${RECIPES}`
   const unknown = 'The voters cannot be read: if it is one, check first that a majority runs without it.'
   return [
     ...roles,

@@ -16,6 +16,8 @@ const PRIVILEGES = '/run/sshd'
 export interface SshServer {
   /** Its temporary folder, for what the test needs besides. */
   readonly folder: string
+  /** The host prefix that logs in without a terminal. */
+  readonly prefix: readonly string[]
   /** Logs in with a terminal and runs the command there: `ssh -tt`. */
   login(command: string, options?: ProgramOptions): ScreenProgram
   stop(): Promise<void>
@@ -63,27 +65,24 @@ export async function startSshServer(): Promise<SshServer> {
     server.once('exit', () => reject(new Error(`sshd did not start: ${said.trim()}`)))
   })
 
+  const target = [
+    ...['-F', '/dev/null', '-p', String(port), '-i', file('user')],
+    ...Object.entries({
+      IdentitiesOnly: 'yes',
+      IdentityAgent: 'none',
+      StrictHostKeyChecking: 'yes',
+      UserKnownHostsFile: file('known'),
+      GlobalKnownHostsFile: '/dev/null',
+      PasswordAuthentication: 'no',
+    }).flatMap(([key, value]) => ['-o', `${key}=${value}`]),
+    `${userInfo().username}@127.0.0.1`,
+  ]
   const logins: ScreenProgram[] = []
   return {
     folder,
+    prefix: ['ssh', ...target],
     login(command, options) {
-      const login = startProgram(
-        'ssh',
-        [
-          ...['-tt', '-F', '/dev/null', '-p', String(port), '-i', file('user')],
-          ...Object.entries({
-            IdentitiesOnly: 'yes',
-            IdentityAgent: 'none',
-            StrictHostKeyChecking: 'yes',
-            UserKnownHostsFile: file('known'),
-            GlobalKnownHostsFile: '/dev/null',
-            PasswordAuthentication: 'no',
-          }).flatMap(([key, value]) => ['-o', `${key}=${value}`]),
-          `${userInfo().username}@127.0.0.1`,
-          command,
-        ],
-        { cwd: folder, ...options },
-      )
+      const login = startProgram('ssh', ['-tt', ...target, command], { cwd: folder, ...options })
       logins.push(login)
       return login
     },

@@ -22,7 +22,7 @@ import { stepWords } from './text.js'
 import { describing, type Scene, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
-const STEPS_PER_BROKER = 8
+const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
 
 /** The steps that the program does itself. */
@@ -32,6 +32,8 @@ const PERFORMED: ReadonlySet<Action['kind']> = new Set([
   'disableUnclean',
   'restoreUnclean',
   'inspect',
+  'remedy',
+  'fix',
   'save',
   'giveUp',
   'copy',
@@ -46,6 +48,8 @@ const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
   'disableUnclean',
   'restoreUnclean',
   'chooseLeader',
+  'remedy',
+  'fix',
   'recreate',
   'reassign',
   'wait',

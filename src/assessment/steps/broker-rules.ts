@@ -14,6 +14,7 @@ import {
 import { FREE, isCheaper, movedIn } from './cost.js'
 import { findingsOf, truncatedUnder } from './findings.js'
 import { afterStop } from './forecast.js'
+import { fixFirst } from './host-rules.js'
 import { mayHold, type Partition, type Replica } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
@@ -61,7 +62,7 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
  * Starts the next broker of the cheapest path, or one whose start costs no more. If each has something to save first,
  * the step is about that.
  */
-export function startBroker(world: World): Draft | null {
+export function startBroker(world: World): Draft | readonly Draft[] | null {
   const path = pathOf(world)
   const preparations: (() => Draft | null)[] = []
   for (const [place, id] of path.best.brokers.entries()) {
@@ -69,12 +70,30 @@ export function startBroker(world: World): Draft | null {
     if (host === undefined || path.awaitCopy.has(id)) continue
     if (place > 0 && isCheaper(path.best.cost, path.starting(id).cost, 'remote')) continue
     const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
-    if (blockers.length === 0)
-      return (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? bringBack(world, host)
-    if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))
-      preparations.push(() => prepareStart(world, id, blockers))
+    if (blockers.length > 0) {
+      if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))
+        preparations.push(() => prepareStart(world, id, blockers))
+      continue
+    }
+    const fix = fixFirst(world, host)
+    if (fix === null) {
+      const draft = (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? bringBack(world, host)
+      return draft.action.kind === 'start' ? [draft, ...independentStarts(world, id)] : draft
+    }
+    preparations.push(() => fix)
   }
   return preparations[0]?.() ?? null
+}
+
+/** While every partition has a leader, brokers return as followers, and one that does not start holds up no other. */
+function independentStarts(world: World, first: number): Draft[] {
+  const path = pathOf(world)
+  if (!world.view.isLive || world.cases.some(({ state }) => state.leader === null)) return []
+  return path.best.brokers.flatMap((id) => {
+    const host = world.hosts.get(id)
+    if (host?.state !== 'down' || id === first || path.awaitCopy.has(id)) return []
+    return fixFirst(world, host) === null && blockersOf(world, id).length === 0 ? bringBack(world, host) : []
+  })
 }
 
 const ABOUT_RECORDS: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])

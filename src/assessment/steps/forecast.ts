@@ -63,13 +63,16 @@ export function after(before: World, { action, partitions }: Draft): World {
       })
       return { ...world, cases, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
     }
-    case 'inspect':
-
+    case 'inspect': {
+      if (action.look === undefined) return withDiskHandled(world, action.broker)
+      const answered = `declare-${action.broker}-${action.look.logDir ?? 'down'}`
+      const looked = { ...world, settled: new Set([...settled().settled, answered]) }
+      return action.look.logDir === null ? withDiskHandled(looked, action.broker) : looked
+    }
+    case 'remedy':
+      return withDiskHandled(settled(), action.broker)
     case 'giveUp':
-      return withHost(world, action.broker, (host) => ({
-        ...host,
-        disks: { ...host.disks, unreadMounts: [], isGivenUp: true },
-      }))
+      return withDiskHandled(world, action.broker)
     case 'declare': {
       const { broker, question } = action
       if (question === 'copy') return settled()
@@ -84,6 +87,7 @@ export function after(before: World, { action, partitions }: Draft): World {
         ...world,
         view: { ...world.view, alarms: world.view.alarms.filter(({ code }) => code !== 'memoryFails') },
       }
+    case 'fix':
     case 'restoreQuorum':
     case 'restoreUnclean':
     case 'restoreAssignments':
@@ -94,6 +98,10 @@ export function after(before: World, { action, partitions }: Draft): World {
     case 'produce':
       return settled()
   }
+}
+
+function withDiskHandled(world: World, broker: number): World {
+  return withHost(world, broker, (host) => ({ ...host, disks: { ...host.disks, unreadMounts: [], isGivenUp: true } }))
 }
 
 function withHost(world: World, broker: number, change: (host: Host) => Host): World {

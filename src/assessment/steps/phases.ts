@@ -14,6 +14,8 @@ const PHASE_OF_KIND: Readonly<Record<Step['kind'], Phase>> = {
   stop: 'contain',
   declare: 'ask',
   inspect: 'ask',
+  remedy: 'ask',
+  fix: 'restore',
   save: 'save',
   giveUp: 'save',
   copy: 'restore',
@@ -54,8 +56,13 @@ export function phasesOf({ done, steps }: Advice): PhaseSteps[] {
   })
 }
 
-/** The questions and readings of disks that nothing but saves and protective steps precedes. Later ones rest on a forecast. */
+const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
+
+/**
+ * The questions, and the readings of disks with the remedies that they need, which nothing but saves and protective
+ * steps precedes. Later ones rest on a forecast.
+ */
 export function openInquiries({ steps }: Advice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')
-  return steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => kind === 'declare' || kind === 'inspect')
+  return steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
 }

@@ -11,6 +11,7 @@ import { openCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { chooseLeader, electDecided, reassign, recreate } from './elect-rules.js'
 import { indexOf } from './findings.js'
+import { lookAtHosts, remedyFaults } from './host-rules.js'
 import { inspect } from './inspect-rules.js'
 import { brokersToRepair, missingHosts } from './path.js'
 import { saveFromBrokers, saveFromDisk } from './save-rules.js'
@@ -31,6 +32,8 @@ const RULES: readonly Rule[] = [
   // What is known decides the rest.
   restoreAssignments,
   awaitAnswers,
+  lookAtHosts,
+  remedyFaults,
   declare,
   askForMounts,
   inspect,

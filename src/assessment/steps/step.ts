@@ -1,5 +1,6 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
+import type { StartFault } from '../../incident/start-faults.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
@@ -124,7 +125,16 @@ export type Action =
       /** Its node runs as a controller only, and is restarted with both roles. */
       readonly restoreRoles?: true
     }
-  | { readonly kind: 'inspect'; readonly broker: number; readonly mounts: readonly string[] }
+  | {
+      readonly kind: 'inspect'
+      readonly broker: number
+      readonly mounts: readonly string[]
+      /** Present if nothing is declared yet, and the host is to show it. `logDir` null: of all its directories. */
+      readonly look?: { readonly logDir: string | null }
+    }
+  /** Faults of a stopped broker's disks. remedy: the program changes files. fix: a person does, and the program checks. */
+  | { readonly kind: 'remedy'; readonly broker: number; readonly faults: readonly StartFault[] }
+  | { readonly kind: 'fix'; readonly broker: number; readonly faults: readonly StartFault[] }
   | {
       readonly kind: 'save'
       /** The broker whose mounted directories are read. Null: running brokers are. */
@@ -205,6 +215,8 @@ export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
   if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
+  if (action.kind === 'remedy' || action.kind === 'fix') return `${action.kind}-${action.broker}`
+  if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
 }

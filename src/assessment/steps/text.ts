@@ -1,4 +1,5 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
+import { causesText, faultText } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
@@ -59,7 +60,23 @@ export function stepWords({ action, partitions }: Draft): Words {
       return withNodeWords(action, stopWords(action, names))
     case 'start':
       return withNodeWords(action, startWords(action))
+    case 'remedy':
+      return {
+        title: `Remedy ${counted(action.faults.length, 'fault')} on the disks of broker ${action.broker}.`,
+        reason: causesText(action.faults),
+      }
+    case 'fix':
+      return {
+        title: `Fix by hand what keeps broker ${action.broker} from serving its logs.`,
+        reason: action.faults.map(faultText).join(' '),
+      }
     case 'inspect':
+      if (action.look !== undefined) {
+        return {
+          title: `Look at ${action.look.logDir ?? 'the disks'} on the host of broker ${action.broker}.`,
+          reason: 'This shows whether its data is there, and whether Kafka will start on it.',
+        }
+      }
       return {
         title: `Read the logs on the ${action.mounts.length === 0 ? 'host' : 'disk'} of broker ${action.broker}.`,
         reason: 'They show which records only this disk holds.',

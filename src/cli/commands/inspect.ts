@@ -1,33 +1,80 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
+import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
+import { expectedBy } from '../../recovery/drive/examine.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import { diagnose, expectedOf, withFindings } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
-import { inspectionDocument } from '../../salvage/inspection/inspection.js'
-import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
+import { readLastStart } from '../../salvage/inspection/server-log.js'
+import { InUseError, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import { inspectionHeadline, inspectionReport } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
-import { EXIT } from '../process/exit.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { withDisks } from '../tasks/disks.js'
 
-interface InspectOptions extends JsonOption {
-  readonly logDir: readonly string[]
+interface InspectOptions extends JsonOption, ConnectionOptions {
+  readonly logDir?: readonly string[]
+  readonly broker?: number
   readonly output?: string
   readonly all?: boolean
 }
 
-/** Damage is a finding and no failure: with exit 0 the inspection is complete. */
-export const inspect: CommandHandler<InspectOptions> = async ({ output, interruption }, options) => {
+/** Damage and faults are findings and no failure: with exit 0 the inspection is complete. */
+export const inspect: CommandHandler<InspectOptions> = async (context, options) => {
+  const { output, interruption } = context
+  const { logDir, broker } = options
+  const paths = logDir ?? (broker === undefined ? [] : [hostPath(broker)])
+  if (paths.length === 0) throw new CliError(EXIT.usage, 'give --log-dir DIR, or --broker ID with --host-prefix')
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
-  const dirs = await openLogDirs(options.logDir, {
-    ifRunning: 'stop the broker first, or read it over the network with replicas',
-  })
   if (file !== null) await checkNewFile(file)
-  const inspection = await interruption.whileReading(inspectDirs(dirs, { now: new Date(), stop: interruption.signal }))
+  // The server.log of directories on this machine is here too.
+  const { serverLog: _, ...withoutLog } = options
+  const isLocal = paths.every((path) => parseHostPath(path) === null)
+  const inspection = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
+    interruption.whileReading(inspected(disks, assessment, paths, options, interruption.signal)),
+  )
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)
   const all = options.all === true
   if (isPiped) output.note(inspectionHeadline(inspection))
   if (isPiped || output.json) output.document(inspectionDocument(inspection))
-  else output.text(documentText(inspectionReport(inspection, file, all), { width: output.columns, all }))
+  else output.text(documentText(inspectionReport(inspection, file, all, options), { width: output.columns, all }))
   return EXIT.done
+}
+
+async function inspected(
+  disks: Disks,
+  assessment: Assessment | null,
+  paths: readonly string[],
+  options: InspectOptions,
+  stop: AbortSignal,
+): Promise<Inspection> {
+  const remote = parseHostPath(paths[0] ?? '')
+  const broker = options.broker ?? remote?.broker
+  const layout = remote === null ? null : await disks.layoutOf(remote.broker)
+  const serverLog = layout === null ? options.serverLog : layout.serverLog
+  const last = serverLog == null ? null : await readLastStart(disks, serverLog)
+  const owner = broker === undefined ? {} : { broker }
+  const ifRunning = 'stop the broker first, or read it over the network with replicas'
+  const dirs = await openLogDirs(paths, { disks, ifRunning, ...owner }).catch((error: unknown) => {
+    if (!(error instanceof InUseError) || typeof last === 'string' || last?.recovery == null) throw error
+    throw new InputFileError(`${error.message.replace(`: ${ifRunning}`, '.')} ${last.recovery}`)
+  })
+  const found = await inspectDirs(dirs, { now: new Date(), stop, ...owner })
+  const role = layout?.role ?? null
+  const expected =
+    assessment === null
+      ? expectedOf(found.broker, role === null ? null : role !== 'broker')
+      : expectedBy(assessment, found.broker, role)
+  const lastStart = typeof last === 'string' ? last : last?.cause
+  return {
+    ...withFindings(found, await diagnose(disks, found, expected, stop)),
+    ...(lastStart != null && { lastStart }),
+  }
 }

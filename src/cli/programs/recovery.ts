@@ -101,15 +101,27 @@ export function guideCommands(program: Command, run: Run): void {
 /** The commands that work on the disks of a stopped broker, without a cluster. */
 export function diskCommands(program: Command, run: Run): void {
   run(
-    withAll(withJson(program.command('inspect')))
-      .description("report what a stopped broker's log directories hold; only reads them")
+    withAll(withJson(withConnection(program.command('inspect'))))
+      .description("say whether Kafka will start on a stopped broker's log directories, and what they hold")
       .addOption(
-        option('--log-dir <dir...>', 'read these log directories of one broker; repeatable, or a comma list')
-          .argParser(repeatable)
-          .makeOptionMandatory(),
+        option('--log-dir <dir...>', 'read these log directories of one broker; repeatable, or a comma list').argParser(
+          repeatable,
+        ),
+      )
+      .addOption(
+        option('--broker <id>', 'the broker that they belong to; without --log-dir, read all on its host').argParser(
+          integer(0, 2_147_483_647),
+        ),
       )
       .addOption(option('--output <file>', 'write the inspection to this new file, for incident import; - is stdout')),
     async () => (await import('../commands/inspect.js')).inspect,
+  )
+  run(
+    withAll(withJson(withConnection(program.command('undo-remedy'))))
+      .description('put back the files that a remedy step changed on a stopped broker')
+      .addArgument(new Argument('<folder>', 'the folder that the remedy step named'))
+      .addOption(option('--yes', 'do not ask for confirmation')),
+    async () => (await import('../commands/undo-remedy.js')).undoRemedyCommand,
   )
 }
 

@@ -23,7 +23,7 @@ export interface Progress {
   readonly event: (event: RecoveryEvent) => void
   readonly salvage: (event: SalvageEvent) => void
   /** A job that only counts. */
-  readonly count: (phase: string, done: number, total: number, unit?: 'record' | 'partition' | 'byte') => void
+  readonly count: (phase: string, done: number, total: number, unit?: 'record' | 'partition' | 'byte' | 'file') => void
   /** A line for the operator while the job goes on: the bar makes room for it. */
   readonly note: (line: string) => void
   readonly stop: () => void

@@ -8,9 +8,10 @@ import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/conne
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
-import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import { type Endpoint, endpointText, parseEndpoint } from '../../kafka/config/endpoint.js'
 import { configuredHoldMs } from '../../kafka/config/hold-time.js'
 import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { InputFileError } from '../../lib/input-file-error.js'
 import { savedChoices } from '../../recovery/draft-store.js'
 import type { HostCommand } from '../../recovery/drive/operator.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
@@ -102,8 +103,9 @@ export async function withSession<T>(
     const second = addresses.length === 0 ? first : await readLive(addresses).catch(onlyIfAllDown)
     if (!(second instanceof NoBrokerReachableError)) return second
     await disconnect()
-    const assessment =
-      known === undefined || others.length > 0 ? null : await assessFromRecord(ports, known.clusterId, new Date())
+    const clusterId =
+      known === undefined ? await onlyNodeOf(context, target, ports) : others.length > 0 ? null : known.clusterId
+    const assessment = clusterId === null ? null : await assessFromRecord(ports, clusterId, new Date())
     if (assessment === null) {
       await noteRemembered(context, target.servers, stateFolder)
       throw first
@@ -116,6 +118,22 @@ export async function withSession<T>(
     target.hosts.close()
     await disconnect()
   }
+}
+
+/** The cluster of a single address that does not answer, by the disks on its host. Null: they do not show it. */
+async function onlyNodeOf(
+  { output }: CommandContext,
+  { servers, hosts }: Target,
+  ports: RecordPorts,
+): Promise<string | null> {
+  const [address, ...others] = servers.map(parseEndpoint)
+  if (hosts.settings === null || address === undefined || typeof address === 'string' || others.length > 0) return null
+  const { recordOnlyNode } = await import('../../recovery/read/only-node.js')
+  return recordOnlyNode(ports, address, new Date()).catch((error: unknown) => {
+    if (!(error instanceof InputFileError)) throw error
+    output.note(`warning: ${error.message}`)
+    return null
+  })
 }
 
 /** Printed commands then reach whichever broker starts first, also from a machine without the record. */

@@ -5,11 +5,13 @@ import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import { openInquiries } from '../../assessment/steps/phases.js'
 import { type Step, takesDown } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
+import { record } from '../../incident/incident-stores.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted, readOnlyText } from '../../lib/text/wording.js'
+import type { Disks } from '../../salvage/files/hosts.js'
 import { forecastOf, isOnHost, isPlayable, phraseOf, phraseOfPath, previewingPath } from './ceremony.js'
 import { declare } from './declare.js'
 import { awaitedCommand, type HostAccess, hostCommandOf, runHostStep } from './host-command.js'
@@ -18,7 +20,9 @@ import { type HostCommand, type Operator, type Preview, type Question, untilStop
 import { isLocal, performStep, skipStep, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
-import type { DrivePorts, Local } from './performing.js'
+import { planRemedy } from './perform-remedy.js'
+import { type DrivePorts, disksOf, type Local } from './performing.js'
+import { type StartState, StartWatch } from './start-watch.js'
 import { type DeclarePorts, questionOf, statementOf } from './statement.js'
 
 /** One reading of the cluster. `error`: why no broker answers, if the steps come from the record alone. */
@@ -63,6 +67,8 @@ export class Driver<R extends Read> {
   #shown: { readonly step: Step; readonly sinceMs: number } | null = null
   /** Steps on a host that were confirmed, and whose effect is awaited. */
   readonly #awaited = new Set<string>()
+  /** By the id of a start: what its broker's host shows, and what was last said of it. */
+  readonly #watches = new Map<string, { readonly watch: StartWatch; said: string }>()
   #isAuto = false
   /** The dry run that the operator confirmed last, and the profile's commands that it showed. */
   #approved: { readonly approval: Approval; readonly commands: readonly HostCommand[] } | null = null
@@ -164,6 +170,7 @@ export class Driver<R extends Read> {
       this.#note(`${ran.text} Waiting for its effect. If it had none, run recover --step ${step.id}.`)
       this.#awaited.add(step.id)
     }
+    if ((await this.#startState(step, reading)) === 'failed') return 'failed'
     const waitedMs = performance.now() - (this.#shown?.sinceMs ?? 0)
     if (!operator.deliberates && waitedMs > session.timeLimitMs) return 'timedOut'
     await untilStopped(session.portsAt(reading).clock.sleep(session.pollMs), operator.stop)
@@ -187,7 +194,8 @@ export class Driver<R extends Read> {
     }
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
     const copying = await previewOfCopy(assessment, step, ports.folders.salvages)
-    const preview = { step, assessment, forecast: await forecastOf(assessment, step), replay, copying, command }
+    const remedy = await untilStopped(planRemedy(assessment, step, { ...ports, stop: operator.stop }), operator.stop)
+    const preview = { step, assessment, forecast: await forecastOf(assessment, step), replay, remedy, copying, command }
     operator.progress({ type: 'preview', ...preview })
     return preview
   }
@@ -271,7 +279,8 @@ export class Driver<R extends Read> {
     const { step, forecast, command } = preview
     const isApproved = this.#isApproved(preview)
     // An approval accepts the risks, but cannot say that the work on a host is finished.
-    const followsWork = command !== null && (step.accept.includes('supervised') || this.#followsRepair(step))
+    const followsWork =
+      step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || this.#followsRepair(step)))
     const answer =
       isApproved && !followsWork
         ? 'yes'
@@ -284,13 +293,15 @@ export class Driver<R extends Read> {
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, reading)
     if (!changes && !operator.deliberates) return { step, reading }
     const fresh = await this.#read()
-    // Reading a disk changes nothing, so it need not wait for its turn.
+    // Reading a stopped broker's disk, or remedying it, affects no other step, and need not wait for its turn.
     const still = fresh.assessment.steps.find(
-      ({ id, state, kind }) => id === step.id && (state === 'ready' || kind === 'inspect'),
+      ({ id, state, kind }) => id === step.id && (state === 'ready' || kind === 'inspect' || kind === 'remedy'),
     )
     if (
       still !== undefined &&
-      new Approval([forecast]).exceededBy(await forecastOf(fresh.assessment, still)) === null
+      // A remedy compares its own changes with those of its preview.
+      (still.kind === 'remedy' ||
+        new Approval([forecast]).exceededBy(await forecastOf(fresh.assessment, still)) === null)
     ) {
       return { step: still, reading: fresh }
     }
@@ -307,9 +318,50 @@ export class Driver<R extends Read> {
     )
   }
 
+  /** Null: the step is no start, or no host can be reached. */
+  #watchOf(step: Step, reading: R): { readonly watch: StartWatch; said: string } | null {
+    const { action, id } = step
+    const { assessment } = reading
+    if (action.kind !== 'start' || assessment.view.reachesHosts !== true) return null
+    const disks = (): Disks => disksOf(this.session.portsAt(reading).hosts, assessment)
+    const watched = this.#watches.get(id) ?? { watch: new StartWatch(action.broker, disks), said: '' }
+    this.#watches.set(id, watched)
+    return watched
+  }
+
+  /** Says what is new of a start. After a failure the disks are looked at again, so that the next step is its remedy. */
+  async #startState(step: Step, reading: R): Promise<StartState['kind'] | null> {
+    const { operator } = this
+    const watched = this.#watchOf(step, reading)
+    const state = watched === null ? null : await untilStopped(watched.watch.state(), operator.stop)
+    if (watched === null || state === null || step.broker === null) return null
+    const { kind, text } = state
+    if (kind !== 'failed') {
+      if (text !== watched.said) this.#note(text)
+      watched.said = text
+      return kind
+    }
+    const ports = this.session.portsAt(reading)
+    const at = ports.clock.now()
+    const events = [
+      { type: 'step', step, result: 'failed', text, at },
+      { type: 'hostChanged', broker: step.broker, at },
+    ] as const
+    await record(ports, reading.assessment.view.snapshot.clusterId, ...events)
+    this.#awaited.delete(step.id)
+    this.performed.push({ step, outcome: { isDone: false, text, notes: [] } })
+    operator.progress({ type: 'result', isDone: false, text })
+    return kind
+  }
+
   async #onHost(step: Step, first: R): Promise<Turn> {
     const { operator, session } = this
     const { assessment } = first
+    // A restart would begin the recovery of the logs again.
+    if (step.action.kind === 'start' && step.action.isFenced && (await this.#startState(step, first)) === 'loading') {
+      this.#awaited.add(step.id)
+      return 'next'
+    }
     const play = isPlayable(step) ? operator.onHost : undefined
     const found = play === undefined ? hostCommandOf(step, assessment, session) : null
     if (typeof found === 'string') this.#note(found)
@@ -327,6 +379,8 @@ export class Driver<R extends Read> {
       reading = confirmed.reading
     }
     this.#approved?.approval.spend(step)
+    this.#watches.delete(step.id)
+    await this.#watchOf(step, reading)?.watch.begin()
     if (command !== null) {
       const job = { step, assessment: reading.assessment, command, timeLimitMs: session.timeLimitMs }
       const outcome = await runHostStep(job, session.portsAt(reading), operator)
@@ -351,7 +405,12 @@ export class Driver<R extends Read> {
     if (writesToCluster(shown) && session.readOnly) {
       throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     }
-    const confirmed = await this.#confirmed(preview, first, writesToCluster(shown) && replay?.records !== 0)
+    const awaitsWork = shown.kind === 'fix' && operator.deliberates
+    const confirmed = await this.#confirmed(
+      preview,
+      first,
+      awaitsWork || (writesToCluster(shown) && replay?.records !== 0),
+    )
     if (typeof confirmed === 'string') return confirmed
     const { step, reading } = confirmed
     const ports = session.portsAt(reading)
@@ -362,13 +421,16 @@ export class Driver<R extends Read> {
     const outcome = await performStep(reading.assessment, step, {
       ...ports,
       previewed: replay,
+      remedy: preview.remedy,
       stop: operator.stop,
       onEvent: (event) => operator.progress(event),
     })
     this.performed.push({ step, outcome })
     operator.progress({ type: 'performed', outcome })
     operator.stop.throwIfAborted()
-    if (outcome.isDone) return 'next'
+    // The questions take over from a look that has failed.
+    if (outcome.isDone || (step.action.kind === 'inspect' && step.action.look !== undefined)) return 'next'
+    if (step.kind === 'fix' && !operator.deliberates) return 'byHand'
     // A partition that changed meanwhile is no failure, and the next reading shows it. A second time it is one.
     this.#shown = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'

@@ -6,20 +6,15 @@ import type { DiskLog, IncidentEvent } from '../../incident/event.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
 import type { StepSummary } from '../../incident/record.js'
+import { faultText, isHarmful } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
-import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
-import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
-import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
-import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { hasFolder, loadedLogs, replicasIn } from './loaded-logs.js'
-import type { StepOutcome } from './operator.js'
 import { type MatchedLog, whyOutdated } from './outdated-inspection.js'
-import { disksOf, type Job, type LocalPerformer } from './performing.js'
 
 /** What joining needs. A `Performer` has it. */
 export interface JoinPorts extends IncidentStores {
@@ -55,6 +50,9 @@ export async function joinInspection(
   refuseUnfit(assessment, inspection, source)
   const joined = await diskReadOf(assessment, inspection, [], ports)
   const { event, text } = joined
+  const faults = (inspection.faults ?? [])
+    .filter(isHarmful)
+    .map((fault) => `Before broker ${broker} starts: ${faultText(fault)}`)
   const id = `inspected-${broker}-${Date.parse(inspectedAt)}`
   const asked = assessment.steps.find(
     (step) => step.state === 'ready' && step.broker === broker && isFetch(step.action),
@@ -63,7 +61,7 @@ export async function joinInspection(
   const isRepeated = assessment.done.some((done) => done.id === step.id)
   const noted: IncidentEvent[] = isRepeated ? [] : [{ type: 'step', step, result: 'done', text, at: event.at }]
   await record(ports, assessment.view.snapshot.clusterId, event, ...noted)
-  return joined
+  return { ...joined, notes: [...faults, ...joined.notes] }
 }
 
 function refuseUnfit(assessment: Assessment, inspection: Inspection, source: string): void {
@@ -85,6 +83,8 @@ function refuseUnfit(assessment: Assessment, inspection: Inspection, source: str
   if (!assessment.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
     throw refusal('holds no log of a partition in the record')
   }
+  const foreign = inspection.faults?.find(({ code }) => code === 'otherCluster' || code === 'otherNode')
+  if (foreign !== undefined) throw refusal(`has a directory of another broker or cluster, ${foreign.directory}`)
   const why = whyOutdated(assessment, inspection, matched)
   if (why !== null) throw refusal(`is outdated: ${why}. Run inspect again while broker ${broker} is down`)
 }
@@ -93,7 +93,7 @@ function refuseUnfit(assessment: Assessment, inspection: Inspection, source: str
  * Compares the inspected logs of a broker's unavailable replicas with their leaders'. It records nothing.
  * `mounts`: where this machine reads the directories. Empty: it cannot.
  */
-async function diskReadOf(
+export async function diskReadOf(
   assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
@@ -159,27 +159,4 @@ async function diskReadOf(
     text: `Read ${counted(taken, 'log')} ${where}.${verdict}`,
     notes,
   }
-}
-
-/** Reads the logs of a broker's unavailable replicas from its mounted directories, and compares them with their leaders'. */
-export async function inspect({ assessment, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
-  const { broker, mounts } = action
-  const { clusterId, topicConfigs } = assessment.view.snapshot
-  const disks = disksOf(performer.hosts, assessment)
-  const asked = assessment.incident.progress.asked?.step
-  const isStarting = asked?.kind === 'start' && asked.broker === broker
-  if (!isStarting) await awaitRelease(disks, mounts, performer.clock, performer.stop)
-  const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'if it is starting, go on once it is up' })
-  const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
-  if (other !== undefined) {
-    const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
-    throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
-  }
-  const inspection = await inspectDirs(dirs, {
-    now: performer.clock.now(),
-    isCompacted: (topic) => isCompacted(topicConfigs.get(topic)),
-    stop: performer.stop,
-  })
-  const { event, text, notes } = await diskReadOf(assessment, inspection, mounts, performer)
-  return { isDone: true, text, notes, events: [event] }
 }

@@ -8,8 +8,10 @@ import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
+import type { Finding } from '../../salvage/inspection/diagnose.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+import type { Change } from '../../salvage/remedy/changes.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
 
 /** Decides and watches a recovery: a person at a terminal or in the console, the options of a script, or the demo. */
@@ -54,6 +56,15 @@ export interface Reply {
   readonly paths: readonly string[]
 }
 
+/** What a remedy would change, as the disks are now. */
+export interface RemedyPlan {
+  readonly dirs: readonly string[]
+  readonly findings: readonly Finding[]
+  readonly changes: readonly Change[]
+  /** The folders on the host that take what is moved out. */
+  readonly asides: readonly string[]
+}
+
 /** A command of the profile, with its placeholders filled in. */
 export interface HostCommand {
   readonly name: RepairCommandName
@@ -88,6 +99,7 @@ export interface Preview {
   readonly forecast: ForecastStep
   /** What a `produce` step would send. */
   readonly replay: ProducePlan | undefined
+  readonly remedy: RemedyPlan | undefined
   /** What a copy needs and leaves out, one sentence each. */
   readonly copying: readonly string[]
   readonly command: HostCommand | null
@@ -143,7 +155,7 @@ export type DriveEvent =
       readonly type: 'count'
       readonly done: number
       readonly total: number
-      readonly unit: 'record' | 'partition' | 'byte'
+      readonly unit: 'record' | 'partition' | 'byte' | 'file'
     }
 
 /** Waits for work that may be abandoned at any time. Rejects with the signal's reason as soon as it is aborted. */

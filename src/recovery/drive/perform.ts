@@ -9,11 +9,13 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
-import { inspect } from './join-inspection.js'
+import { inspect } from './examine.js'
+import { look } from './look.js'
 import type { StepOutcome } from './operator.js'
 import { copy } from './perform-copy.js'
 import { elect, restoreAssignments } from './perform-elect.js'
 import { produce } from './perform-produce.js'
+import { checkFix, remedy } from './perform-remedy.js'
 import { save, wantedRanges } from './perform-save.js'
 import type { Job, LocalPerformer, Performer } from './performing.js'
 
@@ -26,6 +28,7 @@ const WRITING: ReadonlySet<Action['kind']> = new Set([
   'reassign',
   'produce',
   'copy',
+  'remedy',
 ])
 
 /** Whether the step changes the cluster, by a request or on a broker's disk. */
@@ -73,6 +76,7 @@ export async function skipStep({ view }: Assessment, step: Step, stores: Inciden
 /** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
 export function skipCost({ kind, action }: Step): string | null {
   if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
+  if (kind === 'remedy' || kind === 'fix') return 'The broker may then exit, or start without some of its logs.'
   if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null
 }
@@ -80,13 +84,17 @@ export function skipCost({ kind, action }: Step): string | null {
 /** Whether the step works on disks and on the record alone, and so can be done while no broker answers. */
 export function isLocal({ action }: Step): boolean {
   const { kind } = action
-  return kind === 'giveUp' || kind === 'inspect' || kind === 'copy' || (kind === 'save' && action.disk !== null)
+  return ['giveUp', 'inspect', 'copy', 'remedy', 'fix'].includes(kind) || (kind === 'save' && action.disk !== null)
 }
 
 async function run(assessment: Assessment, step: Step, local: LocalPerformer): Promise<StepOutcome> {
   const { action } = step
   const job = { assessment, step }
   if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
+  if (action.kind === 'inspect' && action.look !== undefined)
+    return look(assessment, action.broker, action.look.logDir, local)
+  if (action.kind === 'remedy') return remedy({ ...job, action }, local)
+  if (action.kind === 'fix') return checkFix({ ...job, action }, local)
   if (action.kind === 'inspect') return inspect({ ...job, action }, local)
   if (action.kind === 'copy') return copy({ ...job, action }, local)
   if (action.kind === 'save') return save({ ...job, action }, local)

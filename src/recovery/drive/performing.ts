@@ -8,6 +8,7 @@ import type { Clock } from '../../lib/clock.js'
 import { type Disks, type Hosts, localDisks } from '../../salvage/files/hosts.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
+import type { Change } from '../../salvage/remedy/changes.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import type { DriveEvent } from './operator.js'
 
@@ -41,6 +42,8 @@ export type Local<Ports extends DrivePorts> = Omit<Ports, 'cluster'> & { readonl
 export interface Performer extends DrivePorts {
   /** What the operator was shown of a replay: no partition gets more records. Absent: nothing was shown. */
   readonly previewed?: ProducePlan | undefined
+  /** What the operator was shown of a remedy: nothing else is changed. */
+  readonly remedy?: { readonly changes: readonly Change[] } | undefined
   readonly stop: AbortSignal
   readonly onEvent: (event: DriveEvent) => void
 }

@@ -166,14 +166,19 @@ async function configuredVoters(
 export async function observeAndAssess(
   read: Reading,
   before: Incident,
-  ports: IncidentStores & Pick<RecordPorts, 'servers' | 'canInspect' | 'holdMs' | 'choices'>,
+  ports: IncidentStores & Pick<RecordPorts, 'servers' | 'canInspect' | 'holdMs' | 'choices' | 'hosts'>,
   trouble: string | null = null,
 ): Promise<Assessment> {
   const at = read.snapshot.readAt
   const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
   const incident = await runInSlices(observing(before, observed), sharedSlices)
   const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
-  const held = { ...read, alarms, ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }) }
+  const held: Reading = {
+    ...read,
+    alarms,
+    ...(ports.hosts?.settings != null && { reachesHosts: true }),
+    ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
+  }
   const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
   const choices = isOfEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved

@@ -19,6 +19,8 @@ const AT_ONCE_ON_HOST = 256
 
 export interface InspectOptions {
   readonly now: Date
+  /** The broker that is to start on them, whatever they say. Absent: they must agree on one. */
+  readonly broker?: number
   /** What the cluster knows of a topic. Without it, only the cleaner's checkpoint and the batches show compaction. */
   readonly isCompacted?: (topic: string) => boolean
   readonly stop?: AbortSignal
@@ -29,7 +31,7 @@ export interface InspectOptions {
  * @throws InputFileError in one line unless the directories are of one broker, which stays stopped
  */
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
-  const identity = commonOwnerOf(dirs)
+  const identity = commonOwnerOf(dirs, options.broker)
   const directories: InspectedDirectory[] = []
   for (const dir of dirs) directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options))
   for (const { files, path } of dirs) {
@@ -38,16 +40,17 @@ export async function inspectDirs(dirs: readonly MountedLogDir[], options: Inspe
   return { ...identity, host: hostname(), inspectedAt: options.now.toISOString(), directories }
 }
 
-function commonOwnerOf(dirs: readonly MountedLogDir[]): Pick<Inspection, 'clusterId' | 'broker'> {
+function commonOwnerOf(dirs: readonly MountedLogDir[], given?: number): Pick<Inspection, 'clusterId' | 'broker'> {
   const first = dirs.find(({ clusterId }) => clusterId !== null) ?? dirs[0]
   if (first === undefined) throw new InputFileError('no log directory is named')
   const { clusterId, broker } = first
+  if (given !== undefined) return { clusterId, broker: given }
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
   if (other === undefined) return { clusterId, broker }
   const ownerOf = (dir: MountedLogDir): string =>
     other.broker === broker ? `cluster ${dir.clusterId}` : `broker ${dir.broker}`
   throw new InputFileError(
-    `${other.path}: belongs to ${ownerOf(other)}, and ${first.path} to ${ownerOf(first)}: inspect one broker at a time`,
+    `${other.path}: belongs to ${ownerOf(other)}, and ${first.path} to ${ownerOf(first)}: inspect one broker at a time. If one broker has both, Kafka exits; add --broker ID for the remedy`,
   )
 }
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
+import { startFaultSchema } from '../../incident/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { tooLargeText } from '../../lib/limits.js'
 import { isJsonObject, pathText, readStrictJson } from '../../lib/strict-json.js'
@@ -51,6 +52,8 @@ const log = z.strictObject({
   loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
   /** One line each: what a crash leaves and Kafka repairs. */
   warnings: lines,
+  /** Whether Kafka will serve it after a start. Absent: the start was not checked. */
+  served: z.boolean().exactOptional(),
 })
 
 const directory = z.strictObject({
@@ -76,6 +79,10 @@ const inspectionSchema = z.strictObject({
   host: z.string().max(255),
   inspectedAt: z.iso.datetime(),
   directories: z.array(directory).min(1).max(1_000),
+  /** What Kafka will meet at its start, worst first. Absent: it was not checked. */
+  faults: z.array(startFaultSchema).exactOptional(),
+  /** The error of the broker's last start, from server.log. Absent: none was read. */
+  lastStart: z.string().max(20_000).exactOptional(),
 })
 
 export type Inspection = z.output<typeof inspectionSchema>

@@ -13,7 +13,13 @@ const CALL = 'fetch(process.argv[1]).then((answer) => process.exit(answer.ok ? 0
  * Saves a profile with stop and start commands in a state folder. The brokers are children of the test, so each command
  * calls the test on loopback, and ends when its handler has.
  */
-export async function saveProfile(home: string, name: string, servers: string, handlers: Handlers): Promise<void> {
+export async function saveProfile(
+  home: string,
+  name: string,
+  servers: string,
+  handlers: Handlers,
+  more: object = {},
+): Promise<void> {
   const server = createServer(({ url = '' }, response) => {
     const [, command, broker] = url.split('/')
     handlers[command === 'stop' ? 'stop' : 'start'](Number(broker)).then(
@@ -32,6 +38,10 @@ export async function saveProfile(home: string, name: string, servers: string, h
     CALL,
     `http://127.0.0.1:${port}/${command}/{broker}`,
   ]
-  const profile = { bootstrapServers: servers, repair: { commands: { stop: call('stop'), start: call('start') } } }
+  const profile = {
+    ...more,
+    bootstrapServers: servers,
+    repair: { commands: { stop: call('stop'), start: call('start') } },
+  }
   await writeFile(join(home, 'profiles.json'), JSON.stringify({ profiles: { [name]: profile } }), { mode: 0o600 })
 }

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { chown, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { AlterPartitionReassignments } from '../../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
 import { ElectLeaders } from '../../../src/kafka/protocol/rpc/elect-leaders.js'
@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly brokerSystemProperties?: (id: number) => Settings
   /** Java system properties of every process. */
   readonly systemProperties?: Settings
+  /** The brokers run under this user, who owns their folders. It takes root. */
+  readonly uid?: number
   /** Formatted with (true) or without (false) eligible leader replicas; left out: the version's default. */
   readonly elr?: boolean
 }
@@ -104,9 +106,12 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const layout = { id, port, logDirs, controller: controllerAt, otherControllers, config: { ...config, ...own } }
     const properties = join(home, 'server.properties')
     await writeFile(properties, kind === 'broker' ? brokerProperties(layout) : controllerProperties(layout))
+    const uid = kind === 'broker' ? options.uid : undefined
+    if (uid !== undefined) for (const dir of [home, ...logDirs]) await chown(dir, uid, uid)
     return {
       logDirs,
       process: new KafkaProcess({
+        ...(uid !== undefined && { uid }),
         name: `${name} (Kafka ${version})`,
         jars,
         properties,

@@ -32,6 +32,8 @@ export interface KafkaProcessOptions {
   readonly systemProperties?: Readonly<Record<string, string>>
   /** Writes the classes that were loaded to jars.classArchive when it is stopped, for later starts. */
   readonly archivesClasses?: boolean
+  /** Runs under this user, who may read everything, so that the jars are found. Left out: under this process's. */
+  readonly uid?: number
   /** Resolves when what listens at the port serves; left out: it answers ApiVersions. */
   readonly probe?: (port: number) => Promise<void>
 }
@@ -41,6 +43,11 @@ interface Running {
   readonly exited: Promise<string>
   hasExited: string | null
   kill(signal: NodeJS.Signals): void
+}
+
+function asUser(uid: number): string[] {
+  const reading = ['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search']
+  return ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups', ...reading]
 }
 
 async function answersApiVersions(port: number): Promise<void> {
@@ -73,9 +80,22 @@ export class KafkaProcess {
         : []
     const more = Object.entries(systemProperties).map(([key, value]) => `-D${key}=${value}`)
     const log = { file: logFile, append: true }
+    const { uid } = this.options
+    const [program = 'java', ...before] = uid === undefined ? [] : [...asUser(uid), 'java']
     const child = execa(
-      'java',
-      [...JVM_OPTIONS, ...classes, ...more, '-cp', jars.classpath, 'KafkaNode', task, properties, ...arguments_],
+      program,
+      [
+        ...before,
+        ...JVM_OPTIONS,
+        ...classes,
+        ...more,
+        '-cp',
+        jars.classpath,
+        'KafkaNode',
+        task,
+        properties,
+        ...arguments_,
+      ],
       {
         stdin: 'pipe',
         stdout: log,

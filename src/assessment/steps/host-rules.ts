@@ -1,0 +1,60 @@
+import { hasInspection } from '../../incident/disk-reads.js'
+import { lookAt } from '../../incident/host-reads.js'
+import type { StartFault } from '../../incident/start-faults.js'
+import { hostPath } from '../../lib/files/host-path.js'
+import { missingHosts } from './path.js'
+import { type Draft, stepKey } from './step.js'
+import type { Host, World } from './world.js'
+
+/** Where the hosts can be reached, their disks are looked at before anyone is asked about them. */
+export function lookAtHosts(world: World): Draft[] {
+  if (world.view.reachesHosts !== true) return []
+  const look = (broker: number, logDir: string | null): Draft => ({
+    action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look: { logDir } },
+    partitions: [],
+  })
+  const stopped = missingHosts(world).filter((host) => host.state === 'down' && isToLookAt(world, host))
+  const failed = [...world.hosts.values()]
+    .filter(({ state }) => state === 'up')
+    .flatMap(({ id, failedDirs, disks }) =>
+      failedDirs
+        .filter((path) => !disks.pending.some(({ logDir }) => logDir === path))
+        .filter((path) => lookAt(world.incident.progress, id, path) === undefined)
+        .map((path) => look(id, path)),
+    )
+  return [...stopped.map(({ id }) => look(id, null)), ...failed]
+}
+
+/** A look is repeated after each later declaration, since the operator may have repaired the host or its disks. */
+function isToLookAt({ incident: { progress } }: World, { id, disks }: Host): boolean {
+  const { pending, mounts, isGivenUp } = disks
+  const isLost = pending.some((fact) => fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied'))
+  const isReadElsewhere = hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id)))
+  if (isGivenUp || isLost || isReadElsewhere) return false
+  const last = lookAt(progress, id, null)
+  return last === undefined || pending.some(({ at }) => at > last.at)
+}
+
+/** The faults that the last look found on a stopped broker that is to start again. */
+export function faultsOf({ incident, view }: World, { id, state, disks }: Host): readonly StartFault[] {
+  const last = lookAt(incident.progress, id, null)
+  const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
+  return view.reachesHosts === true && state === 'down' && disks.returns && isCurrent ? last.faults : []
+}
+
+/** A log that Kafka would not load counts as empty, so remedies come before any election is chosen. */
+export function remedyFaults(world: World): Draft[] {
+  return [...world.hosts.values()].flatMap((host) => {
+    const faults = faultsOf(world, host)
+    const automatic = faults.filter(({ isAutomatic }) => isAutomatic)
+    if (automatic.length > 0) return { action: { kind: 'remedy', broker: host.id, faults: automatic }, partitions: [] }
+    return (faults.some(({ reaction }) => reaction === 'empty') ? fixFirst(world, host) : null) ?? []
+  })
+}
+
+/** The work by hand that a start needs. A start that exits can cost the broker its place in the ELR. Null: none is left. */
+export function fixFirst(world: World, host: Host): Draft | null {
+  const faults = faultsOf(world, host).filter(({ isAutomatic }) => !isAutomatic)
+  const action = { kind: 'fix', broker: host.id, faults } as const
+  return faults.length === 0 || world.settled.has(stepKey(action)) ? null : { action, partitions: [] }
+}

@@ -1,0 +1,45 @@
+import { resolve } from 'node:path'
+import { record } from '../../incident/incident-stores.js'
+import { hostPath } from '../../lib/files/host-path.js'
+import { counted } from '../../lib/text/wording.js'
+import { changesToUndo, readRemedy, undoRemedy } from '../../salvage/remedy/remedy.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
+import { changesTable } from '../../views/inspection.js'
+import { documentText } from '../../views/render.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
+import { confirm } from '../process/confirm.js'
+import type { CommandHandler } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { withDisksOf } from '../tasks/disks.js'
+import { localStores } from '../tasks/journals.js'
+
+interface UndoRemedyOptions extends ConnectionOptions, JsonOption, AllOption {
+  readonly yes?: boolean
+}
+
+export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (context, options, [path = '']) => {
+  const { output, interruption } = context
+  const journal = await readRemedy(resolve(path))
+  const { clusterId, broker } = journal
+  return withDisksOf(context, options, [hostPath(broker)], async (disks) => {
+    const changes = await interruption.whileReading(changesToUndo(disks, journal))
+    if (changes.length === 0)
+      throw new CliError(EXIT.refused, `${path}: none of its changes is in place; nothing was changed`)
+    output.note(`Undoes these changes on broker ${broker}, which brings its faults back:`)
+    for (const line of documentText(changesTable(changes), { width: output.columns, all: options.all === true })) {
+      output.note(typeof line === 'string' ? line : line.text)
+    }
+    await confirm(context, `undo ${changes.length} broker ${broker}`, options.yes === true)
+    const problem = await undoRemedy(disks, journal)
+    const [stores, at] = [localStores(), new Date()]
+    const text = problem === null ? `Undid ${counted(changes.length, 'change')} on broker ${broker}.` : `${problem}.`
+    const step = { id: `undo-${at.getTime()}`, kind: 'undoRemedy', title: text, reason: '', broker, partitions: [] }
+    if ((await stores.progress.load(clusterId)).id !== null) {
+      const result = problem === null ? 'done' : 'failed'
+      await record(stores, clusterId, { type: 'hostChanged', broker, at }, { type: 'step', step, result, text, at })
+    }
+    if (output.json) output.document({ clusterId, broker, changes, problem })
+    else output.text([text])
+    return problem === null ? EXIT.done : EXIT.failed
+  })
+}

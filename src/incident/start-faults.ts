@@ -1,0 +1,46 @@
+import { z } from 'zod'
+import { counted } from '../lib/text/wording.js'
+
+/**
+ * What Kafka does with a fault, worst first. exits: the broker does not start. offline: it runs without the whole
+ * directory. empty: it sets a log aside, and serves an empty one. starts: nothing is at stake.
+ */
+export const REACTIONS = ['exits', 'offline', 'empty', 'starts'] as const
+export type Reaction = (typeof REACTIONS)[number]
+
+const sentence = z.string().max(20_000)
+
+export const startFaultSchema = z.object({
+  /** A code of `START_CHECKS`. */
+  code: z.string().max(100),
+  reaction: z.enum(REACTIONS),
+  directory: z.string().max(4200),
+  /** What is wrong, and what Kafka does. */
+  cause: sentence,
+  /** The least destructive remedy. Null: none is needed. */
+  remedy: sentence.nullable(),
+  /** Null: the remedy costs nothing. */
+  cost: sentence.nullable(),
+  /** Whether the program can apply the remedy. */
+  isAutomatic: z.boolean(),
+})
+
+/** One kind of fault in one log directory of a stopped broker. */
+export type StartFault = Readonly<z.output<typeof startFaultSchema>>
+
+/** Whether it has to be remedied before the start. */
+export function isHarmful({ reaction }: StartFault): boolean {
+  return reaction !== 'starts'
+}
+
+/** The first cause, and how many more there are. */
+export function causesText([first, ...others]: readonly StartFault[]): string {
+  const more =
+    others.length === 0 ? '' : ` There ${others.length === 1 ? 'is' : 'are'} ${counted(others.length, 'more fault')}.`
+  return `${first?.cause ?? ''}${more}`
+}
+
+/** Cause, remedy and cost. */
+export function faultText({ cause, remedy, cost }: StartFault): string {
+  return [cause, remedy, cost].filter((part) => part !== null).join(' ')
+}

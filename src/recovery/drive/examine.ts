@@ -1,0 +1,115 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { disksIn } from '../../incident/disks.js'
+import { causesText, isHarmful } from '../../incident/start-faults.js'
+import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import type { Disks, Layout } from '../../salvage/files/hosts.js'
+import { diagnose, type Finding } from '../../salvage/inspection/diagnose.js'
+import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
+import type { Inspection } from '../../salvage/inspection/inspection.js'
+import type { Expected } from '../../salvage/inspection/start-checks.js'
+import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
+import { type MountedLogDir, openLogDirs, pathsOf } from '../../salvage/log-dir/mounted-log-dir.js'
+import { diskReadOf, type Joined } from './join-inspection.js'
+import type { StepOutcome } from './operator.js'
+import { disksOf, type Job, type LocalPerformer } from './performing.js'
+
+/** A broker's log directories, on this machine or on its host. */
+export interface BrokerPlace {
+  readonly broker: number
+  readonly mounts: readonly string[]
+  readonly disks: Disks
+}
+
+export interface Examined {
+  readonly dirs: readonly MountedLogDir[]
+  readonly inspection: Inspection
+  /** What its logs add to the record, which does not have it yet. */
+  readonly joined: Joined
+  readonly findings: readonly Finding[]
+}
+
+export type ExaminePorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'>
+
+/** What the cluster knows of a broker, for the checks of its start. `role`: from its server.properties. */
+export function expectedBy({ view, incident }: Assessment, broker: number, role: Layout['role']): Expected {
+  const { snapshot, isLive } = view
+  const voters = incident.progress.voters ?? snapshot.quorum?.voters
+  return {
+    broker,
+    clusterId: snapshot.clusterId,
+    partitions: isLive ? new Map(snapshot.partitions.map((state) => [partitionName(state), state])) : null,
+    brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
+    directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
+    isVoter: role === null ? (voters?.some(({ id }) => id === broker) ?? null) : role !== 'broker',
+    spare: new Set(),
+  }
+}
+
+/**
+ * The log directories on a broker's host. Those that are declared emptied are left out: what they still hold is about
+ * to go. @throws InputFileError
+ */
+export async function placeOnHost(assessment: Assessment, broker: number, disks: Disks): Promise<BrokerPlace> {
+  const { pending } = disksIn(assessment.incident)(broker)
+  const lost = pending.flatMap(({ logDir, disks: state }) =>
+    logDir !== null && state === 'emptied' ? hostPath(broker, logDir) : [],
+  )
+  if (lost.length === 0) return { broker, mounts: [hostPath(broker)], disks }
+  const { logDirs } = await disks.layoutOf(broker)
+  const unknown = lost.find((dir) => !logDirs.includes(dir))
+  if (unknown !== undefined)
+    throw new InputFileError(`${unknown}: is declared emptied, and is none of ${logDirs.join(', ')}`)
+  return { broker, mounts: logDirs.filter((dir) => !lost.includes(dir)), disks }
+}
+
+/** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and checks its start. */
+export async function examine(
+  assessment: Assessment,
+  { broker, mounts, disks }: BrokerPlace,
+  ports: ExaminePorts,
+): Promise<Examined> {
+  const { view, incident } = assessment
+  const { clock, stop } = ports
+  const asked = incident.progress.asked?.step
+  const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
+  // A broker is fenced early in its shutdown. One that no step has stopped is more likely to be starting.
+  const isStarting = asked?.kind === 'start' && asked.broker === broker
+  const mayBeStopping = !isOnHost || disksIn(incident)(broker).isAsLastRead
+  if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
+  const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'if it is starting, go on once it is up' })
+  const inspection = await inspectDirs(dirs, {
+    now: clock.now(),
+    broker,
+    isCompacted: (topic) => isCompacted(view.snapshot.topicConfigs.get(topic)),
+    stop,
+  })
+  const joined = await diskReadOf(assessment, inspection, mounts, ports)
+  const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
+  const expected = expectedBy(assessment, broker, isOnHost ? (await disks.layoutOf(broker)).role : null)
+  const names = new Set(spare.map(({ state }) => partitionName(state)))
+  return { dirs, inspection, joined, findings: await diagnose(disks, inspection, { ...expected, spare: names }, stop) }
+}
+
+/** Performs the reading of a disk whose place is declared. */
+export async function inspect({ assessment, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
+  const { broker, mounts } = action
+  const { clusterId } = assessment.view.snapshot
+  const place = { broker, mounts, disks: disksOf(performer.hosts, assessment) }
+  const { dirs, joined, findings } = await examine(assessment, place, performer)
+  const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
+  if (other !== undefined) {
+    const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
+    throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
+  }
+  // A mount may be an image, whose owner and free space say nothing about the disk.
+  const faults = findings.filter(
+    (one) => isHarmful(one) && one.reaction !== 'empty' && !['denied', 'full'].includes(one.code),
+  )
+  const warning =
+    faults.length === 0 || !disksIn(assessment.incident)(broker).returns
+      ? []
+      : [`Before broker ${broker} starts: ${causesText(faults)} Run inspect for the remedy.`]
+  return { isDone: true, text: joined.text, notes: [...warning, ...joined.notes], events: [joined.event] }
+}

@@ -1,0 +1,120 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Declaration } from '../../incident/detectors/declarations.js'
+import { disksIn } from '../../incident/disks.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import { ledLastBy } from '../../incident/observe-brokers.js'
+import { causesText, faultText, isHarmful, type StartFault } from '../../incident/start-faults.js'
+import { hostPath } from '../../lib/files/host-path.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import { faultOf, isForeign } from '../../salvage/inspection/diagnose.js'
+import { logsOf } from '../../salvage/inspection/inspection.js'
+import { readLastStart } from '../../salvage/inspection/server-log.js'
+import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
+import { type BrokerPlace, type Examined, examine, placeOnHost } from './examine.js'
+import type { StepOutcome } from './operator.js'
+import { disksOf, type LocalPerformer } from './performing.js'
+
+/** A look, with the faults that it found. */
+export interface Looked extends StepOutcome {
+  readonly faults: readonly StartFault[]
+}
+
+/**
+ * Reads a broker's disks on its host, and answers the question about them where they leave no doubt. Where the host
+ * cannot be read, the question is asked.
+ * @param logDir one failed directory of a broker that runs. Null: all directories of a stopped one.
+ */
+export async function look(
+  assessment: Assessment,
+  broker: number,
+  logDir: string | null,
+  performer: LocalPerformer,
+): Promise<Looked> {
+  const disks = disksOf(performer.hosts, assessment)
+  const read = async (): Promise<Examined & BrokerPlace> => {
+    const place =
+      logDir === null
+        ? await placeOnHost(assessment, broker, disks)
+        : { broker, mounts: [hostPath(broker, logDir)], disks }
+    return { ...place, ...(await examine(assessment, place, performer)) }
+  }
+  const examined = await read().catch((error: unknown) => {
+    if (error instanceof InputFileError) return error
+    throw error
+  })
+  const faults = examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
+  const looked: IncidentEvent = { type: 'hostRead', broker, logDir, faults, at: performer.clock.now() }
+  if (examined instanceof Error) {
+    const cause = examined instanceof InUseError ? await runningText(disks, broker) : examined.message
+    return {
+      isDone: false,
+      text: `The disks of broker ${broker} stay unread. ${cause}`,
+      notes: [],
+      events: [looked],
+      faults,
+    }
+  }
+  const pending = logDir === null ? disksIn(assessment.incident)(broker).pending : []
+  // A directory that has failed for no reason that shows may be dying, and only the operator knows what becomes of it.
+  const isUnexplained = logDir !== null && faults.length === 0
+  const state = isUnexplained || faults.some(isForeign) ? null : stateOf(examined, pending)
+  const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
+  // Before its remedy, a log that Kafka would not load reads as an empty one.
+  const isRead = state === 'intact' && (logDir !== null || !faults.some(({ isAutomatic }) => isAutomatic))
+  const { joined } = examined
+  const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
+  const verdict = { intact: 'hold its data', emptied: 'are emptied', unsure: 'do not show what became of its data' }
+  const text =
+    isRead && faults.length === 0 ? joined.text : `${subject} ${verdict[state ?? 'unsure']}. ${causesText(faults)}`
+  return {
+    isDone: true,
+    text: text.trim(),
+    notes: [...faults.filter(({ isAutomatic }) => !isAutomatic).map(faultText), ...(isRead ? joined.notes : [])],
+    events: [...declared, ...(isRead ? [joined.event] : []), looked],
+    faults,
+  }
+}
+
+/**
+ * Null: the operator has to say. Logs that are all empty may be of a new disk on which the broker has run once, or of
+ * topics that nobody wrote to. An earlier declaration stands, and the logs that are read then speak for themselves.
+ */
+function stateOf({ inspection }: Examined, pending: readonly Declaration[]): 'intact' | 'emptied' | null {
+  const logs = logsOf(inspection)
+  if (logs.some(({ offsets }) => offsets?.logEndOffset !== 0)) return 'intact'
+  // The disk that was declared readable is not in this host.
+  if (pending.length > 0) return pending.some(({ disks }) => disks === 'readable') ? null : 'intact'
+  return logs.length === 0 ? 'emptied' : null
+}
+
+function declaration(
+  { view }: Assessment,
+  { broker, mounts: read }: BrokerPlace,
+  logDir: string | null,
+  disks: 'intact' | 'emptied',
+  pending: readonly Declaration[],
+): IncidentEvent {
+  const at = view.snapshot.readAt
+  const mounts = disks === 'intact' ? read : []
+  const phase = logDir === null ? 'down' : 'failed'
+  const found: Declaration = {
+    broker,
+    disks,
+    logDir,
+    mounts,
+    at,
+    by: 'operator',
+    phase,
+    lastLed: ledLastBy(broker, view),
+  }
+  const declarations = pending.length === 0 ? [found] : pending.map((fact) => ({ ...fact, mounts }))
+  return { type: 'declared', declarations, isOldDiskBack: false, at }
+}
+
+async function runningText(disks: Disks, broker: number): Promise<string> {
+  const { serverLog } = await disks.layoutOf(broker)
+  const last = serverLog === null ? null : await readLastStart(disks, serverLog)
+  const doing = typeof last === 'string' ? last : (last?.recovery ?? last?.cause)
+  return `Its process runs, though the cluster does not see it. ${doing ?? ''}`.trim()
+}

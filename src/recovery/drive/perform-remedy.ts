@@ -1,0 +1,65 @@
+import { basename } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { pathOnHost } from '../../lib/files/host-path.js'
+import { commandText } from '../../lib/text/command-text.js'
+import { counted } from '../../lib/text/wording.js'
+import { changesOf } from '../../salvage/inspection/diagnose.js'
+import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
+import { type ExaminePorts, examine, placeOnHost } from './examine.js'
+import { look } from './look.js'
+import type { RemedyPlan, StepOutcome } from './operator.js'
+import { newFolder } from './perform-save.js'
+import { disksOf, type Job, type LocalPerformer } from './performing.js'
+
+/** It only reads. Undefined: the step is no remedy. */
+export async function planRemedy(
+  assessment: Assessment,
+  { action }: Step,
+  ports: ExaminePorts & Pick<LocalPerformer, 'hosts'>,
+): Promise<RemedyPlan | undefined> {
+  if (action.kind !== 'remedy') return undefined
+  const { broker } = action
+  const place = await placeOnHost(assessment, broker, disksOf(ports.hosts, assessment))
+  const examined = await examine(assessment, place, ports)
+  const findings = examined.findings.filter(({ isAutomatic }) => isAutomatic)
+  const moving = findings.filter(({ changes }) => changes.some(({ kind }) => kind === 'aside'))
+  return {
+    dirs: examined.inspection.directories.map(({ path }) => path),
+    findings,
+    changes: changesOf(findings),
+    asides: [...new Set(moving.map(({ directory }) => asideOf(pathOnHost(directory))))],
+  }
+}
+
+/** Makes the previewed changes if the disks still call for exactly these, and looks at the disks again. */
+export async function remedy(
+  { assessment, step, action }: Job<'remedy'>,
+  performer: LocalPerformer,
+): Promise<StepOutcome> {
+  const { broker } = action
+  const { dirs = [], changes = [], findings = [] } = (await planRemedy(assessment, step, performer)) ?? {}
+  if (!isDeepStrictEqual(changes, performer.remedy?.changes)) {
+    return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
+  }
+  if (changes.length === 0) return look(assessment, broker, null, performer)
+  const folder = newFolder(performer.folders.salvages, 'remedy', performer.clock.now())
+  const { clusterId } = assessment.view.snapshot
+  const onProgress = (done: number): void =>
+    performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
+  const plan = { clusterId, broker, name: basename(folder), dirs, changes }
+  const problem = await applyRemedy(disksOf(performer.hosts, assessment), plan, folder, onProgress)
+  const after = await look(assessment, broker, null, performer)
+  const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
+  const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
+  const undo = `To undo it before the broker starts, run with your connection options: ${commandText(['kafka-recovery', 'undo-remedy', folder])}`
+  return { ...after, isDone: problem === null && after.isDone && !isLeft, text: `${made}. ${after.text} ${undo}` }
+}
+
+/** Looks whether the operator has remedied what only a person can. */
+export async function checkFix({ assessment, action }: Job<'fix'>, performer: LocalPerformer): Promise<StepOutcome> {
+  const looked = await look(assessment, action.broker, null, performer)
+  const isLeft = looked.faults.some(({ isAutomatic }) => !isAutomatic)
+  return { ...looked, isDone: looked.isDone && !isLeft }
+}

@@ -1,0 +1,66 @@
+import { InputFileError } from '../../lib/input-file-error.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import { type LastStart, readLastStart } from '../../salvage/inspection/server-log.js'
+import { isInUse } from '../../salvage/log-dir/broker-lock.js'
+
+/** What a starting broker's host shows. */
+export interface StartState {
+  /** loading: it recovers its logs. waiting: nothing shows yet how the start ends. */
+  readonly kind: 'failed' | 'loading' | 'waiting'
+  /** Sentences. */
+  readonly text: string
+}
+
+interface Sight {
+  readonly isRunning: boolean
+  /** Null: no server.log is named, or it cannot be read. */
+  readonly log: LastStart | null
+}
+
+/** Follows a start on the broker's host. The cluster shows only its success. */
+export class StartWatch {
+  #before: Sight | null = null
+  #hasRun = false
+
+  constructor(
+    private readonly broker: number,
+    private readonly disks: () => Disks,
+  ) {}
+
+  /** Notes how the host is before the start, so that the end of an earlier run does not count as its failure. */
+  async begin(): Promise<void> {
+    this.#before = await this.#sight().catch(unreachable)
+  }
+
+  /** Null: the host cannot be read. */
+  async state(): Promise<StartState | null> {
+    const sight = await this.#sight().catch(unreachable)
+    if (sight === null) return null
+    const { isRunning, log } = sight
+    if (isRunning) {
+      // The process that a restart ends is not the one that it starts.
+      this.#hasRun ||= this.#before?.isRunning !== true
+      if (log?.recovery != null) return { kind: 'loading', text: `Broker ${this.broker} runs. ${log.recovery}` }
+      return { kind: 'waiting', text: `Broker ${this.broker} runs, and is not yet unfenced.` }
+    }
+    const hasExited = this.#hasRun || (log?.hasExited === true && this.#before?.isRunning !== true)
+    if (!hasExited) {
+      return { kind: 'waiting', text: `No process uses the log directories of broker ${this.broker} yet.` }
+    }
+    const cause = log === null ? 'Its server.log says why; name it with --server-log.' : log.cause
+    return { kind: 'failed', text: `Broker ${this.broker} has exited. ${cause ?? 'Its server.log has no error.'}` }
+  }
+
+  async #sight(): Promise<Sight> {
+    const disks = this.disks()
+    const { logDirs, serverLog } = await disks.layoutOf(this.broker)
+    const log = serverLog === null ? null : await readLastStart(disks, serverLog, this.#before?.log?.end)
+    const locks = await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))
+    return { isRunning: locks.includes(true), log: typeof log === 'string' ? null : log }
+  }
+}
+
+function unreachable(error: unknown): null {
+  if (error instanceof InputFileError) return null
+  throw error
+}

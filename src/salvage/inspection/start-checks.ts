@@ -1,0 +1,452 @@
+import { basename, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import type { Reaction } from '../../incident/start-faults.js'
+import { hasRole, lastLeader, type PartitionState, partitionName, someNames } from '../../kafka/cluster/snapshot.js'
+import { bytesText } from '../../lib/text/bytes.js'
+import { checkpointText } from '../log-dir/checkpoints.js'
+import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
+import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import type { Change } from '../remedy/changes.js'
+import { type DirFacts, type LogFacts, METADATA_FOLDER, type StartFacts } from './start-facts.js'
+
+/** What is known of the broker from outside its disks. */
+export interface Expected {
+  readonly broker: number
+  /** Null: no cluster was read. */
+  readonly clusterId: string | null
+  /** By partitionName. Null: not all partitions are known. */
+  readonly partitions: ReadonlyMap<string, PartitionState> | null
+  /** The ids of all brokers. Null: unknown. */
+  readonly brokers: readonly number[] | null
+  /** The directory ids that the broker last registered. Empty: unknown. */
+  readonly directoryIds: readonly string[]
+  /** Whether the node is also a controller. Null: unknown. */
+  readonly isVoter: boolean | null
+  /** partitionName of the logs whose every record a running leader holds. */
+  readonly spare: ReadonlySet<string>
+}
+
+/** The facts of all directories, with what the checks look up in them. */
+export interface Scene extends StartFacts, Expected {
+  /** The current logs by partitionName. */
+  readonly current: ReadonlyMap<string, readonly LogFacts[]>
+  /** The ids that the logs of each topic have. */
+  readonly topicIds: ReadonlyMap<string, ReadonlySet<string>>
+}
+
+/** One file or folder with a fault. */
+export interface Hit {
+  readonly path: string
+  /** Absent: that of the check. */
+  readonly reaction?: Reaction
+  /** Null: it takes a person. */
+  readonly changes: readonly Change[] | null
+}
+
+export interface StartCheck {
+  readonly reaction: Reaction
+  /** Follows the path in a sentence. */
+  readonly is: string
+  /** What Kafka writes to server.log. Null: nothing that sets it apart. */
+  readonly phrase: RegExp | null
+  /** What the changes do. Absent: there are never any. */
+  readonly remedy?: string
+  /** What a person does where there are no changes. */
+  readonly byHand?: string | ((dir: DirFacts, scene: Scene) => string)
+  readonly cost?: string | ((dir: DirFacts, scene: Scene) => string | null)
+  find(dir: DirFacts, scene: Scene): readonly Hit[]
+}
+
+/** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
+const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
+/** A copy holds its target down by giving meta.properties this name. */
+const HELD_META = `${META_PROPERTIES}.held`
+const MOVE = 'Move it out of the log directory.'
+const CHECKPOINT_PHRASE = 'Error while reading checkpoint file'
+const SECOND_RESTART =
+  'Kafka assigns a new directory id, and its partitions may stay without a leader until a second restart.'
+const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`
+
+const aside = (path: string): Change => ({ kind: 'aside', path })
+
+/** Kafka's reactions and the remedies, as measured on 4.4.0. No remedy deletes a file, or changes a cluster id. */
+export const START_CHECKS = {
+  otherCluster: {
+    reaction: 'exits',
+    is: 'names another cluster',
+    phrase: /Invalid cluster\.id|INCONSISTENT_CLUSTER_ID/,
+    byHand:
+      'Mount the right disk, restore this file from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
+    find: ({ path, meta }, scene) =>
+      when(meta?.clusterId != null && meta.clusterId !== clusterOf(scene), join(path, META_PROPERTIES), null),
+  },
+  otherNode: {
+    reaction: 'exits',
+    is: 'names another node',
+    phrase: /Stored node id|Stored broker\.id/,
+    remedy: "Write this broker's node id into it.",
+    byHand: "Mount this broker's own disk. Only if this is it, correct node.id in the file.",
+    find(dir, scene) {
+      const { meta } = dir
+      if (meta === null || meta.broker === scene.broker || meta.clusterId !== clusterOf(scene)) return []
+      // The disk of another broker of this cluster is in the wrong host.
+      const isOwn =
+        scene.directoryIds.includes(meta.directoryId ?? '') || scene.brokers?.includes(meta.broker) === false
+      return [
+        { path: join(dir.path, META_PROPERTIES), changes: isOwn ? writeMeta(dir, scene, meta.directoryId) : null },
+      ]
+    },
+  },
+  held: {
+    reaction: 'exits',
+    is: 'is the meta.properties that an interrupted copy has moved',
+    phrase: null,
+    byHand: 'Run the copy step again, or undo-copy.',
+    find: ({ path, meta, names }) => when(meta === null && names.includes(HELD_META), join(path, HELD_META), null),
+  },
+  unformatted: {
+    reaction: 'exits',
+    is: 'has neither meta.properties nor a log',
+    phrase: /No readable meta\.properties files found/,
+    byHand: 'Mount its volume. Only if it is a new disk, format it with kafka-storage format --ignore-formatted.',
+    find: (dir) => when(dir.meta === null && isBlank(dir), dir.path, null),
+  },
+  noMeta: {
+    reaction: 'exits',
+    is: 'is missing or damaged',
+    phrase: /No `meta\.properties` found/,
+    remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
+    byHand:
+      'Restore it from a backup. With connection options, inspect finds its ids. Formatting would change the directory id.',
+    cost: (_, scene) => (unclaimedId(scene) === null ? SECOND_RESTART : null),
+    find(dir, scene) {
+      if (dir.meta !== null || isBlank(dir) || dir.names.includes(HELD_META)) return []
+      // Giving another cluster's logs this cluster's id would turn them into strays.
+      const isOfCluster = (log: LogFacts): boolean =>
+        log.topicId !== null && log.topicId === scene.partitions?.get(partitionName(log))?.topicId
+      const isOwn =
+        dir.logs.some(isOfCluster) ||
+        ((scene.partitions === null || dir.logs.length === 0) &&
+          scene.dirs.some(({ meta }) => meta?.clusterId === clusterOf(scene)))
+      return [
+        { path: join(dir.path, META_PROPERTIES), changes: isOwn ? writeMeta(dir, scene, unclaimedId(scene)) : null },
+      ]
+    },
+  },
+  sameDirectoryId: {
+    reaction: 'exits',
+    is: 'has the directory id of another directory',
+    phrase: /Duplicate directory ID/,
+    remedy: 'Write it again without that id.',
+    cost: (_, scene) => (unclaimedId(scene) === null ? SECOND_RESTART : null),
+    find(dir, scene) {
+      const id = dir.meta?.directoryId ?? null
+      const isSecond = id !== null && scene.dirs.find(({ meta }) => meta?.directoryId === id) !== dir
+      const isOwn = dir.meta?.broker === scene.broker && dir.meta.clusterId === clusterOf(scene)
+      return when(isSecond && isOwn, join(dir.path, META_PROPERTIES), writeMeta(dir, scene, unclaimedId(scene)))
+    },
+  },
+  denied: {
+    reaction: 'offline',
+    is: "may not be used by the broker's user",
+    phrase: /AccessDeniedException|Permission denied|Could not read file/,
+    remedy: 'Give it to the user that owns the other logs.',
+    byHand: "Give the log directories to the broker's user with chown.",
+    find: ({ denied }, { owner: { uid, gid } }) =>
+      denied.map(({ path, info, needs }) => {
+        const before = { uid: info.uid, gid: info.gid, mode: info.mode }
+        return { path, changes: [{ kind: 'own', path, before, owner: { uid, gid, mode: info.mode | (needs << 6) } }] }
+      }),
+  },
+  full: {
+    reaction: 'exits',
+    is: 'is on a full disk',
+    phrase: /No space left on device|Disk quota exceeded|InternalError: a fault occurred/,
+    byHand: waysToMakeRoom,
+    find: ({ path, space }) =>
+      when(
+        space.freeBytes < LEAST_FREE.bytes || (space.freeInodes ?? LEAST_FREE.inodes) < LEAST_FREE.inodes,
+        path,
+        null,
+      ),
+  },
+  foreignFolder: {
+    reaction: 'exits',
+    is: 'is not the folder of a partition',
+    phrase: /is not in the form of topic-partition/,
+    remedy: MOVE,
+    byHand: 'Move it to a place that lasts: the parent of this log directory is on another file system.',
+    find: ({ foreign, isMountPoint }) =>
+      foreign.map(({ path, isEmpty }) => ({ path, changes: isEmpty || !isMountPoint ? [aside(path)] : null })),
+  },
+  twin: {
+    reaction: 'exits',
+    is: 'is also in another log directory',
+    phrase: /Duplicate log directories/,
+    remedy: 'Move it out: the other folder has all of its records.',
+    byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
+    find: (dir, { current }) =>
+      dir.logs.flatMap((log) => {
+        const [kept, ...others] = (current.get(partitionName(log)) ?? []).toSorted((a, b) => endOf(b) - endOf(a))
+        if (kept === undefined || !others.includes(log)) return []
+        const isSame = log.topicId === kept.topicId && isDeepStrictEqual(historyOf(log), historyOf(kept))
+        const isSafe = isEmpty(log) || (isSame && kept.damage.length === 0 && !dir.isMountPoint)
+        return [{ path: log.path, changes: isSafe ? [aside(log.path)] : null }]
+      }),
+  },
+  logStartCheckpoint: {
+    reaction: 'offline',
+    is: 'is damaged',
+    phrase: new RegExp(`${CHECKPOINT_PHRASE} .*log-start-offset-checkpoint`),
+    remedy: MOVE,
+    cost: 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.',
+    find: (dir) => checkpointHits(dir, true),
+  },
+  epochCheckpoint: {
+    reaction: 'offline',
+    is: 'is damaged',
+    phrase: new RegExp(`${CHECKPOINT_PHRASE} .*${EPOCH_CHECKPOINT}`),
+    remedy: 'Write it again from the leader epochs of the batches.',
+    byHand: 'Move it out, with the recovery-point checkpoint and .kafka_cleanshutdown: Kafka then rebuilds it.',
+    find: ({ logs }, { owner }) =>
+      logs
+        .filter(({ epochsFile }) => epochsFile === 'damaged')
+        .map(({ path: folder, offsets }) => {
+          const path = join(folder, EPOCH_CHECKPOINT)
+          const text = checkpointText(
+            (offsets?.epochs ?? []).map(({ epoch, startOffset }) => `${epoch} ${startOffset}`),
+          )
+          return { path, changes: offsets === null ? null : [aside(path), { kind: 'write', path, text, owner }] }
+        }),
+  },
+  checkpoint: {
+    reaction: 'offline',
+    is: 'is damaged',
+    phrase: new RegExp(CHECKPOINT_PHRASE),
+    remedy: MOVE,
+    cost: 'Kafka writes it again; the start, replication or compaction may take longer once.',
+    find: (dir) => checkpointHits(dir, false),
+  },
+  damagedTopicId: {
+    reaction: 'exits',
+    is: 'is damaged',
+    phrase: /Error while reading partition metadata file|base64-encoded UUID|PartitionMetadataReadBuffer/,
+    remedy: 'Write the topic id into it again.',
+    byHand: `${FIND_TOPIC_ID} If the topic was deleted, move the whole folder out.`,
+    find: ({ logs }, scene) =>
+      logs
+        .filter((log) => typeof log.idText === 'string' && !hasWholeId(log, scene))
+        .map((log) => ({
+          path: join(log.path, TOPIC_ID_FILE),
+          ...(log.idText?.includes('\0') && { reaction: 'offline' as const }),
+          changes: writeTopicId(log, log.path, scene),
+        })),
+  },
+  noTopicId: {
+    reaction: 'empty',
+    is: 'is missing',
+    phrase: null,
+    remedy: 'Write the topic id into it.',
+    byHand: FIND_TOPIC_ID,
+    find: ({ logs, meta }, scene) =>
+      logs
+        // Brokers that note no directory id give such a log its topic id.
+        .filter(
+          (log) => log.idText === null && meta?.directoryId !== null && holdsRecords(log) && mayBeAssigned(log, scene),
+        )
+        .map((log) => ({ path: join(log.path, TOPIC_ID_FILE), changes: writeTopicId(log, log.path, scene) })),
+  },
+  otherTopicId: {
+    reaction: 'empty',
+    is: 'has another topic id, though the cluster counts on this replica',
+    phrase: null,
+    remedy: "Write the topic's id into it.",
+    cost: 'If the topic was deleted and created again just as the broker stopped, its old records return.',
+    find: ({ logs }, scene) =>
+      logs
+        .filter((log) => holdsRecords(log) && hasOtherId(log, scene) && isCountedOn(log, scene))
+        .filter((log) => scene.current.get(partitionName(log))?.length === 1)
+        .map((log) => ({ path: join(log.path, TOPIC_ID_FILE), changes: writeTopicId(log, log.path, scene) })),
+  },
+  stray: {
+    reaction: 'empty',
+    is: 'holds the records of a replica that Kafka has set aside',
+    phrase: null,
+    remedy: 'Move the new empty log out, rename the stray back, and write its topic id.',
+    cost: 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.',
+    find: (dir, scene) =>
+      dir.logs.flatMap((log) => {
+        const [name, state] = [partitionName(log), stateOf(log, scene)]
+        const isOwn = (one: LogFacts): boolean =>
+          one.role === 'stray' && endOf(one) > 0 && (one.topicId ?? state?.topicId) === state?.topicId
+        const empty = scene.current.get(name) ?? []
+        if (!isOwn(log) || !isCountedOn(log, scene) || !empty.every(isEmpty)) return []
+        const strays = scene.dirs.flatMap(({ logs }) => logs.filter((one) => isOwn(one) && partitionName(one) === name))
+        if (strays.sort((a, b) => endOf(b) - endOf(a))[0] !== log) return []
+        const to = join(dir.path, name)
+        const id = log.topicId === null ? (writeTopicId(log, to, scene) ?? []) : []
+        return [
+          {
+            path: log.path,
+            changes: [...empty.map(({ path }) => aside(path)), { kind: 'rename', path: log.path, to }, ...id],
+          },
+        ]
+      }),
+  },
+  quorumState: {
+    reaction: 'exits',
+    is: 'is damaged',
+    phrase: /Error while reading the Quorum status/,
+    remedy: MOVE,
+    byHand:
+      'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
+    find({ path: dir, metadata }, { isVoter }) {
+      const path = join(dir, METADATA_FOLDER, 'quorum-state')
+      return when(
+        metadata?.isQuorumStateDamaged === true && metadata.damagedSnapshot === null,
+        path,
+        isVoter === false ? [aside(path)] : null,
+      )
+    },
+  },
+  metadataSnapshot: {
+    reaction: 'exits',
+    is: 'is damaged',
+    phrase: /CorruptRecordException/,
+    remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again.`,
+    byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
+    find({ path, metadata, meta }, { isVoter, clusterId, partitions }) {
+      // With the metadata of another cluster, every log becomes a stray.
+      const isSafe = isVoter === false && partitions !== null && meta?.clusterId === clusterId
+      const snapshot = metadata?.damagedSnapshot ?? null
+      return snapshot === null
+        ? []
+        : [{ path: snapshot, changes: isSafe ? [aside(join(path, METADATA_FOLDER))] : null }]
+    },
+  },
+  setAside: {
+    reaction: 'starts',
+    is: 'is no replica of this broker, and is renamed to a stray',
+    phrase: null,
+    find: ({ logs }, scene) =>
+      logs
+        .filter((log) => log.role === 'current')
+        .filter((log) => !mayBeAssigned(log, scene) || (hasOtherId(log, scene) && !isCountedOn(log, scene)))
+        .map(({ path }) => ({ path, changes: null })),
+  },
+  noEpochs: {
+    reaction: 'starts',
+    is: 'is empty, so the log has lost its leader epochs',
+    phrase: null,
+    find: ({ logs }) =>
+      logs
+        .filter((log) => log.epochsFile === 'empty' && holdsRecords(log))
+        .map(({ path }) => ({ path: join(path, EPOCH_CHECKPOINT), changes: null })),
+  },
+} as const satisfies Record<string, StartCheck>
+
+export type FaultCode = keyof typeof START_CHECKS
+
+function when(isFound: boolean, path: string, changes: Hit['changes']): Hit[] {
+  return isFound ? [{ path, changes }] : []
+}
+
+/** Without a cluster, the directory of the metadata log decides, as it does for Kafka. */
+function clusterOf({ clusterId, dirs }: Scene): string | null {
+  const named = dirs.filter(({ meta }) => meta?.clusterId != null)
+  return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
+}
+
+function isBlank({ logs, metadata }: DirFacts): boolean {
+  return logs.length === 0 && metadata === null
+}
+
+/** The registered id that no directory has. Null: there is none, or it is unknown which directory had it. */
+function unclaimedId({ directoryIds, dirs }: Scene): string | null {
+  const claimed = new Set(dirs.flatMap(({ meta }) => meta?.directoryId ?? []))
+  const [only = null, ...others] = directoryIds.filter((id) => !claimed.has(id))
+  return others.length === 0 && dirs.length - claimed.size === 1 ? only : null
+}
+
+function writeMeta({ path: dir, names }: DirFacts, scene: Scene, directoryId: string | null): Change[] {
+  const path = join(dir, META_PROPERTIES)
+  const lines = [`cluster.id=${clusterOf(scene)}`, `node.id=${scene.broker}`, 'version=1']
+  const text = `${[...lines, ...(directoryId === null ? [] : [`directory.id=${directoryId}`])].join('\n')}\n`
+  return [...(names.includes(META_PROPERTIES) ? [aside(path)] : []), { kind: 'write', path, text, owner: scene.owner }]
+}
+
+function checkpointHits({ damagedCheckpoints }: DirFacts, isOfLogStart: boolean): Hit[] {
+  return damagedCheckpoints
+    .filter(({ name }) => name.startsWith('log-start') === isOfLogStart)
+    .map(({ path }) => ({ path, changes: [aside(path)] }))
+}
+
+function stateOf(log: LogFacts, { partitions }: Scene): PartitionState | undefined {
+  return partitions?.get(partitionName(log))
+}
+
+function endOf({ offsets }: LogFacts): number {
+  return offsets?.logEndOffset ?? 0
+}
+
+function historyOf({ offsets }: LogFacts): unknown {
+  return [offsets?.logStartOffset, offsets?.logEndOffset, offsets?.epochs]
+}
+
+function isEmpty({ offsets, damage, hasSegment }: LogFacts): boolean {
+  return offsets?.logEndOffset === 0 && offsets.sizeBytes === 0 && (damage.length === 0 || !hasSegment)
+}
+
+function holdsRecords(log: LogFacts): boolean {
+  return log.role === 'current' && endOf(log) > 0
+}
+
+function mayBeAssigned(log: LogFacts, scene: Scene): boolean {
+  return scene.partitions === null ? log.hasSegment : stateOf(log, scene)?.replicas.includes(scene.broker) === true
+}
+
+/** A broker that was in sync has had a log of the present topic, so a folder of that name is not of a deleted one. */
+function isCountedOn(log: LogFacts, scene: Scene): boolean {
+  const state = stateOf(log, scene)
+  return state !== undefined && (hasRole(scene.broker, state) || lastLeader(state) === scene.broker)
+}
+
+/** An id has 22 characters of base64url. */
+function hasWholeId(log: LogFacts, scene: Scene): boolean {
+  return log.topicId !== null && (log.topicId.length === 22 || log.topicId === stateOf(log, scene)?.topicId)
+}
+
+function hasOtherId(log: LogFacts, scene: Scene): boolean {
+  return hasWholeId(log, scene) && log.topicId !== (stateOf(log, scene)?.topicId ?? log.topicId)
+}
+
+/** Without the cluster, the other logs of the topic give its id, if they agree. `folder`: where the log will be. */
+function writeTopicId(log: LogFacts, folder: string, scene: Scene): Change[] | null {
+  const [sibling = null, ...others] = scene.partitions === null ? (scene.topicIds.get(log.topic) ?? []) : []
+  const topicId = stateOf(log, scene)?.topicId ?? (others.length === 0 ? sibling : null)
+  if (topicId === null) return null
+  const path = join(folder, TOPIC_ID_FILE)
+  return [
+    ...(log.idText === null ? [] : [aside(path)]),
+    { kind: 'write', path, text: topicIdText(topicId), owner: scene.owner },
+  ]
+}
+
+/** None of them removes the only copy of a record. */
+function waysToMakeRoom({ logs, space }: DirFacts, { dirs, spare }: Scene): string {
+  const bytesOf = (some: readonly LogFacts[]): string =>
+    bytesText(some.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0))
+  const deleted = logs.filter(({ role }) => role === 'delete')
+  const copies = logs.filter((log) => log.role === 'current' && spare.has(partitionName(log)))
+  const roomy = dirs.find((other) => other.space.freeBytes > Math.max(space.freeBytes, 10 * LEAST_FREE.bytes))
+  const ways = [
+    "grow the volume, or remove files that are not Kafka's",
+    deleted.length > 0 &&
+      `move the -delete folders, such as ${basename(deleted[0]?.path ?? '')}, to another disk (${bytesOf(deleted)})`,
+    roomy !== undefined && `move whole partition folders to ${roomy.path} (${bytesText(roomy.space.freeBytes)} free)`,
+    copies.length > 0 &&
+      `move ${someNames(copies)} to another disk (${bytesOf(copies)}): a running leader holds all of it, and it is copied back, so lower its retention first`,
+  ]
+  return `Make room: ${ways.filter(Boolean).join('; or ')}. Delete no segment: it may be the only copy.`
+}

@@ -1,0 +1,37 @@
+import { z } from 'zod'
+import { pathOnHost } from '../../lib/files/host-path.js'
+import { count } from '../../lib/text/wording.js'
+
+const path = z.string().regex(/^(broker-\d+:)?\//, 'is not an absolute path')
+const id = z.int().min(0)
+const owner = z.strictObject({ uid: id, gid: id, mode: id.max(0o7777) })
+
+/** None of them deletes or overwrites anything, so each can be undone. */
+export const changeSchema = z.discriminatedUnion('kind', [
+  /** Moves a file or folder out of its log directory. */
+  z.strictObject({ kind: z.literal('aside'), path }),
+  z.strictObject({ kind: z.literal('rename'), path, to: path }),
+  /** Creates a file. */
+  z.strictObject({ kind: z.literal('write'), path, text: z.string(), owner }),
+  z.strictObject({ kind: z.literal('own'), path, owner, before: owner }),
+])
+
+/** One change of a remedy to a stopped broker's disk. */
+export type Change = Readonly<z.output<typeof changeSchema>>
+
+/** A verb, and the rest of a line. */
+export function changeWords(change: Change): readonly [verb: string, what: string] {
+  const file = pathOnHost(change.path)
+  switch (change.kind) {
+    case 'aside':
+      return ['move out', file]
+    case 'rename':
+      return ['rename', `${file} to ${change.to.slice(change.to.lastIndexOf('/') + 1)}`]
+    case 'write': {
+      const lines = change.text.trim().split('\n')
+      return ['write', `${file}: ${lines.length > 4 ? `${count(lines.length)} lines` : lines.join(', ')}`]
+    }
+    case 'own':
+      return ['chown', `${file} to ${change.owner.uid}:${change.owner.gid}, mode ${change.owner.mode.toString(8)}`]
+  }
+}

@@ -1,0 +1,205 @@
+import { existsSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { z } from 'zod'
+import { replaceFile } from '../../lib/files/cluster-file.js'
+import { pathOnHost } from '../../lib/files/host-path.js'
+import { readRegularFile } from '../../lib/files/input-file.js'
+import { makeFolder } from '../../lib/files/make-folder.js'
+import { syncFolder } from '../../lib/files/sync-folder.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { RefusedError } from '../../lib/refused.js'
+import { firstIssue } from '../../lib/schema-issue.js'
+import { readStrictJson } from '../../lib/strict-json.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { readEnd, unusable } from '../files/files.js'
+import type { Disks } from '../files/hosts.js'
+import { quoted } from '../files/shell.js'
+import { isInUse } from '../log-dir/broker-lock.js'
+import { type Change, changeSchema, changeWords } from './changes.js'
+
+const JOURNAL = 'remedy.json'
+/** A move to another file system copies, and prints nothing meanwhile. ms */
+const MOVE_MS = 600_000
+
+const journalSchema = z
+  .strictObject({
+    format: z.literal(1, 'is another format: use the version of this program that applied the remedy'),
+    clusterId: z.string(),
+    broker: z.int().min(0),
+    /** Names the folders beside the log directories that take what is moved out. */
+    name: z.string().regex(/^\w[\w-]*$/, 'is not the name of a folder'),
+    /** By log directory: `lastRunOf` before the remedy. */
+    dirs: z.record(z.string(), z.number().nullable()),
+    changes: z.array(changeSchema),
+  })
+  .refine(
+    ({ dirs, changes }) =>
+      changes
+        .flatMap((change) => [change.path, ...(change.kind === 'rename' ? [change.to] : [])])
+        .every((path) => !path.split('/').includes('..') && dirOf(Object.keys(dirs), path) !== undefined),
+    'has a change outside its log directories',
+  )
+
+/** Written whole before the first change. The disk itself shows how far a run came, so it is never updated. */
+export type RemedyJournal = z.output<typeof journalSchema>
+
+export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name'> {
+  readonly dirs: readonly string[]
+  readonly changes: readonly Change[]
+}
+
+function dirOf(dirs: readonly string[], path: string): string | undefined {
+  return dirs.find((dir) => path === dir || path.startsWith(`${dir}/`))
+}
+
+/** The folder beside a log directory that takes what remedies move out of it. */
+export function asideOf(dir: string): string {
+  return `${dir}.aside`
+}
+
+function asidePath({ dirs, name }: RemedyJournal, path: string, part: 'moved' | 'written' = 'moved'): string {
+  const dir = dirOf(Object.keys(dirs), path) ?? dirname(path)
+  return join(asideOf(dir), name, part, relative(pathOnHost(dir), pathOnHost(path)))
+}
+
+/** Changes when a broker has run on the directory, which rewrites this checkpoint. Null: there is none. */
+async function lastRunOf(disks: Disks, dir: string): Promise<number | null> {
+  return (await disks.stat(join(dir, 'replication-offset-checkpoint')).catch(unusable))?.modifiedAt ?? null
+}
+
+async function refuseRunning(disks: Disks, broker: number, dirs: readonly string[]): Promise<void> {
+  for (const dir of dirs) {
+    if (await isInUse(disks, dir))
+      throw new RefusedError('running', `Broker ${broker} is running on ${dir}. Stop it first.`)
+  }
+}
+
+/**
+ * Journals the changes in a new folder of this machine, and makes them in order.
+ * @returns one line about the change that failed, after which none was tried. Null: all were made.
+ * @throws RefusedError, with nothing changed; HostError
+ */
+export async function applyRemedy(
+  disks: Disks,
+  { dirs, changes, ...rest }: Remedy,
+  folder: string,
+  onProgress: (done: number) => void = () => {},
+): Promise<string | null> {
+  for (const dir of dirs) disks.writerOf(dir)
+  await refuseRunning(disks, rest.broker, dirs)
+  const runs = await Promise.all(dirs.map(async (dir) => [dir, await lastRunOf(disks, dir)] as const))
+  const journal: RemedyJournal = { format: 1, ...rest, dirs: Object.fromEntries(runs), changes: [...changes] }
+  try {
+    makeFolder(folder)
+    await replaceFile(join(folder, JOURNAL), `${JSON.stringify(journal, null, 2)}\n`)
+    await syncFolder(folder)
+  } catch (error) {
+    throw new RefusedError('journalUnavailable', `The journal cannot be written to ${folder}: ${errorText(error)}`)
+  }
+  return runAll(
+    disks,
+    changes.map((change) => [change, scriptOf(journal, change)]),
+    onProgress,
+  )
+}
+
+const word = (path: string): string => quoted(pathOnHost(path))
+
+/** Fails where the target exists, since mv would replace a file, or move into a folder. */
+function moveScript(from: string, to: string): string {
+  const isFree = `{ [ ! -e ${word(to)} ] && [ ! -L ${word(to)} ] || ! echo ${word(to)} exists; }`
+  return `${isFree} && mkdir -p ${word(dirname(to))} && mv ${word(from)} ${word(to)}`
+}
+
+function ownScript(path: string, { uid, gid, mode }: (Change & { readonly kind: 'own' })['owner']): string {
+  return `chown ${uid}:${gid} ${word(path)} && chmod ${mode.toString(8).padStart(5, '0')} ${word(path)}`
+}
+
+function scriptOf(journal: RemedyJournal, change: Change): string {
+  const { path } = change
+  switch (change.kind) {
+    case 'aside':
+      return moveScript(path, asidePath(journal, path))
+    case 'rename':
+      return moveScript(path, change.to)
+    case 'own':
+      return ownScript(path, change.owner)
+    case 'write': {
+      // Kafka ignores a plain file, so one that a kill leaves does no harm.
+      const draft = `${path}.${journal.name}`
+      const write = `printf %s ${quoted(change.text)} >${word(draft)} && ${ownScript(draft, change.owner)}`
+      return `${write} && sync ${word(draft)} && ${moveScript(draft, path)}`
+    }
+  }
+}
+
+async function runAll(
+  disks: Disks,
+  scripts: readonly (readonly [Change, string])[],
+  onProgress: (done: number) => void,
+): Promise<string | null> {
+  for (const [index, [change, script]] of scripts.entries()) {
+    const { status, output } = await disks
+      .writerOf(change.path)
+      .shell.run(`{ ${script}; } 2>&1`, { silenceMs: MOVE_MS })
+    const said = String(output).trim().split('\n').at(-1) || `exit ${status}`
+    if (status !== 0) return `Could not ${changeWords(change).join(' ')}: ${said}`
+    onProgress(index + 1)
+  }
+  return null
+}
+
+/** @throws InputFileError in one line */
+export async function readRemedy(folder: string): Promise<RemedyJournal> {
+  const file = join(folder, JOURNAL)
+  if (!existsSync(file)) throw new InputFileError(`${folder}: is not the folder of a remedy: it has no ${JOURNAL}`)
+  const document = readStrictJson(await readRegularFile(file), file)
+  const parsed = journalSchema.safeParse(document.value)
+  if (parsed.success) return parsed.data
+  const issue = firstIssue(parsed.error)
+  throw document.errorAt(issue.path, issue.message ?? 'does not fit')
+}
+
+/**
+ * The changes that the disk still shows, last first. It only reads.
+ * @throws RefusedError if the broker runs, or has run since: its logs may have grown
+ */
+export async function changesToUndo(disks: Disks, journal: RemedyJournal): Promise<Change[]> {
+  const { broker, dirs, changes } = journal
+  await refuseRunning(disks, broker, Object.keys(dirs))
+  for (const [dir, before] of Object.entries(dirs)) {
+    const now = await lastRunOf(disks, dir)
+    if (now === null || now === before) continue
+    throw new RefusedError(
+      'step',
+      `Broker ${broker} has run since the remedy, so an undo could lose records. What was moved is in ${asideOf(dir)}.`,
+    )
+  }
+  const exists = async (path: string): Promise<boolean> => (await disks.stat(path).catch(unusable)) !== null
+  const isMade = async (change: Change): Promise<boolean> => {
+    if (change.kind === 'aside') return exists(asidePath(journal, change.path))
+    if (change.kind === 'rename') return !(await exists(change.path))
+    if (change.kind === 'write') return String(await readEnd(disks, change.path).catch(unusable)) === change.text
+    // A file that was moved since gets its owner back after its return.
+    const found = await disks.stat(change.path).catch(unusable)
+    return found === null || found.uid !== change.before.uid || found.mode !== change.before.mode
+  }
+  const made = await Promise.all(changes.map(isMade))
+  return changes.filter((_, index) => made[index]).reverse()
+}
+
+/** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
+export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
+  const reverse = (change: Change): string => {
+    const { path } = change
+    if (change.kind === 'own') return ownScript(path, change.before)
+    if (change.kind === 'write') return moveScript(path, asidePath(journal, path, 'written'))
+    return moveScript(change.kind === 'rename' ? change.to : asidePath(journal, path), path)
+  }
+  const changes = await changesToUndo(disks, journal)
+  return runAll(
+    disks,
+    changes.map((change) => [change, reverse(change)]),
+    () => {},
+  )
+}

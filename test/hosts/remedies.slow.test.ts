@@ -1,0 +1,314 @@
+import { createHash } from 'node:crypto'
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import type { Operator } from '../../src/recovery/drive/operator.js'
+import { runInProcess } from '../cli/in-process.js'
+import { played, unwrapped } from '../cli/played.js'
+import { PREFIXES } from '../salvage/files/prefixes.js'
+import { type Disk, makeHarmless, makeOtherCluster, REMEDIED } from './faults.js'
+
+const logOn = (logDir: string, logEndOffset: number) => ({ logDir, logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
+
+/** Broker 1 led both partitions last, and holds more than broker 2, which runs. */
+const OUTAGE = {
+  clusterId: 'SIMULATED-hosts',
+  brokers: [
+    { id: 1, state: 'down', logDirs: ['/a', '/b'] },
+    { id: 2, logDirs: ['/a'] },
+  ],
+  topics: [
+    {
+      name: 'orders',
+      partitions: ['/b', '/a'].map((logDir, partition) => ({
+        partition,
+        assignment: [1, 2],
+        leader: -1,
+        leaderEpoch: 1,
+        isr: [1],
+        logs: { 1: logOn(logDir, 90), 2: logOn('/a', 60) },
+      })),
+    },
+  ],
+}
+
+/** The hash of every file below a folder, by its path. */
+function contentsOf(folder: string): Record<string, string> {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
+  const hashOf = (path: string) =>
+    statSync(path).isDirectory() ? 'folder' : createHash('sha256').update(readFileSync(path)).digest('hex')
+  return Object.fromEntries(names.map((name) => [name, hashOf(join(folder, name))]))
+}
+
+async function onHosts(scenario: object = OUTAGE, prefix = ['env']) {
+  const night = await played(scenario)
+  const host = join(night.folder, 'host-1')
+  const disk: Disk = { a: join(host, 'a'), b: join(host, 'b'), log: 'orders-0' }
+  for (const dir of ['a', 'b']) await night.simulator.writeDisk(1, `/${dir}`, join(host, dir))
+  mkdirSync(join(disk.a, '__cluster_metadata-0'), { recursive: true })
+  writeFileSync(join(host, 'server.properties'), `process.roles=broker\nlog.dirs=${disk.a},${disk.b}\n`)
+  writeFileSync(join(host, 'server.log'), '')
+  const hosts = [
+    ...['--host-prefix', JSON.stringify(prefix)],
+    ...['--server-properties', join(night.folder, 'host-{broker}', 'server.properties')],
+    ...['--server-log', join(night.folder, 'host-{broker}', 'server.log')],
+  ]
+  const run = (...args: string[]) => night.run(...args, ...hosts)
+  const json = async (...args: string[]) => JSON.parse((await run(...args, '--json')).stdout)
+  const open = async () =>
+    (await json('status')).steps
+      .filter(({ state }: { state: string }) => state !== 'done')
+      .map(({ id }: { id: string }) => id)
+  const dirs = () => [contentsOf(disk.a), contentsOf(disk.b)]
+  const remedyFolder = () => {
+    const salvages = join(night.folder, 'home', 'salvages')
+    return join(salvages, readdirSync(salvages).find((name) => name.startsWith('remedy-'))!)
+  }
+  return { night, host, disk, hosts, run, json, open, dirs, remedyFolder }
+}
+
+describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
+  test.each(Object.entries(REMEDIED))('%s is diagnosed, remedied without a deletion, and undone', async (__, fault) => {
+    const { host, disk, run, json, open, dirs, remedyFolder } = await onHosts(OUTAGE, prefix())
+    fault.make(disk)
+    const [damaged, files] = [dirs(), Object.values(contentsOf(host))]
+    const found = await json('inspect', '--broker', '1')
+    expect(found.faults).toMatchObject([{ code: fault.code, reaction: fault.reaction, isAutomatic: true }])
+    const served = found.directories.flatMap(({ logs }: { logs: { served: boolean }[] }) =>
+      logs.filter((log) => log.served),
+    )
+    expect(served).toHaveLength(fault.reaction === 'exits' ? 0 : 1)
+
+    expect((await run('recover')).exit).toBe(4)
+    expect(dirs()).toEqual(damaged)
+    const { stopped, performed } = await json('recover', '--yes')
+    expect([stopped, performed[0]]).toMatchObject(['byHand', { id: 'remedy-1', done: true }])
+    expect(await open()).toEqual(['start-1'])
+    const after = await json('inspect', '--broker', '1')
+    const logs = after.directories.flatMap((directory: { logs: object[] }) => directory.logs)
+    expect([after.faults, logs]).toMatchObject([
+      [],
+      [1, 2].map(() => ({ served: true, offsets: { logEndOffset: 90 } })),
+    ])
+    expect(Object.values(contentsOf(host))).toEqual(expect.arrayContaining(files))
+
+    expect((await run('undo-remedy', remedyFolder(), '--yes')).exit).toBe(0)
+    expect(dirs()).toEqual(damaged)
+    await run('recover')
+    expect((await open())[0]).toMatch(/^remedy-1/)
+  })
+})
+
+test('all faults that do not exclude each other are remedied in one run', async () => {
+  const { disk, json, open } = await onHosts()
+  const names = ['lost+found', 'a zeroed cleaner checkpoint', 'a zeroed epoch checkpoint', 'no partition.metadata']
+  for (const name of [...names, 'another node id', 'a zeroed quorum state', 'a stray']) REMEDIED[name]!.make(disk)
+  expect((await json('recover', '--yes')).stopped).toBe('byHand')
+  expect([await open(), (await json('inspect', '--broker', '1')).faults]).toEqual([['start-1'], []])
+})
+
+test('what Kafka starts with needs no remedy, and no question is asked', async () => {
+  const { disk, run, json, dirs } = await onHosts()
+  makeHarmless(disk)
+  const before = dirs()
+  const { stopped, steps } = await json('recover', '--yes')
+  expect([stopped, steps.map(({ kind }: { kind: string }) => kind)]).toEqual(['byHand', ['save', 'inspect', 'start']])
+  expect(unwrapped((await run('inspect', '--broker', '1')).stdout)).toMatch(
+    /Kafka will start, and serve 2 of them.*backup-1/,
+  )
+  expect(dirs()).toEqual(before)
+})
+
+test('--read-only looks, and changes nothing on a host', async () => {
+  const { disk, run, dirs, open } = await onHosts()
+  REMEDIED['lost+found']!.make(disk)
+  const before = dirs()
+  await expect(run('recover', '--yes', '--read-only')).rejects.toThrow('read-only: nothing is changed')
+  expect([dirs(), (await open())[0]]).toEqual([before, 'remedy-1'])
+})
+
+test('a remedy is not undone once the broker has run', async () => {
+  const { disk, run, dirs, remedyFolder } = await onHosts()
+  REMEDIED['a stray']!.make(disk)
+  await run('recover', '--yes')
+  utimesSync(join(disk.b, 'replication-offset-checkpoint'), 1, 1)
+  const before = dirs()
+  await expect(run('undo-remedy', remedyFolder(), '--yes')).rejects.toThrow('has run since the remedy')
+  expect(dirs()).toEqual(before)
+})
+
+test('a disk that changes after the preview is previewed again', async () => {
+  const { night, disk, hosts } = await onHosts()
+  REMEDIED['lost+found']!.make(disk)
+  await night.run('profiles', 'add', 'site', ...hosts)
+  const confirm: Operator['confirm'] = async (request) => {
+    if (request.kind !== 'step') return 'no'
+    if (request.step.kind === 'remedy') mkdirSync(join(disk.b, 'late'), { recursive: true })
+    return 'yes'
+  }
+  const { said } = await night.auto({ confirm }, 'site')
+  expect(unwrapped(said)).toMatch(/The disks have changed since the preview.*move out \S+late.*Made 2 changes/)
+})
+
+describe('the state of the disks', () => {
+  const emptied = ({ a, b }: Disk, keep: RegExp) => {
+    for (const dir of [a, b])
+      for (const name of readdirSync(dir)) if (!keep.test(name)) rmSync(join(dir, name), { recursive: true })
+  }
+
+  test('is emptied where they are formatted and hold no log', async () => {
+    const { disk, run, open } = await onHosts()
+    emptied(disk, /^meta/)
+    expect((await run('recover')).stdout).toContain('The disks of broker 1 are emptied.')
+    expect(await open()).toEqual(['elect', 'start-1'])
+  })
+
+  test.each([
+    ['a volume may not be mounted', (disk: Disk) => emptied(disk, /^$/), /Mount its volume/],
+    ['a directory is of another cluster', makeOtherCluster, /Do not edit the id/],
+    ['a directory is missing', ({ b }: Disk) => rmSync(b, { recursive: true }), /no such directory/],
+  ])('is asked for where %s', async (_, make, says) => {
+    const { disk, run, open } = await onHosts()
+    make(disk)
+    const { stdout, stderr } = await run('recover', '--yes')
+    expect(unwrapped(stdout + stderr)).toMatch(says)
+    expect((await open())[0]).toBe('declare-1')
+  })
+
+  test('is asked for where the host does not answer, and the recovery goes on from the answer', async () => {
+    const { run, open } = await onHosts(OUTAGE, ['sh', '-c', 'echo "No route to host" >&2; exit 255'])
+    const said = unwrapped((await run('recover', '--yes')).stdout)
+    expect(said).toMatch(/No shell on the host of broker 1: No route to host\..* needs your answer/)
+    await run('declare', '--broker', '1', '--disks', 'intact')
+    await run('recover', '--yes')
+    expect(await open()).toEqual(['start-1'])
+  })
+})
+
+test('what only a person can remedy holds the start until the disks show it', async () => {
+  const { disk, run, json, open } = await onHosts()
+  const twin = join(disk.a, 'orders-0')
+  cpSync(join(disk.a, 'orders-1'), twin, { recursive: true })
+  writeFileSync(join(twin, 'leader-epoch-checkpoint'), '')
+  writeFileSync(join(twin, 'partition.metadata'), 'version: 0\ntopic_id: AAAAAAAAQACAAAAAAAAAqg')
+  await run('recover', '--yes')
+  const { stopped, steps } = await json('recover', '--yes')
+  expect([stopped, steps.find(({ state }: { state: string }) => state === 'ready')]).toMatchObject([
+    'byHand',
+    { id: 'fix-1', reason: expect.stringContaining('is also in another log directory') },
+  ])
+  rmSync(twin, { recursive: true })
+  await run('recover', '--yes')
+  expect(await open()).toEqual(['start-1'])
+})
+
+test("a returning broker's records are saved after someone else's unclean election", async () => {
+  const elected = structuredClone(OUTAGE)
+  for (const partition of elected.topics[0]!.partitions) {
+    Object.assign(partition, { leader: 2, leaderEpoch: 2, isr: [2] })
+    partition.logs[2].epochs.push([2, 60])
+  }
+  const { night, json } = await onHosts(elected)
+  expect((await json('recover', '--yes')).stopped).toBe('byHand')
+  await night.simulator.apply({ brokerUp: 1 })
+  expect((await json('recover', '--yes')).totals).toMatchObject({ cut: 60, saved: 60, produced: 60, unknown: 0 })
+})
+
+describe('a start that fails', () => {
+  const STARTED = '[2026-01-01 03:00:00,000] INFO Registered kafka:type=kafka.Log4jController MBean (x)\n'
+  const exits = (error: string) =>
+    `${STARTED}[2026-01-01 03:00:01,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n${error}\n\tat kafka.Kafka.main(Kafka.scala)\n`
+
+  async function startedBy(output: string) {
+    const staged = await onHosts()
+    const { night, host, hosts } = staged
+    appendFileSync(join(host, 'server.log'), exits('java.io.IOException: an earlier failure'))
+    writeFileSync(join(host, 'output'), output)
+    const start = JSON.stringify(['sh', '-c', `cat ${host}/output >> ${host}/server.log`])
+    await night.run('profiles', 'add', 'site', '--repair-start', start, ...hosts)
+    const recover = () =>
+      runInProcess(['kafka-recovery', 'recover', '--yes', '--profile', 'site', '--time-limit-ms', '1500'])
+    return { ...staged, recover }
+  }
+
+  test.each([
+    ['java.net.BindException: Address already in use', 'says: "java.net.BindException: Address already in use"'],
+    ['java.lang.RuntimeException: Received INCONSISTENT_CLUSTER_ID', 'Do not edit the id'],
+    [
+      'java.lang.IllegalArgumentException: JAAS config password="hunter2"',
+      'an error about a login; read it there. Stopped',
+    ],
+  ])('by %s gives its cause, and is tried again after a look', async (error, says) => {
+    const { recover, open } = await startedBy(exits(error))
+    const { exit, stdout } = await recover()
+    expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringContaining(says)])
+    expect(await open()).toEqual([expect.stringMatching(/^inspect-1/), 'start-1'])
+  })
+
+  test('is not concluded from the end of an earlier run', async () => {
+    const { stdout } = await (await startedBy('[2026-01-01 04:00:00,000] INFO booting (x)\n')).recover()
+    expect(unwrapped(stdout)).toMatch(/No process uses the log directories of broker 1 yet.*To wait again/)
+  })
+})
+
+test('while every partition has a leader, brokers start in any order', async () => {
+  const logs = { 1: logOn('/a', 60), 2: logOn('/a', 60), 3: logOn('/a', 60) }
+  const night = await played({
+    clusterId: 'SIMULATED-followers',
+    brokers: [1, 2, 3].map((id) => ({ id, state: id === 3 ? 'up' : 'down', logDirs: ['/a'] })),
+    topics: [{ name: 't', partitions: [{ partition: 0, assignment: [1, 2, 3], leader: 3, isr: [3], logs }] }],
+  })
+  for (const id of ['1', '2']) await night.run('declare', '--broker', id, '--disks', 'intact')
+  const { steps } = JSON.parse((await night.run('status', '--json')).stdout)
+  const ready = steps.filter(({ state }: { state: string }) => state === 'ready')
+  expect(ready.map(({ id }: { id: string }) => id)).toEqual(['start-1', 'start-2'])
+})
+
+test('with the only node down, the steps go on from its disks', async () => {
+  const { night, host, disk } = await onHosts()
+  await night.simulator.apply({ brokerDown: 2 })
+  REMEDIED['lost+found']!.make(disk)
+  const properties = join(host, 'server.properties')
+  const address = `127.0.0.1:${night.simulator.ports.get(1)}`
+  const recover = () =>
+    runInProcess([
+      'kafka-recovery',
+      'recover',
+      '--yes',
+      '--bootstrap-server',
+      address,
+      '--host-prefix',
+      'env',
+      '--server-properties',
+      properties,
+    ])
+  await expect(recover()).rejects.toThrow(/no broker could be reached/i)
+  appendFileSync(properties, 'process.roles=broker,controller\ncontroller.quorum.voters=1@localhost:9093\n')
+  const { exit, stdout } = await recover()
+  expect([exit, unwrapped(stdout)]).toEqual([3, expect.stringMatching(/lost\+found.*Made 1 change.*Start broker 1\./)])
+})
+
+test.each([
+  ['a volume root', ({ b }: Disk) => join(b, '..'), /is no log directory, but \S+\/a below it is one/],
+  [
+    'a directory without meta.properties',
+    ({ b }: Disk) => {
+      rmSync(join(b, 'meta.properties'))
+      return b
+    },
+    /has logs of orders-0, but no meta\.properties/,
+  ],
+])('inspect of %s says what it is', async (_, pathOf, says) => {
+  const { disk } = await onHosts()
+  await expect(runInProcess(['kafka-recovery', 'inspect', '--log-dir', pathOf(disk)])).rejects.toThrow(says)
+})

@@ -1,0 +1,85 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, statSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { unwrapped } from '../../cli/played.js'
+import { REMEDIED } from '../../hosts/faults.js'
+import { type Stage, sharedCluster } from '../guided/stage.js'
+import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
+import { stoppedWithRecords } from './stopped.js'
+
+const ALL = [1, 2, 3]
+/** Without unsavedDisk: no disk may be given up. */
+const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
+
+async function loaded(stage: Stage, name: string, minIsr: number): Promise<LiveLoad> {
+  const topic = stage.topic(name, ALL, { 'min.insync.replicas': String(minIsr) })
+  await stage.kafka.createTopics([topic])
+  return startLoad(stage.kafka, [topic])
+}
+
+describe('with ssh to the hosts, no question about a disk is asked', () => {
+  const config = { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' }
+  const current = sharedCluster({ brokers: 3, uid: BROKER_USER, config })
+  const operator = operatorsOverSsh()
+
+  test('a start that exits gives its cause, and the next run remedies every fault', async () => {
+    const stage = current()
+    const { disk, expectRecords } = await stoppedWithRecords(stage, 'faulty')
+    const robot = await operator(stage, true)
+    await robot.run('recover')
+    mkdirSync(join(disk.b, 'lost+found'))
+    const failed = await robot.run('recover', '--yes')
+    expect(unwrapped(failed.stdout)).toMatch(/Broker 1 has exited\. server\.log says: .*lost\+found/)
+    const faults = [
+      'a zeroed log-start checkpoint',
+      'a zeroed epoch checkpoint',
+      'a zeroed topic id',
+      'no meta.properties',
+      'a zeroed quorum state',
+    ]
+    for (const name of faults) REMEDIED[name]!.make(disk)
+    execFileSync('chown', ['-R', '0:0', disk.b])
+    await robot.succeed('recover', '--yes')
+    await expectRecords()
+    expect(await kindsDone(robot)).toEqual(['inspect', 'inspect', 'remedy', 'start'])
+  })
+
+  test('the last leader has lost its tail: every acknowledged record keeps its offset', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    const load = await loaded(stage, 'power-loss', 2)
+    await kafka.broker(3).stop()
+    await load.untilFlowing(200)
+    await site.kill(1, 2)
+    await site.start(3)
+    for (const { partition, lastKnownElr } of await kafka.describe('power-loss')) {
+      const dir = kafka.broker(lastKnownElr?.[0] ?? 0).logDirOf('power-loss', partition)
+      const segment = join(dir, `power-loss-${partition}`, '00000000000000000000.log')
+      truncateSync(segment, Math.floor(statSync(segment).size * 0.6))
+    }
+    const robot = await operator(stage)
+    await robot.succeed('recover', '--yes', '--accept', RISKS)
+    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0, moved: 0 })
+    expect(await kindsDone(robot)).not.toContain('declare')
+  })
+
+  test("after someone else's unclean election, what the old leader's start truncates is saved and replayed", async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    const load = await loaded(stage, 'passed-over', 1)
+    await Promise.all([2, 3].map((id) => kafka.broker(id).stop()))
+    await load.untilFlowing(100)
+    await site.kill(1)
+    await kafka.start(2, 3)
+    for (const partition of [0, 1]) await kafka.elect('unclean', 'passed-over', partition)
+    await kafka.untilDescribed('passed-over', 'to have leaders', (all) => all.every(({ leader }) => leader > 1))
+    await load.untilFlowing(50)
+    const robot = await operator(stage)
+    await robot.succeed('recover', '--yes', '--accept', RISKS)
+    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
+    expect(JSON.parse(await robot.succeed('incident', 'show', '--json')).totals.produced).toBeGreaterThanOrEqual(200)
+    expect(await kindsDone(robot)).not.toContain('declare')
+  })
+})

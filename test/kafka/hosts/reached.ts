@@ -1,0 +1,36 @@
+import { join } from 'node:path'
+import { afterAll, beforeAll } from 'vitest'
+import { type SshServer, startSshServer } from '../../ssh/ssh-server.js'
+import { saveProfile } from '../guided/host-commands.js'
+import type { Robot } from '../guided/robot.js'
+import type { Stage } from '../guided/stage.js'
+
+/** The brokers' user, who is neither root nor the login. */
+export const BROKER_USER = 65_534
+
+/** Gives the suite an sshd, and makes operators who reach the hosts through it and whose profile stops and starts brokers. */
+export function operatorsOverSsh(): (stage: Stage, withControllers?: boolean) => Promise<Robot> {
+  let ssh: SshServer
+  beforeAll(async () => {
+    ssh = await startSshServer()
+  })
+  afterAll(() => ssh?.stop())
+  return async (stage, withControllers = false) => {
+    const { kafka } = stage
+    const robot = await stage.robot(['--profile', 'site'])
+    const handlers = { stop: (id: number) => kafka.broker(id).stop(), start: (id: number) => kafka.broker(id).launch() }
+    await saveProfile(robot.home, 'site', kafka.bootstrapServers, handlers, {
+      ...(withControllers && { bootstrapControllers: kafka.bootstrapControllers }),
+      hostPrefix: ssh.prefix,
+      serverProperties: join(kafka.folder, 'broker{broker}', 'server.properties'),
+      serverLog: join(kafka.folder, 'broker{broker}', 'server.log'),
+    })
+    return robot
+  }
+}
+
+/** The kinds of the steps that the incident has had. */
+export async function kindsDone(robot: Robot): Promise<string[]> {
+  const { steps } = JSON.parse(await robot.succeed('status', '--json'))
+  return steps.map(({ kind }: { kind: string }) => kind)
+}
