@@ -49,7 +49,11 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return declared(incident, event)
     case 'step': {
       const { at, text, step, result } = event
-      return withProgress({ timeline: [...progress.timeline, { at, text, step: { ...summaryOf(step), result } }] })
+      const isOtherStart = result === 'begun' && step.kind === 'start' && progress.asked?.step.id !== step.id
+      return withProgress({
+        timeline: [...progress.timeline, { at, text, step: { ...summaryOf(step), result } }],
+        ...(isOtherStart && { asked: { step: summaryOf(step), at } }),
+      })
     }
     case 'saved':
       return withProgress({

@@ -46,6 +46,8 @@ export function endLines(assessment: Assessment, account: Account, width: number
   return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
 }
 
+const LOOK_INSTEAD = "Or let recover look: add --host-prefix 'ssh {host}' and --server-properties PATH."
+
 /** How to run `recover` again. */
 export interface Rerun {
   readonly connection: ConnectionOptions
@@ -125,5 +127,6 @@ function declareLines(
     ...answerLines(step),
     ...say(hints[question]),
     ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
+    ...(question === 'down' && assessment.view.reachesHosts !== true ? say(LOOK_INSTEAD) : []),
   ]
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import {
   appendFileSync,
   cpSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -272,6 +273,16 @@ test('while every partition has a leader, brokers start in any order', async () 
   const { steps } = JSON.parse((await night.run('status', '--json')).stdout)
   const ready = steps.filter(({ state }: { state: string }) => state === 'ready')
   expect(ready.map(({ id }: { id: string }) => id)).toEqual(['start-1', 'start-2'])
+  const begun = join(night.folder, 'begun')
+  await night.run('profiles', 'add', 'site', '--repair-start', `touch ${begun}`)
+  const started = runInProcess(['kafka-recovery', 'recover', '--step', 'start-2', '--yes', '--profile', 'site'])
+  await expect.poll(() => existsSync(begun)).toBe(true)
+  await night.simulator.apply({ brokerUp: 2 })
+  expect((await started).exit).toBe(0)
+  expect(JSON.parse((await night.run('status', '--json')).stdout).steps.slice(-2)).toMatchObject([
+    { id: 'start-2', state: 'done' },
+    { id: 'start-1', state: 'ready' },
+  ])
 })
 
 test('with the only node down, the steps go on from its disks', async () => {

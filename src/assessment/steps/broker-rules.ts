@@ -78,11 +78,19 @@ export function startBroker(world: World): Draft | readonly Draft[] | null {
     const fix = fixFirst(world, host)
     if (fix === null) {
       const draft = (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? bringBack(world, host)
-      return draft.action.kind === 'start' ? [draft, ...independentStarts(world, id)] : draft
+      return draft.action.kind === 'start' ? askedFirst(world, [draft, ...independentStarts(world, id)]) : draft
     }
     preparations.push(() => fix)
   }
   return preparations[0]?.() ?? null
+}
+
+/** The record follows the first step, so a start that was begun out of turn takes that place. */
+function askedFirst({ incident }: World, starts: readonly Draft[]): readonly Draft[] {
+  const asked = incident.progress.asked?.step
+  const isAsked = ({ action }: Draft): boolean =>
+    action.kind === 'start' && asked?.kind === 'start' && asked.broker === action.broker
+  return starts.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
 }
 
 /** While every partition has a leader, brokers return as followers, and one that does not start holds up no other. */
@@ -91,7 +99,7 @@ function independentStarts(world: World, first: number): Draft[] {
   if (!world.view.isLive || world.cases.some(({ state }) => state.leader === null)) return []
   return path.best.brokers.flatMap((id) => {
     const host = world.hosts.get(id)
-    if (host?.state !== 'down' || id === first || path.awaitCopy.has(id)) return []
+    if (host === undefined || host.state === 'up' || id === first || path.awaitCopy.has(id)) return []
     return fixFirst(world, host) === null && blockersOf(world, id).length === 0 ? bringBack(world, host) : []
   })
 }

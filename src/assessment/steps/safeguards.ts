@@ -30,8 +30,12 @@ export function nodesAfter(world: World, { voters, unheld }: Nodes, { action }: 
 
 /** The steps that can be done next, such that the quorum stays and protective stops hold. Empty: none is left. */
 export function safeDrafts(world: World, { voters, unheld }: Nodes): readonly Draft[] {
-  const guarded = (of: World): Draft[] =>
-    nextDrafts(of).map((draft) => keepingQuorum(of, voters, keepingHolds(of, unheld, draft)))
+  const guarded = (of: World): Draft[] => {
+    const drafts = nextDrafts(of)
+    const safe = drafts.map((draft) => keepingQuorum(of, voters, keepingHolds(of, unheld, draft)))
+    // Starts that wait for a hold, or bring a voter back, are not independent.
+    return drafts[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
+  }
   const lost = alarmOf(world, 'noQuorum')
   if (lost === undefined) return guarded(world)
   const node = nodeAtWork(world, voters)
@@ -39,6 +43,10 @@ export function safeDrafts(world: World, { voters, unheld }: Nodes): readonly Dr
   const work = node === null ? [] : guarded({ ...world, view: { ...world.view, alarms } })
   const goesOn = work.length > 0 && work.every(({ action }) => isWorkOn(node, action))
   return goesOn ? work : [restoreQuorum(world, voters, lost.text)]
+}
+
+function isPlainStart({ action }: Draft): boolean {
+  return action.kind === 'start' && action.controllerOnly === undefined && action.restoreRoles === undefined
 }
 
 /** What the incident record has to know of a path. */

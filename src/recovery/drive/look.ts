@@ -70,7 +70,7 @@ export async function look(
   return {
     isDone: true,
     text: text.trim(),
-    notes: [...faults.filter(({ isAutomatic }) => !isAutomatic).map(faultText), ...(isRead ? joined.notes : [])],
+    notes: [...(state === null && pending.length === 0 ? faults.map(faultText) : []), ...(isRead ? joined.notes : [])],
     events: [...declared, ...(isRead ? [joined.event] : []), looked],
     faults,
   }

@@ -50,11 +50,10 @@ function causeIn(text: string): string | null {
   }
   const errors = entries.filter(([first = '']) => /^(ERROR|FATAL)$/.test(ENTRY.exec(first)?.[1] ?? ''))
   const lines = errors.flat()
-  const checks: readonly StartCheck[] = Object.values(START_CHECKS)
-  for (const { phrase, remedy, byHand } of checks) {
+  for (const { phrase, byHand } of Object.values<StartCheck>(START_CHECKS)) {
     const line = lines.find((one) => phrase?.test(one))
     if (line === undefined) continue
-    const advice = typeof byHand === 'string' ? byHand : (remedy ?? 'Make room on that disk, and delete no segment.')
+    const advice = typeof byHand === 'string' ? byHand : 'The check of its disks gives the remedy.'
     return `${quoted(line)} ${advice}`
   }
   const last = errors.at(-1) ?? []

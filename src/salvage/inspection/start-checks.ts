@@ -118,17 +118,16 @@ export const START_CHECKS = {
     phrase: /No `meta\.properties` found/,
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     byHand:
-      'Restore it from a backup. With connection options, inspect finds its ids. Formatting would change the directory id.',
+      'If these logs are of this cluster, restore the file from a backup. Formatting would change the directory id.',
     cost: (_, scene) => (unclaimedId(scene) === null ? SECOND_RESTART : null),
     find(dir, scene) {
       if (dir.meta !== null || isBlank(dir) || dir.names.includes(HELD_META)) return []
       // Giving another cluster's logs this cluster's id would turn them into strays.
-      const isOfCluster = (log: LogFacts): boolean =>
-        log.topicId !== null && log.topicId === scene.partitions?.get(partitionName(log))?.topicId
+      const named = scene.partitions === null ? [] : dir.logs.filter((log) => hasWholeId(log, scene))
       const isOwn =
-        dir.logs.some(isOfCluster) ||
-        ((scene.partitions === null || dir.logs.length === 0) &&
-          scene.dirs.some(({ meta }) => meta?.clusterId === clusterOf(scene)))
+        named.length > 0
+          ? named.some((log) => log.topicId === stateOf(log, scene)?.topicId)
+          : scene.dirs.some(({ meta }) => meta?.clusterId === clusterOf(scene))
       return [
         { path: join(dir.path, META_PROPERTIES), changes: isOwn ? writeMeta(dir, scene, unclaimedId(scene)) : null },
       ]
@@ -176,7 +175,7 @@ export const START_CHECKS = {
     is: 'is not the folder of a partition',
     phrase: /is not in the form of topic-partition/,
     remedy: MOVE,
-    byHand: 'Move it to a place that lasts: the parent of this log directory is on another file system.',
+    byHand: 'Move it out of the log directory, to a file system that lasts.',
     find: ({ foreign, isMountPoint }) =>
       foreign.map(({ path, isEmpty }) => ({ path, changes: isEmpty || !isMountPoint ? [aside(path)] : null })),
   },

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ExecaError, execa } from 'execa'
 
@@ -40,6 +40,15 @@ export async function kafkaJars(version: string): Promise<KafkaJars> {
     classArchive: launcher.replace(/\.jar$/, '.jsa'),
     messages: join(folder, 'common', 'message'),
   }
+}
+
+/** A copy in this folder, for a user who cannot enter the cache. */
+export async function readableByAll(jars: KafkaJars, folder: string): Promise<KafkaJars> {
+  const [launcher = '', libraries = ''] = jars.classpath.split(':')
+  await execa('cp', ['-R', launcher, dirname(libraries), folder])
+  await execa('chmod', ['-R', 'a+rX', folder])
+  const classpath = `${join(folder, basename(launcher))}:${join(folder, 'libs', '*')}`
+  return { ...jars, classpath, classArchive: join(folder, 'none.jsa') }
 }
 
 async function installAtomically(folder: string, fill: (temporary: string) => Promise<void>): Promise<void> {

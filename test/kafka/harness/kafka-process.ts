@@ -32,7 +32,7 @@ export interface KafkaProcessOptions {
   readonly systemProperties?: Readonly<Record<string, string>>
   /** Writes the classes that were loaded to jars.classArchive when it is stopped, for later starts. */
   readonly archivesClasses?: boolean
-  /** Runs under this user, who may read everything, so that the jars are found. Left out: under this process's. */
+  /** Runs under this user and group. Left out: under this process's. */
   readonly uid?: number
   /** Resolves when what listens at the port serves; left out: it answers ApiVersions. */
   readonly probe?: (port: number) => Promise<void>
@@ -43,11 +43,6 @@ interface Running {
   readonly exited: Promise<string>
   hasExited: string | null
   kill(signal: NodeJS.Signals): void
-}
-
-function asUser(uid: number): string[] {
-  const reading = ['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search']
-  return ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups', ...reading]
 }
 
 async function answersApiVersions(port: number): Promise<void> {
@@ -72,7 +67,7 @@ export class KafkaProcess {
   /** Runs the launcher; for 'format' until it has ended. `arguments_` go to kafka-storage format. */
   async launch(task: Task, arguments_: readonly string[] = []): Promise<void> {
     if (this.isRunning) throw new Error(`${this.options.name} is running already`)
-    const { jars, properties, logFile, name, systemProperties = {}, archivesClasses = false } = this.options
+    const { jars, properties, logFile, name, systemProperties = {}, archivesClasses = false, uid } = this.options
     const classes = archivesClasses
       ? [`-XX:ArchiveClassesAtExit=${jars.classArchive}`]
       : existsSync(jars.classArchive)
@@ -80,23 +75,11 @@ export class KafkaProcess {
         : []
     const more = Object.entries(systemProperties).map(([key, value]) => `-D${key}=${value}`)
     const log = { file: logFile, append: true }
-    const { uid } = this.options
-    const [program = 'java', ...before] = uid === undefined ? [] : [...asUser(uid), 'java']
     const child = execa(
-      program,
-      [
-        ...before,
-        ...JVM_OPTIONS,
-        ...classes,
-        ...more,
-        '-cp',
-        jars.classpath,
-        'KafkaNode',
-        task,
-        properties,
-        ...arguments_,
-      ],
+      'java',
+      [...JVM_OPTIONS, ...classes, ...more, '-cp', jars.classpath, 'KafkaNode', task, properties, ...arguments_],
       {
+        ...(uid !== undefined && { uid, gid: uid, cwd: '/' }),
         stdin: 'pipe',
         stdout: log,
         stderr: log,

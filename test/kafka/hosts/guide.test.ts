@@ -74,6 +74,7 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
     await site.kill(1)
     await kafka.start(2, 3)
     for (const partition of [0, 1]) await kafka.elect('unclean', 'passed-over', partition)
+    await kafka.elect('unclean', '__consumer_offsets', 0)
     await kafka.untilDescribed('passed-over', 'to have leaders', (all) => all.every(({ leader }) => leader > 1))
     await load.untilFlowing(50)
     const robot = await operator(stage)
