@@ -205,6 +205,7 @@ export default defineConfig({
           testTimeout: 900_000,
         },
       },
+      { test: { name: 'bench-copy', include: ['test/bench/copy.bench.ts'], testTimeout: 900_000 } },
       {
         test: {
           name: 'bench-kafka',

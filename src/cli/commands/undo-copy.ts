@@ -1,27 +1,38 @@
 import { resolve } from 'node:path'
-import { counted, shareText } from '../../lib/text/wording.js'
+import { RefusedError } from '../../lib/refused.js'
+import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
 import { problemsOf, undoRecorded } from '../../recovery/drive/perform-copy.js'
+import { readHeader } from '../../salvage/copy/journal.js'
 import { checkUndo } from '../../salvage/copy/undo-copy.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import { namesText } from '../../views/grouping.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
-import type { CommandHandler } from '../process/context.js'
+import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { withDisksOf } from '../tasks/disks.js'
 import { localStores } from '../tasks/journals.js'
 import { startProgress } from '../tasks/progress.js'
 
-export interface UndoCopyOptions extends JsonOption, AllOption {
+export interface UndoCopyOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly yes?: boolean
 }
 
 export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, options, [path = '']) => {
-  const { output, interruption } = context
   const folder = resolve(path)
-  const check = await interruption.whileReading(checkUndo(folder))
-  const { clusterId, target } = check
-  const possible = check.partitions.filter(({ refusal }) => refusal === null)
-  const [refused] = check.partitions.flatMap(({ refusal }) => refusal ?? [])
-  if (possible.length === 0) {
+  const dirs = (await readHeader(folder))?.target.dirs ?? []
+  return withDisksOf(context, options, dirs, (disks) => undo(context, options, folder, disks))
+}
+
+async function undo(context: CommandContext, options: UndoCopyOptions, folder: string, disks: Disks) {
+  const { output, interruption } = context
+  const check = await interruption.whileReading(checkUndo(folder, disks))
+  const { clusterId, target, isHeld } = check
+  const possible = check.partitions.filter(({ refusal }) => isHeld || refusal === null)
+  const [refused] = isHeld ? [] : check.partitions.flatMap(({ refusal }) => refusal ?? [])
+  if (isHeld) output.note(`Releases broker ${target.broker}, which an interrupted copy holds down.`)
+  else if (possible.length === 0) {
     throw new CliError(EXIT.refused, `${refused ?? `${folder}: the copy has replaced no log`}; nothing was changed`)
   }
   output.note(`Restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
@@ -31,6 +42,7 @@ export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, 
   )
   if (refused !== undefined)
     output.note(`It leaves ${counted(check.partitions.length - possible.length, 'log')}: ${refused}`)
+  if (options.readOnly === true) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
   await confirm(context, `undo ${possible.length} broker ${target.broker}`, options.yes === true)
 
   const progress = startProgress(output)
@@ -42,8 +54,9 @@ export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, 
     { ...check, partitions: possible },
     {
       stop: interruption.signal,
-      onProgress: (done, total) => progress.count('undo, bytes', done, total),
+      onProgress: (done, total) => progress.count('undo', done, total, 'byte'),
     },
+    disks,
   ).finally(() => progress.stop())
 
   const restored = result.partitions.filter(({ outcome }) => outcome === 'restored').length

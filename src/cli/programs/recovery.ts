@@ -31,7 +31,8 @@ The original disk has partition folders from before the outage.`
 
 const UNDO_HELP = `
 The copied records stay on the source disk, from which recover then saves them.
-A log is not restored once its replica has led or followed since the copy.`
+A log is not restored once its replica has led or followed since the copy.
+A copy to a broker's host needs the connection options that reach that host.`
 
 /** A script joins a step's `accept` with commas, and most steps have none. */
 function stepCodes(text: string, before: readonly StepCode[] | undefined): readonly StepCode[] {
@@ -89,7 +90,7 @@ export function guideCommands(program: Command, run: Run): void {
     async () => (await import('../commands/declare.js')).declareCommand,
   )
   run(
-    withAll(withJson(program.command('undo-copy')))
+    withAll(withJson(withConnection(program.command('undo-copy'))))
       .description('restore the logs that a copy step displaced on a stopped broker')
       .addArgument(new Argument('<folder>', 'the folder that the copy step named'))
       .addOption(option('--yes', 'do not ask for confirmation'))

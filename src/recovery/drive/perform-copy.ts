@@ -1,20 +1,28 @@
+import { dirname } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
 import { isPartOfCopy, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { commandText } from '../../lib/text/command-text.js'
-import { counted, shareText } from '../../lib/text/wording.js'
+import { counted, durationText, shareText } from '../../lib/text/wording.js'
 import { checkCopy, copyLogs } from '../../salvage/copy/copy-logs.js'
 import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../salvage/copy/request.js'
 import { undoCopy } from '../../salvage/copy/undo-copy.js'
+import type { Disks, Hosts } from '../../salvage/files/hosts.js'
 import { inspect } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { newFolder } from './perform-save.js'
-import type { Job, LocalPerformer } from './performing.js'
+import { disksOf, type Job, type LocalPerformer } from './performing.js'
+
+/** What the estimate of a preview assumes: a hard disk, or a network of 1 Gbit/s. */
+const BYTES_PER_SECOND = 100 * 1024 * 1024
+/** For the small files, syncs and round trips of one log. ms */
+const [LOCAL_LOG_MS, HOST_LOG_MS] = [100, 1_000]
 
 /**
  * Replaces logs of a stopped broker with those of a readable disk, and reads them back. A partition that is refused is
@@ -23,7 +31,7 @@ import type { Job, LocalPerformer } from './performing.js'
 export async function copy({ assessment, step, action }: Job<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
-  const request = requestOf(assessment, action, performer.folders.salvages, clock.now())
+  const request = requestOf(assessment, action, performer.folders.salvages, clock.now(), performer.hosts)
   const { clusterId, folder } = request
   const onChecked = (): Promise<unknown> =>
     record(performer, clusterId, { type: 'logsReplaced', broker, partitions: logs, folder, at: clock.now() })
@@ -33,10 +41,11 @@ export async function copy({ assessment, step, action }: Job<'copy'>, performer:
   const isDone = result.partitions.every(({ outcome }) => outcome === 'copied' || outcome === 'refused')
   const readBack = await inspect({ assessment, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
+  const kept = copied === 0 || result.keptIn.length === 0 ? '' : ` Its old logs are in ${result.keptIn.join(' and ')}.`
   const undo = copied === 0 ? '' : ` To undo it, run: ${commandText(['kafka-recovery', 'undo-copy', folder])}`
   return {
     isDone,
-    text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${undo}`,
+    text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undo}`,
     notes: [...problemsOf(result), ...readBack.notes],
     events: [...(readBack.events ?? []), ...tried],
   }
@@ -47,25 +56,43 @@ export async function copy({ assessment, step, action }: Job<'copy'>, performer:
  * reads. Empty for any other step.
  * @throws RefusedError if no log can be copied, so that no broker is stopped in vain
  */
-export async function previewOfCopy(assessment: Assessment, step: Step, salvages: string): Promise<string[]> {
+export async function previewOfCopy(
+  assessment: Assessment,
+  step: Step,
+  salvages: string,
+  hosts?: Hosts,
+): Promise<string[]> {
   const action = assessment.steps.find(({ kind }) => kind === 'copy')?.action
   if (!isPartOfCopy(step.action) || action?.kind !== 'copy') return []
-  const { space, partitions } = await orSkip(step, checkCopy(requestOf(assessment, action, salvages, new Date())))
+  const request = requestOf(assessment, action, salvages, new Date(), hosts)
+  const { space, partitions, writtenBytes, keptIn } = await orSkip(step, checkCopy(request))
   const refused = partitions.filter(({ refusal }) => refusal !== null)
   const [first] = refused
   if (step.kind === 'stop' && refused.length === partitions.length) throw refusalOf(step, `${first?.refusal}`)
   const needs = space.map(
     ({ path, neededBytes, freeBytes }) => `${bytesText(neededBytes)} of ${bytesText(freeBytes)} free at ${path}`,
   )
+  const logMs = [...request.source.dirs, ...request.target.dirs].some(parseHostPath) ? HOST_LOG_MS : LOCAL_LOG_MS
+  const ms = (2 * writtenBytes * 1_000) / BYTES_PER_SECOND + (partitions.length - refused.length) * logMs
+  const basis = `${bytesText(writtenBytes)} are written and read back at ${bytesText(BYTES_PER_SECOND)}/s`
+  const estimate = `It takes about ${durationText(Math.max(1_000, ms))} if ${basis}, with ${logMs / 1_000} s for each log.`
+  const parents = keptIn.map(dirname).join(' and ')
   return [
-    ...(needs.length === 0 ? [] : [`The copy needs ${needs.join(', and ')}.`]),
+    ...(needs.length === 0 ? [] : [`The copy needs ${needs.join(', and ')}.`, estimate]),
+    ...(keptIn.length === 0 ? [] : [`The old logs stay on their disk, in a new folder in ${parents}.`]),
     ...(first === undefined ? [] : [`It leaves out ${partitionsText(refused)}: ${first.refusal}`]),
   ]
 }
 
-function requestOf({ view }: Assessment, action: Job<'copy'>['action'], salvages: string, at: Date): CopyRequest {
+function requestOf(
+  assessment: Assessment,
+  action: Job<'copy'>['action'],
+  salvages: string,
+  at: Date,
+  hosts: Hosts | undefined,
+): CopyRequest {
   const { broker, dirs, from, logs, folder } = action
-  const { clusterId, topicConfigs } = view.snapshot
+  const { clusterId, topicConfigs } = assessment.view.snapshot
   return {
     clusterId,
     source: { broker: from.broker, dirs: from.mounts },
@@ -76,6 +103,7 @@ function requestOf({ view }: Assessment, action: Job<'copy'>['action'], salvages
       isCompacted: isCompacted(topicConfigs.get(log.topic)),
     })),
     folder: folder ?? newFolder(salvages, 'copy', at),
+    disks: disksOf(hosts, assessment),
   }
 }
 
@@ -107,6 +135,7 @@ export async function undoRecorded(
   folder: string,
   { clusterId, target: { broker }, partitions }: CopyCheck,
   options: CopyOptions,
+  disks: Disks,
 ): Promise<CopyResult<'restored'>> {
   const at = new Date()
   const isRecorded = (await stores.progress.load(clusterId)).id !== null
@@ -114,8 +143,8 @@ export async function undoRecorded(
     { type: 'logsReplaced', broker, partitions, folder, at },
     { type: 'copyTried', broker, partitions, at },
   ]
-  if (isRecorded) await record(stores, clusterId, ...events)
-  const result = await undoCopy(folder, options)
+  if (isRecorded && partitions.length > 0) await record(stores, clusterId, ...events)
+  const result = await undoCopy(folder, options, disks)
   const restored = result.partitions.filter(({ outcome }) => outcome === 'restored')
   const text = `Undid the copy of ${counted(restored.length, 'log')} on broker ${broker}.`
   const step = { id: `undo-${at.getTime()}`, kind: 'undoCopy', title: text, reason: '', broker, partitions: restored }

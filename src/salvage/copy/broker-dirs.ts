@@ -1,18 +1,26 @@
-import { constants, existsSync } from 'node:fs'
-import { access, readdir, realpath } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
+import { readdir } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { refuseInLogDir } from '../../lib/files/log-directories.js'
 import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { errorCode } from '../files/files.js'
-import { localDisks } from '../files/hosts.js'
+import { errorCode, HostError, unusable } from '../files/files.js'
+import type { Disks } from '../files/hosts.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
-import { identityOf, type MountedLogDir, NO_CHECKPOINTS, openLogDirs } from '../log-dir/mounted-log-dir.js'
+import {
+  identityOf,
+  META_PROPERTIES,
+  type MountedLogDir,
+  NO_CHECKPOINTS,
+  openLogDirs,
+  pathsOf,
+} from '../log-dir/mounted-log-dir.js'
 import { HEADER_NAME, readHeader } from './journal.js'
-import { ownershipIn } from './owned-files.js'
-import type { BrokerDirs, CopyRequest } from './request.js'
+import { HELD_META, ownershipIn } from './machine.js'
+import { machineOf } from './owned-files.js'
+import { type BrokerDirs, type CopyRequest, runningRefusal } from './request.js'
 
 /**
  * Opens a broker's log directories under their real paths.
@@ -20,20 +28,24 @@ import type { BrokerDirs, CopyRequest } from './request.js'
  * @throws RefusedError unless they are that broker's
  */
 export async function openBrokerDirs(
+  disks: Disks,
   clusterId: string,
   { broker, dirs }: BrokerDirs,
   mayRun = false,
 ): Promise<MountedLogDir[]> {
   if (dirs.length === 0) throw new RefusedError('step', `No log directory of broker ${broker} is named.`)
   const opened: MountedLogDir[] = []
-  for (const path of new Set(await Promise.all(dirs.map((dir) => realpath(dir).catch(() => resolve(dir)))))) {
-    const isRunning = await isInUse(localDisks, path)
-    if (isRunning && !mayRun) throw runningRefusal(broker, path)
-    try {
-      opened.push(...(isRunning ? [await runningDir(path)] : await openLogDirs([path])))
-    } catch (error) {
-      throw new RefusedError('step', errorText(error))
+  try {
+    for (const path of new Set(await Promise.all((await pathsOf(disks, dirs)).map((dir) => disks.realPath(dir))))) {
+      const files = parseHostPath(path) === null ? disks : throughHold(disks)
+      const isRunning = await isInUse(disks, path)
+      if (isRunning && !mayRun) throw runningRefusal(broker, path)
+      opened.push(...(isRunning ? [await runningDir(files, path)] : await openLogDirs([path], { disks: files })))
     }
+  } catch (error) {
+    throw error instanceof RefusedError || error instanceof HostError
+      ? error
+      : new RefusedError('step', errorText(error))
   }
   for (const dir of opened) {
     if (dir.clusterId !== clusterId) {
@@ -47,15 +59,29 @@ export async function openBrokerDirs(
   return opened
 }
 
-export function runningRefusal(broker: number, dir: string): RefusedError {
-  return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
+/** Shows a log directory that a copy holds as it is without that hold. */
+function throughHold(disks: Disks): Disks {
+  const open: Disks['open'] = (path) =>
+    disks.open(path).catch((error: unknown) => {
+      if (basename(path) !== META_PROPERTIES || errorCode(error) !== 'ENOENT') throw error
+      return disks.open(join(dirname(path), HELD_META))
+    })
+  const list: Disks['list'] = async (path) =>
+    (await disks.list(path)).map((name) => (name === HELD_META ? META_PROPERTIES : name))
+  return { ...disks, open, list }
+}
+
+/** Whether a copy holds one of these directories on its host. */
+export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boolean> {
+  const found = await Promise.all(dirs.map((dir) => disks.stat(join(dir, HELD_META)).catch(unusable)))
+  return found.some((file) => file !== null)
 }
 
 /** A running broker's checkpoints lag behind its logs, so they are left out. */
-async function runningDir(path: string): Promise<MountedLogDir> {
-  const [identity, folders] = [await identityOf(localDisks, path), groupBy(await readdir(path), withoutSuffix)]
+async function runningDir(files: Disks, path: string): Promise<MountedLogDir> {
+  const [identity, folders] = [await identityOf(files, path), groupBy(await files.list(path), withoutSuffix)]
   return {
-    files: localDisks,
+    files,
     path,
     ...identity,
     folders,
@@ -66,19 +92,17 @@ async function runningDir(path: string): Promise<MountedLogDir> {
   }
 }
 
-/** The real path of a folder, or of its nearest ancestor that exists. */
-export function existingPart(folder: string): Promise<string> {
-  const path = resolve(folder)
-  return existsSync(path) ? realpath(path) : existingPart(dirname(path))
-}
-
 /** @throws RefusedError unless this user can write the directories, and give new files their owner */
 export async function refuseUnwritable(dirs: readonly MountedLogDir[]): Promise<void> {
-  for (const { path, warnings } of dirs) {
-    await access(path, constants.W_OK).catch((error: unknown) => {
-      throw new RefusedError('step', `${path} cannot be written (${errorCode(error)}). Fix permissions or the mount.`)
-    })
-    const [{ uid }, user] = [await ownershipIn(path), process.geteuid?.()]
+  if (new Set(dirs.map(({ path }) => parseHostPath(path)?.broker)).size > 1) {
+    throw new RefusedError('step', `The log directories of broker ${dirs[0]?.broker} must be named on one machine.`)
+  }
+  for (const { files, path, warnings } of dirs) {
+    const { user, problem } = await machineOf(files, path).access(path)
+    if (problem !== null) {
+      throw new RefusedError('step', `${path} cannot be written (${problem}). Fix permissions or the mount.`)
+    }
+    const { uid } = await ownershipIn(files, path)
     if (user !== 0 && user !== uid) {
       throw new RefusedError('step', `The data in ${path} belongs to user ${uid}. Run this as that user or as root.`)
     }

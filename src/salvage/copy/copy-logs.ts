@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -5,13 +6,15 @@ import { makeFolder } from '../../lib/files/make-folder.js'
 import { syncFolder } from '../../lib/files/sync-folder.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { type Disks, localDisks } from '../files/hosts.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
-import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable, refuseUsedFolder } from './broker-dirs.js'
-import { exchange, keep, settle, stage, stagedPath, type Workplace } from './exchange.js'
+import { isHeld, openBrokerDirs, refuseFolderInLogDir, refuseUnwritable, refuseUsedFolder } from './broker-dirs.js'
+import { exchange, settle, stage, type Workplace } from './exchange.js'
 import { withHeldDirs } from './held-dirs.js'
-import { entryPath, type JournalEntry, keptPath, readEntry, readHeader, writeHeader } from './journal.js'
+import { entryPath, type JournalEntry, readEntry, readHeader, writeHeader } from './journal.js'
+import { folderBeside, keep } from './kept-log.js'
 import { readOffsets } from './offsets.js'
-import { findFolder, findTargetFolder, holds, type ReplicaFolder, type TargetFolder } from './replica-folder.js'
+import { findFolder, findTargetFolder, holds, type ReplicaFolder } from './replica-folder.js'
 import {
   type BrokerDirs,
   type CopyCheck,
@@ -21,11 +24,17 @@ import {
   PartitionRefusal,
   type PartitionToCopy,
 } from './request.js'
-import { checkJobs, type Job, planJobs, runJobs, type Work } from './run-jobs.js'
-import { changedRefusal, endsAlike, openLog, openSource, readSourceLog } from './source-log.js'
-import { systemCalls } from './system-calls.js'
+import { checkJobs, type Job, type Keeping, keeping, planJobs, runJobs, type Work } from './run-jobs.js'
+import { changedRefusal, copySourceLog, endsAlike, openLog, openSource } from './source-log.js'
+
+/** Displaced logs stay on the broker's disk only if it has this many times the space that the copy then needs. */
+const HEADROOM = 2
 
 interface Opened {
+  readonly disks: Disks
+  /** Of the copy. Absent: its folder is of format 1. */
+  readonly id: string | undefined
+  readonly isHeld: boolean
   readonly sourceDirs: readonly MountedLogDir[]
   readonly targetDirs: readonly MountedLogDir[]
   /** With real paths. */
@@ -38,8 +47,8 @@ interface Opened {
  */
 export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
   const opened = await open(request, true)
-  const check = await checkJobs(await plan(request, opened, 'sizes'), request.folder)
-  return { clusterId: request.clusterId, target: opened.target, ...check }
+  const { check } = await planWithRoom(request, opened, 'sizes')
+  return { clusterId: request.clusterId, target: opened.target, isHeld: opened.isHeld, ...check }
 }
 
 /**
@@ -49,33 +58,34 @@ export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
  */
 export async function copyLogs(request: CopyRequest, options: CopyOptions = {}): Promise<CopyResult> {
   const { clusterId, folder } = request
-  const opened = await open(request, false)
-  return withHeldDirs(opened.target, async (scratchOf) => {
-    const jobs = await plan(request, opened, 'contents')
-    await checkJobs(jobs, folder)
+  const found = await open(request, false)
+  return withHeldDirs(found.disks, found.target, async (held) => {
+    // Taking over a hold rolls a half exchange back.
+    const opened = found.isHeld ? await open(request, false) : found
+    const { jobs, check } = await planWithRoom(request, opened, 'contents')
     await options.onChecked?.()
     await startJournal(request, opened, options.now?.() ?? new Date())
-    const partitions = await runJobs(jobs, 'copied', { folder, scratchOf }, options)
-    return { clusterId, target: opened.target, partitions }
+    const partitions = await runJobs(jobs, 'copied', { ...held, folder }, options)
+    return { clusterId, target: opened.target, keptIn: check.keptIn, partitions }
   })
 }
 
 async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened> {
-  const { clusterId, source, target, partitions, folder } = request
-  systemCalls()
+  const { clusterId, source, target, partitions, folder, disks = localDisks } = request
   if (source.broker === target.broker) {
     throw new RefusedError('step', `Broker ${source.broker} is both source and target. Name another replica.`)
   }
   if (new Set(partitions.map(partitionName)).size < partitions.length) {
     throw new RefusedError('malformedPlan', 'The copy names a partition twice.')
   }
-  const sourceDirs = await openBrokerDirs(clusterId, source)
-  const targetDirs = await openBrokerDirs(clusterId, target, mayTargetRun)
+  const sourceDirs = await openBrokerDirs(disks, clusterId, source)
+  const targetDirs = await openBrokerDirs(disks, clusterId, target, mayTargetRun)
   const real = { broker: target.broker, dirs: targetDirs.map(({ path }) => path) }
   await refuseUnwritable(targetDirs)
   refuseFolderInLogDir(folder)
   await refuseUsedFolder(request, real)
-  return { sourceDirs, targetDirs, target: real }
+  const { id } = (await readHeader(folder)) ?? { id: randomBytes(6).toString('hex') }
+  return { disks, id, isHeld: await isHeld(disks, real.dirs), sourceDirs, targetDirs, target: real }
 }
 
 async function startJournal({ clusterId, source, folder }: CopyRequest, opened: Opened, now: Date): Promise<void> {
@@ -84,8 +94,9 @@ async function startJournal({ clusterId, source, folder }: CopyRequest, opened: 
     makeFolder(folder)
     await syncFolder(dirname(resolve(folder)))
     await writeHeader(folder, {
-      format: 1,
+      format: 2,
       clusterId,
+      id: opened.id,
       startedAt: now.toISOString(),
       source: { broker: source.broker, dirs: opened.sourceDirs.map(({ path }) => path) },
       target: { broker: opened.target.broker, dirs: [...opened.target.dirs] },
@@ -95,9 +106,31 @@ async function startJournal({ clusterId, source, folder }: CopyRequest, opened: 
   }
 }
 
+/** Keeps displaced logs beside their log directories where that spares copying them, and leaves the broker room. */
+async function planWithRoom(request: CopyRequest, opened: Opened, depth: 'sizes' | 'contents') {
+  const { disks, id, target } = opened
+  const checked = async (beside: ReadonlyMap<string, string>) => {
+    const jobs = await plan(request, opened, beside, depth)
+    return { jobs, check: await checkJobs(disks, jobs, request.folder) }
+  }
+  const beside = new Map<string, string>()
+  for (const dir of target.dirs) {
+    const path = id === undefined ? null : await folderBeside(disks, dir, request.folder, id)
+    if (path !== null) beside.set(dir, path)
+  }
+  if (beside.size > 0) {
+    const fast = await checked(beside).catch((error: unknown) => {
+      if (!(error instanceof RefusedError)) throw error
+    })
+    if (fast?.check.space.every(({ neededBytes, freeBytes }) => neededBytes * HEADROOM <= freeBytes)) return fast
+  }
+  return checked(new Map())
+}
+
 function plan(
   { partitions, folder }: CopyRequest,
   { sourceDirs, targetDirs }: Opened,
+  beside: ReadonlyMap<string, string>,
   depth: 'sizes' | 'contents',
 ): Promise<Job[]> {
   return planJobs(partitions, async (wanted): Promise<Work> => {
@@ -107,7 +140,7 @@ function plan(
       const perform = async (place: Workplace): Promise<void> => {
         if (earlier.state !== 'copied') await settle(place, target, earlier, 'copied')
       }
-      return { target, bytes: 0, displacedBytes: 0, perform }
+      return { target, bytes: 0, displacedBytes: 0, keptIn: earlier.keptIn, perform }
     }
     // The displaced log of an earlier run is overwritten only if the same log is still in place.
     if (earlier !== null && !(await holds(target, earlier.displaced, depth))) {
@@ -119,16 +152,16 @@ function plan(
     if (!endsAlike(to.intact, wanted.target) && !endsAlike(to.intact, from.intact)) {
       throw changedRefusal(target.path, to.intact, wanted.target)
     }
-    const perform = (place: Workplace): Promise<void> => copyPartition(place, source, target, wanted, earlier)
-    const keptAt = keptPath(folder, wanted, 'displaced')
-    return { target, bytes: from.files.bytes, displacedBytes: target.bytes, keptAt, perform }
+    const kept = await keeping(target, folder, { ...wanted, keptIn: beside.get(target.dir.path) }, 'displaced')
+    const perform = (place: Workplace): Promise<void> => copyPartition(place, source, kept, wanted, earlier)
+    return { ...kept, bytes: from.files.bytes, perform }
   })
 }
 
 async function copyPartition(
   place: Workplace,
   source: ReplicaFolder,
-  target: TargetFolder,
+  { target, keptAt, keptIn }: Keeping,
   wanted: PartitionToCopy,
   earlier: JournalEntry | null,
 ): Promise<void> {
@@ -136,26 +169,25 @@ async function copyPartition(
     if (earlier.state !== 'undone') await settle(place, target, earlier, 'undone')
     await rm(entryPath(place.folder, wanted))
   }
-  const log = await readSourceLog(source, wanted, () => place.advance(0))
-  const copied = await stage(place, target, log.files)
-  await log.verifyCopy(stagedPath(place, target))
-  const displaced = await keep(place, target, keptPath(place.folder, wanted, 'displaced'))
+  const copied = await stage(place, target, (writing, staged) => copySourceLog(source, wanted, writing, staged))
+  const displaced = await keep({ ...place, owner: null }, target.path, keptAt)
   const dir = target.dir.path
   const entry: JournalEntry = {
-    format: 1,
+    format: 2,
     topic: wanted.topic,
     partition: wanted.partition,
     topicId: source.topicId,
     dir,
+    ...(keptIn === undefined ? {} : { keptIn }),
     state: 'copying',
     changedAt: place.now().toISOString(),
     wasCleanShutdown: target.dir.checkpointsOf(wanted).isCleanShutdown,
     displaced: {
-      offsets: await readOffsets(dir, partitionName(wanted)),
+      offsets: await readOffsets(place.disks, dir, partitionName(wanted)),
       lastEpoch: target.lastEpoch,
       files: displaced,
     },
-    copied: { offsets: log.offsets, lastEpoch: log.lastEpoch, files: copied },
+    copied,
   }
   await exchange(place, target, entry, 'copied')
 }

@@ -1,19 +1,16 @@
-import { rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { syncFolder } from '../../lib/files/sync-folder.js'
 import { errorText } from '../../lib/text/error-text.js'
-import type { ScratchOf } from './held-dirs.js'
-import { type JournalEntry, writeEntry } from './journal.js'
+import type { HeldDirs } from './held-dirs.js'
+import { entryPath, type JournalEntry, writeEntry } from './journal.js'
 import { lowerOf, writeOffsets } from './offsets.js'
-import { createFor, type Ownership, type PlannedFile, type WrittenFile, writeVerified } from './owned-files.js'
+import { machineOf, type Writing } from './owned-files.js'
 import type { TargetFolder } from './replica-folder.js'
-import { systemCalls } from './system-calls.js'
 
 /** What the work on one partition gets from its run. */
-export interface Workplace {
+export interface Workplace extends HeldDirs {
   readonly folder: string
-  readonly scratchOf: ScratchOf
   readonly now: () => Date
   /** Reports progress. @throws if the run was asked to stop */
   readonly advance: (bytes: number) => void
@@ -29,55 +26,48 @@ export function stagedPath(place: Workplace, target: TargetFolder): string {
 }
 
 /** Writes the log that is to replace the target's, where Kafka does not see it. */
-export async function stage(
+export async function stage<T>(
   place: Workplace,
   target: TargetFolder,
-  files: readonly PlannedFile[],
-): Promise<WrittenFile[]> {
-  const [path, owner] = [stagedPath(place, target), await stat(target.path)]
-  await createFor(owner, 'directory', path)
-  return writeAll(place, files, path, owner)
-}
-
-/** Copies the target's log whole to `path` in the folder. */
-export async function keep(place: Workplace, target: TargetFolder, path: string): Promise<WrittenFile[]> {
-  await rm(path, { recursive: true, force: true })
-  makeFolder(path)
-  const written = await writeAll(place, target.files, path, null)
-  await syncFolder(dirname(path))
-  await syncFolder(place.folder)
-  return written
-}
-
-async function writeAll(
-  place: Workplace,
-  files: readonly PlannedFile[],
-  folder: string,
-  owner: Ownership | null,
-): Promise<WrittenFile[]> {
-  const written: WrittenFile[] = []
-  for (const file of files) written.push(await writeVerified(file, join(folder, file.name), owner, place.advance))
-  await syncFolder(folder)
-  return written
+  fill: (writing: Writing, folder: string) => Promise<T>,
+): Promise<T> {
+  const [path, owner] = [stagedPath(place, target), await place.disks.stat(target.path)]
+  const machine = machineOf(place.disks, path)
+  await machine.makeDir(path, owner)
+  const filled = await fill({ ...place, owner }, path)
+  await machine.sync(path)
+  return filled
 }
 
 /**
  * Puts the staged log in the place of the target's. The checkpoints suit both logs while either may be in place.
  * @throws UnfinishedExchange
  */
-export function exchange(
+export async function exchange(
   place: Workplace,
   target: TargetFolder,
   entry: JournalEntry,
   state: 'copied' | 'undone',
 ): Promise<void> {
+  const [dir, scratch] = [target.dir.path, place.scratchOf(target.dir.path)]
+  const machine = machineOf(place.disks, dir)
+  makeFolder(dirname(entryPath(place.folder, entry)))
+  await syncFolder(place.folder)
+  place.advance(0)
+  await place.confirm(dir)
   return unfinishedOnError(async () => {
     await journal(place, entry, state === 'copied' ? 'copying' : 'undoing')
-    const [dir, scratch] = [target.dir.path, place.scratchOf(target.dir.path)]
-    await writeOffsets(dir, basename(target.path), lowerOf(entry.displaced.offsets, entry.copied.offsets), scratch)
-    systemCalls().exchange(target.path, stagedPath(place, target))
-    await syncFolder(scratch)
-    await syncFolder(dir)
+    await writeOffsets(
+      place.disks,
+      dir,
+      basename(target.path),
+      lowerOf(entry.displaced.offsets, entry.copied.offsets),
+      scratch,
+    )
+    await place.confirm(dir)
+    await machine.exchange(target.path, stagedPath(place, target))
+    await machine.sync(scratch)
+    await machine.sync(dir)
     await settle(place, target, entry, state)
   })
 }
@@ -91,7 +81,7 @@ export function settle(
 ): Promise<void> {
   return unfinishedOnError(async () => {
     const { offsets } = state === 'copied' ? entry.copied : entry.displaced
-    await writeOffsets(target.dir.path, basename(target.path), offsets, place.scratchOf(target.dir.path))
+    await writeOffsets(place.disks, target.dir.path, basename(target.path), offsets, place.scratchOf(target.dir.path))
     await journal(place, entry, state)
   })
 }

@@ -1,107 +1,85 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { type FileHandle, open, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { errorCode } from '../files/files.js'
-import { runningRefusal } from './broker-dirs.js'
-import { createFor, ownershipIn } from './owned-files.js'
+import { errorCode, HostError } from '../files/files.js'
+import { type Disks, localDisks } from '../files/hosts.js'
+import { ASIDE, type Hold, ownershipIn, SCRATCH, stagingName } from './machine.js'
+import { machineOf } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
-import { systemCalls } from './system-calls.js'
 
-/** Kafka takes a folder of this form for a deleted partition, and removes it by itself. */
 const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
-const stagingName = (): string => `kafka-recovery-copy-0.${randomBytes(16).toString('hex')}-delete`
+const newStagingName = (): string => stagingName(randomBytes(16).toString('hex'))
 
-/** Kafka loads the files of a deleted partition, but does not look into its subdirectories. */
-const SCRATCH = 'scratch'
-
-/** The scratch directory inside a held log directory. */
-export type ScratchOf = (dir: string) => string
-
-/**
- * Runs `work` while this process holds the broker's locks, so that the broker cannot start. It also removes the
- * staging folders that a killed run left: they never hold the only copy of a log.
- * @throws RefusedError if a directory is in use, cannot be written, or cannot exchange folders
- */
-export async function withHeldDirs<T>(target: BrokerDirs, work: (scratchOf: ScratchOf) => Promise<T>): Promise<T> {
-  const releases: (() => Promise<void>)[] = []
-  const staging = stagingName()
-  const scratchOf: ScratchOf = (dir) => join(dir, staging, SCRATCH)
-  const refusing = (dir: string) => (error: unknown) => {
-    if (error instanceof RefusedError) throw error
-    throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
-  }
-  try {
-    for (const dir of target.dirs) releases.push(await lock(target.broker, dir).catch(refusing(dir)))
-    for (const dir of target.dirs) {
-      releases.push(() => removeStaging(dir))
-      await removeStaging(dir).catch(refusing(dir))
-      await stage(dir, staging).catch(refusing(dir))
-    }
-    return await work(scratchOf)
-  } finally {
-    // What cannot be removed is harmless, and must not hide the result.
-    for (const release of releases.reverse()) await release().catch(() => {})
-  }
+/** The log directories of a broker that cannot start. */
+export interface HeldDirs extends Pick<Hold, 'confirm'> {
+  readonly disks: Disks
+  /** The scratch directory inside one of them. */
+  readonly scratchOf: (dir: string) => string
 }
 
-async function lock(broker: number, dir: string): Promise<() => Promise<void>> {
-  const path = join(dir, '.lock')
-  const isNew = !existsSync(path)
-  if (isNew) await createFor(await ownershipIn(dir), 'file', path)
-  const handle: FileHandle = await open(path, 'r+')
-  try {
-    if (!systemCalls().tryLock(handle.fd)) throw runningRefusal(broker, dir)
-  } catch (error) {
-    await handle.close()
-    throw error
+/**
+ * Runs `work` while the broker cannot start. It also removes the staging folders that a killed run left: they never
+ * hold the only copy of a log.
+ * @throws RefusedError if a directory is in use, cannot be written, or cannot exchange folders
+ */
+export async function withHeldDirs<T>(
+  disks: Disks,
+  target: BrokerDirs,
+  work: (held: HeldDirs) => Promise<T>,
+): Promise<T> {
+  const [staging, machine] = [newStagingName(), machineOf(disks, target.dirs[0] ?? '')]
+  const refusing = (dir: string) => (error: unknown) => {
+    if (error instanceof RefusedError || error instanceof HostError) throw error
+    throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
   }
-  return async () => {
-    try {
-      if (isNew) await rm(path)
-    } finally {
-      await handle.close()
+  const removeStaging = async (dir: string): Promise<void> => {
+    for (const path of await stagingIn(disks, dir)) await machine.remove(path)
+  }
+  const { confirm, release } = await machine.hold(target).catch(refusing(target.dirs.join(', ')))
+  try {
+    for (const dir of target.dirs) {
+      await removeStaging(dir).catch(refusing(dir))
+      await stage(disks, dir, staging).catch(refusing(dir))
     }
+    return await work({ disks, confirm, scratchOf: (dir) => join(dir, staging, SCRATCH) })
+  } finally {
+    // What cannot be removed is harmless, and must not hide the result. A hold that stays is not.
+    for (const dir of target.dirs) await removeStaging(dir).catch(() => {})
+    await release()
   }
 }
 
 /**
  * Tries the exchange in a log directory whose broker may still run, so that it is not stopped in vain. A directory that
- * cannot be written is left to the preview of the copy.
+ * cannot be written is left to the preview of the copy. On a host, an exchange needs only renames.
  * @throws RefusedError
  */
 export async function refuseWithoutExchange(dir: string): Promise<void> {
-  const name = stagingName()
+  if (parseHostPath(dir) !== null) return
+  const [name, machine] = [newStagingName(), machineOf(localDisks, dir)]
   try {
-    await stage(dir, name)
+    await machine.access(dir)
+    await stage(localDisks, dir, name)
   } catch (error) {
     if (error instanceof RefusedError) throw error
   } finally {
-    await rm(join(dir, name), { recursive: true, force: true }).catch(() => {})
+    await machine.remove(join(dir, name)).catch(() => {})
   }
 }
 
-async function stage(dir: string, name: string): Promise<void> {
-  const { exchange } = systemCalls()
-  const [staging, scratch] = [join(dir, name), join(dir, name, SCRATCH)]
+async function stage(disks: Disks, dir: string, name: string): Promise<void> {
+  const [machine, owner, scratch] = [machineOf(disks, dir), await ownershipIn(disks, dir), join(dir, name, SCRATCH)]
   const [first, second] = [join(scratch, 'first'), join(scratch, 'second')]
-  const owner = await ownershipIn(dir)
-  for (const path of [staging, scratch, first, second]) await createFor(owner, 'directory', path)
-  try {
-    exchange(first, second)
-  } catch (error) {
+  for (const path of [join(dir, name), scratch, join(scratch, ASIDE), first, second]) await machine.makeDir(path, owner)
+  await machine.exchange(first, second).catch((error: unknown) => {
     const problem = `The file system of ${dir} cannot exchange two folders atomically (${errorCode(error)}).`
     throw new RefusedError('step', `${problem} Save the records and replay them instead.`)
-  }
+  })
 }
 
 /** The staging folders in a log directory. The next run removes them before it writes. */
-export async function stagingIn(dir: string): Promise<string[]> {
-  return (await readdir(dir)).filter((name) => STAGING.test(name)).map((name) => join(dir, name))
-}
-
-async function removeStaging(dir: string): Promise<void> {
-  for (const path of await stagingIn(dir)) await rm(path, { recursive: true })
+export async function stagingIn(disks: Disks, dir: string): Promise<string[]> {
+  return (await disks.list(dir)).filter((name) => STAGING.test(name)).map((name) => join(dir, name))
 }

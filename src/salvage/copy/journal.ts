@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
 import { replaceFile } from '../../lib/files/cluster-file.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { readRegularFile } from '../../lib/files/input-file.js'
 import { syncFolder } from '../../lib/files/sync-folder.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -17,13 +18,19 @@ const ENTRY_NAME = 'journal.json'
 
 const id = z.int().min(0).max(2_147_483_647)
 const offset = z.int().min(0)
-const format = z.literal(1, 'is another format: use the version of this program that made the copy')
-const path = z.string().refine(isAbsolute, 'is not an absolute path')
+/** Format 2 adds paths on hosts, `id`, `keptIn`, and files that are known by their ends. */
+const format = z.literal([1, 2], 'is another format: use the version of this program that made the copy')
+const path = z.string().refine((text) => isAbsolute(parseHostPath(text)?.path ?? text), 'is not an absolute path')
 const brokerDirs = z.strictObject({ broker: id, dirs: z.array(path).min(1) })
 
 const header = z.strictObject({
   format,
   clusterId: z.string().min(1),
+  /** Names the folders beside the log directories. */
+  id: z
+    .string()
+    .regex(/^[0-9a-f]+$/, 'is not in hexadecimal digits')
+    .optional(),
   startedAt: z.iso.datetime(),
   source: brokerDirs,
   target: brokerDirs,
@@ -44,6 +51,8 @@ const log = z.strictObject({
       name: z.string().regex(/^(?!\.\.?$)[^/\0]+$/, 'is not the name of a file'),
       bytes: offset,
       sha256: z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in hexadecimal digits'),
+      /** Present: `sha256` covers only the first and the last 64 KiB. `modifiedAt`: seconds since 1970. */
+      ends: z.strictObject({ modifiedAt: z.int() }).optional(),
     }),
   ),
 })
@@ -55,6 +64,8 @@ const entry = z.strictObject({
   topicId: z.string().nullable(),
   /** The target's log directory that holds the partition. */
   dir: path,
+  /** The folder beside `dir` that keeps the logs. Absent: the folder of the copy does. */
+  keptIn: path.optional(),
   /** While `copying` or `undoing`, either log may be in place. */
   state: z.enum(['copying', 'copied', 'undoing', 'undone']),
   changedAt: z.iso.datetime(),
@@ -67,8 +78,9 @@ const entry = z.strictObject({
 export type JournalHeader = z.infer<typeof header>
 export type JournalEntry = z.infer<typeof entry>
 export type JournalledLog = JournalEntry['copied']
+export type JournalledFile = JournalledLog['files'][number]
 
-/** Where the folder keeps a partition's log while the other one is in place. */
+/** Where a folder keeps a partition's log while the other one is in place. */
 export function keptPath(folder: string, partition: TopicPartition, which: 'displaced' | 'copied'): string {
   return join(folder, partitionName(partition), which)
 }

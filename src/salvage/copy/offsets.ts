@@ -1,9 +1,9 @@
-import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncFolder } from '../../lib/files/sync-folder.js'
-import { localFiles } from '../files/local-files.js'
+import { type Files, unusable } from '../files/files.js'
+import type { Disks } from '../files/hosts.js'
 import { checkpointText, readOffsetCheckpoint } from '../log-dir/checkpoints.js'
-import { ownershipIn, textFile, writeVerified } from './owned-files.js'
+import { ownershipIn } from './machine.js'
+import { machineOf, writeText } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
 
 const FILES = {
@@ -20,10 +20,10 @@ const KINDS = Object.keys(FILES) as Kind[]
 export type Offsets = Readonly<Record<Kind, number | null>>
 
 /** @param name the partitionName */
-export async function readOffsets(dir: string, name: string): Promise<Offsets> {
+export async function readOffsets(files: Files, dir: string, name: string): Promise<Offsets> {
   const offsets: [Kind, number | null][] = []
   for (const kind of KINDS) {
-    offsets.push([kind, (await readOffsetCheckpoint(localFiles, join(dir, FILES[kind]), () => {})).get(name) ?? null])
+    offsets.push([kind, (await readOffsetCheckpoint(files, join(dir, FILES[kind]), () => {})).get(name) ?? null])
   }
   return Object.fromEntries(offsets) as Offsets
 }
@@ -39,11 +39,18 @@ export function lowerOf(first: Offsets, second: Offsets): Offsets {
  * Sets one partition's entries. Each file that changes is replaced atomically.
  * @param scratch a directory on the same file system
  */
-export async function writeOffsets(dir: string, name: string, offsets: Offsets, scratch: string): Promise<void> {
+export async function writeOffsets(
+  disks: Disks,
+  dir: string,
+  name: string,
+  offsets: Offsets,
+  scratch: string,
+): Promise<void> {
+  const machine = machineOf(disks, dir)
   for (const kind of KINDS) {
     const path = join(dir, FILES[kind])
     const entries = new Map(
-      await readOffsetCheckpoint(localFiles, path, () => {
+      await readOffsetCheckpoint(disks, path, () => {
         throw new PartitionRefusal(`${path} is damaged or unreadable`)
       }),
     )
@@ -53,13 +60,10 @@ export async function writeOffsets(dir: string, name: string, offsets: Offsets, 
     else entries.set(name, offset)
     const lines = [...entries].map(([partition, value]) => `${partition.replace(/-(?=\d+$)/, ' ')} ${value}`)
     const written = join(scratch, FILES[kind])
-    await rm(written, { force: true })
-    await writeVerified(
-      textFile(FILES[kind], checkpointText(lines)),
-      written,
-      await stat(path).catch(() => ownershipIn(dir)),
-    )
-    await rename(written, path)
+    await machine.remove(written)
+    const owner = (await disks.stat(path).catch(unusable)) ?? (await ownershipIn(disks, dir))
+    await writeText({ disks, owner }, written, checkpointText(lines))
+    await machine.rename(written, path)
   }
-  await syncFolder(dir)
+  await machine.sync(dir)
 }

@@ -1,110 +1,92 @@
 import { createHash } from 'node:crypto'
-import { createReadStream, mkdirSync, type Stats, writeFileSync } from 'node:fs'
-import { chmod, chown, open, stat, utimes } from 'node:fs/promises'
-import { join } from 'node:path'
-import { WINDOW_BYTES } from '../log-dir/disk-file.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
+import type { Disks } from '../files/hosts.js'
+import { CHUNK_BYTES, Chunks } from './chunks.js'
+import { hostMachine } from './host-machine.js'
+import type { Machine, Ownership } from './machine.js'
 import { PartitionRefusal } from './request.js'
-import { systemCalls } from './system-calls.js'
+import { thisMachine } from './this-machine.js'
 
-/** The owner and mode of a directory. Its files get the same, without the execute bits. */
-export type Ownership = Pick<Stats, 'uid' | 'gid' | 'mode'>
+export function machineOf(disks: Disks, path: string): Machine {
+  return parseHostPath(path) === null ? thisMachine : hostMachine(disks, path)
+}
+
+/** How files are written. */
+export interface Writing {
+  readonly disks: Disks
+  /** Null: for this user alone. */
+  readonly owner: Ownership | null
+  /** Reports progress. It may throw to stop the writing. */
+  readonly advance?: (bytes: number) => void
+}
+
+const ZEROS = Buffer.alloc(CHUNK_BYTES)
+/** Writes that are under way while the next piece is prepared. */
+const BEHIND = 2
+/** The part of a byte's progress that its reading back counts for. */
+const READ_BACK = 0.25
 
 /**
- * For new entries of a log directory. The directory itself may belong to root and be writable by the broker's group,
- * so the owner is that of a checkpoint, which the broker replaces all the time.
+ * Writes a new file, syncs it, and verifies it by reading it back.
+ * @param modifiedAt seconds since 1970. Retention goes by this time where records have no timestamps.
  */
-export async function ownershipIn(logDir: string): Promise<Ownership> {
-  const dir = await stat(logDir)
-  const { uid, gid } = await stat(join(logDir, 'replication-offset-checkpoint')).catch(() => dir)
-  return { uid, gid, mode: dir.mode }
-}
-
-/** A file to write: given text, or the first `bytes` of another file. */
-export type PlannedFile = { readonly name: string; readonly bytes: number } & (
-  | { readonly text: string }
-  | { readonly from: string }
-)
-
-export interface WrittenFile {
-  readonly name: string
-  readonly bytes: number
-  readonly sha256: string
-}
-
-const ZEROS = Buffer.alloc(WINDOW_BYTES)
-
-export function textFile(name: string, text: string): PlannedFile {
-  return { name, text, bytes: Buffer.byteLength(text) }
-}
-
-/**
- * Makes a directory or an empty file in a log directory. It is open to all until it has its owner: Kafka takes a log
- * directory offline for an entry that it may not write, and a kill can come between the two steps.
- */
-export async function createFor(owner: Ownership, kind: 'directory' | 'file', path: string): Promise<void> {
-  const mask = process.umask(0)
-  try {
-    if (kind === 'directory') mkdirSync(path)
-    else writeFileSync(path, '', { flag: 'wx' })
-  } finally {
-    process.umask(mask)
-  }
-  await chown(path, owner.uid, owner.gid)
-  await chmod(path, owner.mode & (kind === 'directory' ? 0o7777 : 0o666))
-}
-
-/**
- * Writes a new file, syncs it, and verifies it by reading it back from the disk.
- * @param owner null: for this user alone
- * @param onBytes may throw to stop the writing
- */
-export async function writeVerified(
-  file: PlannedFile,
+export async function writeVerified<T>(
+  { disks, owner, advance }: Writing,
   path: string,
-  owner: Ownership | null,
-  onBytes: (bytes: number) => void = () => {},
-): Promise<WrittenFile> {
-  const hash = createHash('sha256')
-  const handle = await open(path, 'wx', 0o600)
+  modifiedAt: number | null,
+  fill: (append: (piece: Buffer) => Promise<void>) => Promise<T>,
+): Promise<T> {
+  const machine = machineOf(disks, path)
+  const [checksum, file] = [machine.newChecksum(), await machine.create(path)]
+  const writes: Promise<void>[] = []
+  let bytes = 0
+  let filled: T
   try {
-    let at = 0
-    for await (const piece of 'text' in file ? [Buffer.from(file.text)] : piecesOf(file.from, file.bytes)) {
-      hash.update(piece)
+    filled = await fill(async (piece) => {
       // The indexes of a killed broker are 10 MB of holes each.
-      let done = piece.equals(ZEROS.subarray(0, piece.length)) ? piece.length : 0
-      while (done < piece.length) done += (await handle.write(piece, done, piece.length - done, at + done)).bytesWritten
-      at += piece.length
-      onBytes(piece.length)
-    }
-    await handle.truncate(file.bytes)
-    if (owner !== null) {
-      await handle.chown(owner.uid, owner.gid)
-      await handle.chmod(owner.mode & 0o666)
-    }
-    if ('from' in file) {
-      // Retention goes by this time where records have no timestamps.
-      const { atime, mtime } = await stat(file.from)
-      await utimes(path, atime, mtime)
-    }
-    await handle.sync()
-    systemCalls().dropCache(handle.fd)
+      const isHole = piece.equals(ZEROS.subarray(0, piece.length))
+      const write = isHole ? file.extend(bytes + piece.length) : file.write(piece, bytes)
+      write.catch(() => {})
+      writes.push(write)
+      checksum.update(piece)
+      bytes += piece.length
+      // A truncation that a later write overtakes would remove that write.
+      await Promise.all(writes.splice(0, isHole ? writes.length : writes.length - BEHIND))
+      advance?.(piece.length * (1 - READ_BACK))
+    })
+    await Promise.all(writes)
+    await file.finish(owner, modifiedAt)
   } finally {
-    await handle.close()
+    await Promise.allSettled(writes)
+    await file.close()
   }
-  const sha256 = hash.digest('hex')
-  if ((await sha256Of(path, file.bytes)) !== sha256) {
+  if ((await machine.checksumOf(path, (read) => advance?.(read * READ_BACK))) !== checksum.digest('hex')) {
     throw new PartitionRefusal(`${path} does not read back as it was written: check that disk`)
   }
-  return { name: file.name, bytes: file.bytes, sha256 }
+  return filled
 }
 
-/** Of the first `bytes` of a file. */
-export async function sha256Of(path: string, bytes: number): Promise<string> {
-  const hash = createHash('sha256')
-  for await (const piece of piecesOf(path, bytes)) hash.update(piece)
-  return hash.digest('hex')
+export function writeText(writing: Writing, path: string, text: string): Promise<void> {
+  return writeVerified(writing, path, null, (append) => append(Buffer.from(text)))
 }
 
-function piecesOf(path: string, bytes: number): AsyncIterable<Buffer> | Buffer[] {
-  return bytes === 0 ? [] : createReadStream(path, { end: bytes - 1, highWaterMark: WINDOW_BYTES })
+/** @returns the SHA-256 of the file */
+export async function copyFile(writing: Writing, from: string, path: string): Promise<string> {
+  const { modifiedAt } = await writing.disks.stat(from)
+  return writeVerified(writing, path, modifiedAt, (append) => sha256Of(writing.disks, from, append))
+}
+
+export async function sha256Of(disks: Disks, path: string, use?: (piece: Buffer) => Promise<void>): Promise<string> {
+  const [hash, file] = [createHash('sha256'), await disks.open(path)]
+  try {
+    const chunks = new Chunks(file)
+    for (let at = 0; at < file.size; at += CHUNK_BYTES) {
+      const piece = await chunks.take(at)
+      hash.update(piece)
+      await use?.(piece)
+    }
+    return hash.digest('hex')
+  } finally {
+    await file.close()
+  }
 }

@@ -1,5 +1,5 @@
-import { lstat, readdir } from 'node:fs/promises'
-import { join } from 'node:path'
+import { constants } from 'node:fs'
+import { basename, join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readEpochCheckpoint } from '../log-dir/checkpoints.js'
 import { foldersOf } from '../log-dir/folder-names.js'
@@ -7,11 +7,10 @@ import { topicIdIn } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { JournalledLog } from './journal.js'
-import { type PlannedFile, sha256Of } from './owned-files.js'
+import { proofOf } from './kept-log.js'
+import { BLOCK_BYTES } from './machine.js'
+import { machineOf } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
-
-/** The unit in which stat counts allocated blocks. */
-export const BLOCK_BYTES = 512
 
 /** The folder of a partition's current log. */
 export interface ReplicaFolder {
@@ -23,7 +22,7 @@ export interface ReplicaFolder {
 
 /** The target's folder, with all that it holds. */
 export interface TargetFolder extends ReplicaFolder {
-  readonly files: readonly PlannedFile[]
+  readonly files: readonly { readonly name: string; readonly bytes: number }[]
   /** Without the holes of its indexes, which a copy keeps. */
   readonly bytes: number
   /** The last entry of its epoch checkpoint, which Kafka adds as soon as the replica leads. */
@@ -59,16 +58,25 @@ export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: W
     }
   }
   const folder = await findFolder(dirs, wanted)
-  if (!(await lstat(folder.path)).isDirectory()) throw new PartitionRefusal(`${folder.path} is a link or a file`)
-  const files: PlannedFile[] = []
-  let bytes = 0
-  for (const name of (await readdir(folder.path)).sort()) {
-    const from = join(folder.path, name)
-    const found = await lstat(from)
-    if (!found.isFile()) throw new PartitionRefusal(`${from} is not a regular file: move it out of the log directory`)
-    files.push({ name, from, bytes: found.size })
-    bytes += name.endsWith('index') ? Math.min(found.size, found.blocks * BLOCK_BYTES) : found.size
+  const { files: disks, path: dir } = folder.dir
+  const [machine, names] = [machineOf(disks, dir), (await disks.list(folder.path)).sort()]
+  const [own] = await machine.entries(dir, [basename(folder.path)])
+  if (((own?.mode ?? 0) & constants.S_IFMT) !== constants.S_IFDIR) {
+    throw new PartitionRefusal(`${folder.path} is a link or a file`)
   }
+  // On a host, `mv` would copy it.
+  if ((await disks.stat(folder.path)).device !== (await disks.stat(dir)).device) {
+    throw new PartitionRefusal(`${folder.path} is a file system of its own`)
+  }
+  let bytes = 0
+  const files = (await machine.entries(folder.path, names)).map(({ mode, size, blocks }, index) => {
+    const name = names[index] ?? ''
+    if ((mode & constants.S_IFMT) !== constants.S_IFREG) {
+      throw new PartitionRefusal(`${join(folder.path, name)} is not a regular file: move it out of the log directory`)
+    }
+    bytes += name.endsWith('index') ? Math.min(size, blocks * BLOCK_BYTES) : size
+    return { name, bytes: size }
+  })
   const epochs = await readEpochCheckpoint(folder.dir.files, join(folder.path, EPOCH_CHECKPOINT), () => {})
   return { ...folder, files, bytes, lastEpoch: epochs.at(-1)?.epoch ?? null }
 }
@@ -85,8 +93,8 @@ export async function holds(folder: TargetFolder, log: JournalledLog, depth: 'si
   const segments = log.files.filter(isSegment)
   if (sizes.size !== segments.length || segments.some(({ name, bytes }) => sizes.get(name) !== bytes)) return false
   if (depth === 'sizes') return true
-  for (const { name, bytes, sha256 } of segments) {
-    if ((await sha256Of(join(folder.path, name), bytes)) !== sha256) return false
+  for (const file of segments) {
+    if ((await proofOf(folder.dir.files, join(folder.path, file.name), file)) !== file.sha256) return false
   }
   return true
 }

@@ -1,7 +1,9 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import type { Disks } from '../files/hosts.js'
 
-/** A broker and its log directories, as paths on this machine. */
+/** A broker and its log directories, on this machine or on its host. */
 export interface BrokerDirs {
   readonly broker: number
   readonly dirs: readonly string[]
@@ -24,6 +26,8 @@ export interface CopyRequest {
   readonly partitions: readonly PartitionToCopy[]
   /** For the journal and the displaced logs: a new or empty folder, or that of an earlier run of this copy. */
   readonly folder: string
+  /** Default: this machine alone. */
+  readonly disks?: Disks
 }
 
 export interface CopyOptions {
@@ -40,7 +44,7 @@ export interface PartitionCheck extends TopicPartition {
   readonly refusal: string | null
   /** To write into the target's log directory. */
   readonly bytes: number
-  /** To move from there into the folder. */
+  /** To move out of it. */
   readonly displacedBytes: number
 }
 
@@ -58,6 +62,12 @@ export interface CopyCheck {
   readonly target: BrokerDirs
   readonly bytes: number
   readonly displacedBytes: number
+  /** What is written and read back: `bytes`, and the displaced logs that cannot stay on their file system. */
+  readonly writtenBytes: number
+  /** The folders beside the log directories that get displaced logs. */
+  readonly keptIn: readonly string[]
+  /** An interrupted run holds the target down. The next run releases it, and may find fewer refusals then. */
+  readonly isHeld: boolean
   readonly space: readonly Space[]
   readonly partitions: readonly PartitionCheck[]
 }
@@ -72,7 +82,13 @@ export type PartitionResult<Done extends string> = TopicPartition &
 export interface CopyResult<Done extends string = 'copied'> {
   readonly clusterId: string
   readonly target: BrokerDirs
+  /** As in CopyCheck. */
+  readonly keptIn: readonly string[]
   readonly partitions: readonly PartitionResult<Done>[]
+}
+
+export function runningRefusal(broker: number, dir: string): RefusedError {
+  return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
 }
 
 /** Refuses one partition; the others go on. The message is one line. */

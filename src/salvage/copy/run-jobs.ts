@@ -1,13 +1,14 @@
-import { lstat, readdir, rm, stat, statfs } from 'node:fs/promises'
-import { join } from 'node:path'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { existingPart } from './broker-dirs.js'
+import type { Disks } from '../files/hosts.js'
 import { stagedPath, UnfinishedExchange, type Workplace } from './exchange.js'
-import { type ScratchOf, stagingIn } from './held-dirs.js'
-import { BLOCK_BYTES, type TargetFolder } from './replica-folder.js'
+import { type HeldDirs, stagingIn } from './held-dirs.js'
+import { keptPath } from './journal.js'
+import { fileSystemOf, shareFileSystem } from './kept-log.js'
+import { machineOf } from './owned-files.js'
+import type { TargetFolder } from './replica-folder.js'
 import {
   type CopyCheck,
   type CopyOptions,
@@ -24,7 +25,26 @@ export interface Work {
   readonly displacedBytes: number
   /** Where the displaced log goes. A killed run may have left a part of it there. */
   readonly keptAt?: string
+  /** The part of `displacedBytes` that leaves its file system. */
+  readonly leavingBytes?: number
+  /** As in the journal. */
+  readonly keptIn?: string | undefined
   readonly perform: (place: Workplace) => Promise<void>
+}
+
+/** The part of Work that says how the target's log is kept. */
+export type Keeping = Required<Omit<Work, 'bytes' | 'perform'>>
+
+export async function keeping(
+  target: TargetFolder,
+  folder: string,
+  entry: TopicPartition & Pick<Work, 'keptIn'>,
+  which: 'displaced' | 'copied',
+): Promise<Keeping> {
+  const { keptIn } = entry
+  const keptAt = keptPath(keptIn ?? folder, entry, which)
+  const leavingBytes = (await shareFileSystem(target.dir.files, target.path, keptAt)) ? 0 : target.bytes
+  return { target, displacedBytes: target.bytes, keptAt, keptIn, leavingBytes }
 }
 
 /** `work` is null for a refused partition. */
@@ -61,10 +81,11 @@ function reasonOf(error: unknown): string {
 
 /** @throws RefusedError for too little space */
 export async function checkJobs(
+  disks: Disks,
   jobs: readonly Job[],
   folder: string,
-): Promise<Omit<CopyCheck, 'clusterId' | 'target'>> {
-  const space = await spaceFor(jobs, folder)
+): Promise<Omit<CopyCheck, 'clusterId' | 'target' | 'isHeld'>> {
+  const space = await spaceFor(disks, jobs, folder)
   for (const { path, neededBytes, freeBytes } of space) {
     if (neededBytes <= freeBytes) continue
     const sizes = `${bytesText(freeBytes)} free, and ${bytesText(neededBytes)} are needed`
@@ -73,31 +94,39 @@ export async function checkJobs(
   return {
     bytes: jobs.reduce((sum, { bytes }) => sum + bytes, 0),
     displacedBytes: jobs.reduce((sum, { displacedBytes }) => sum + displacedBytes, 0),
+    writtenBytes: jobs.reduce((sum, { work }) => sum + writtenBy(work), 0),
+    keptIn: [...new Set(jobs.flatMap(({ work }) => work?.keptIn ?? []))],
     space,
     partitions: jobs.map(({ work: _, ...check }) => check),
   }
 }
 
+function writtenBy(work: Work | null): number {
+  return (work?.bytes ?? 0) + (work?.leavingBytes ?? 0)
+}
+
 /** The peak use of each file system, less what a killed run left. A displaced log leaves its log directory only after the exchange. */
-async function spaceFor(jobs: readonly Job[], folder: string): Promise<Space[]> {
-  const systems = new Map<number, { path: string; freeBytes: number; used: number; peak: number }>()
-  const use = async (path: string, bytes: number): Promise<void> => {
-    const existing = await existingPart(path)
-    const [{ dev }, { bavail, bsize }] = [await stat(existing), await statfs(existing)]
-    const system = systems.get(dev) ?? { path, freeBytes: bavail * bsize, used: 0, peak: 0 }
+async function spaceFor(disks: Disks, jobs: readonly Job[], folder: string): Promise<Space[]> {
+  const systems = new Map<string, { path: string; freeBytes: number; used: number; peak: number }>()
+  const use = async (path: string, bytes: number) => {
+    const { id, existing } = await fileSystemOf(disks, path)
+    const system = systems.get(id) ?? { path, freeBytes: (await disks.space(existing)).freeBytes, used: 0, peak: 0 }
     system.used += bytes
     system.peak = Math.max(system.peak, system.used)
-    systems.set(dev, system)
+    systems.set(id, system)
+    return system
   }
+  const allocatedIn = (path: string): Promise<number> => machineOf(disks, path).allocatedIn(path)
   for (const { work } of jobs) {
     if (work === null) continue
-    await use(work.target.dir.path, Math.ceil(work.bytes * WITH_INDEXES))
-    await use(folder, work.displacedBytes - (work.keptAt === undefined ? 0 : await allocatedIn(work.keptAt)))
-    await use(work.target.dir.path, -work.displacedBytes)
+    const { target, keptAt, leavingBytes = 0 } = work
+    await use(target.dir.path, Math.ceil(work.bytes * WITH_INDEXES))
+    await use(folder, keptAt === undefined || leavingBytes === 0 ? 0 : leavingBytes - (await allocatedIn(keptAt)))
+    await use(target.dir.path, -leavingBytes)
   }
   for (const dir of new Set(jobs.flatMap(({ work }) => work?.target.dir.path ?? []))) {
-    const system = systems.get((await stat(dir)).dev)
-    if (system !== undefined) for (const staging of await stagingIn(dir)) system.freeBytes += await allocatedIn(staging)
+    const system = await use(dir, 0)
+    for (const staging of await stagingIn(disks, dir)) system.freeBytes += await allocatedIn(staging)
   }
   return [...systems.values()].map(({ path, freeBytes, peak }) => ({
     path,
@@ -106,21 +135,14 @@ async function spaceFor(jobs: readonly Job[], folder: string): Promise<Space[]> 
   }))
 }
 
-/** The disk space of all that is below a folder; 0 if there is none. Bytes. */
-async function allocatedIn(folder: string): Promise<number> {
-  const names = await readdir(folder, { recursive: true }).catch(() => [])
-  const found = await Promise.all(names.map((name) => lstat(join(folder, name)).catch(() => null)))
-  return found.reduce((sum, entry) => sum + (entry?.blocks ?? 0) * BLOCK_BYTES, 0)
-}
-
 /** Performs the jobs in order, until it is stopped or an exchange stays unfinished. */
 export async function runJobs<Done extends string>(
   jobs: readonly Job[],
   done: Done,
-  { folder, scratchOf }: { readonly folder: string; readonly scratchOf: ScratchOf },
+  held: HeldDirs & { readonly folder: string },
   { stop, onProgress, now = () => new Date() }: CopyOptions,
 ): Promise<PartitionResult<Done>[]> {
-  const totalBytes = jobs.reduce((sum, { bytes, displacedBytes }) => sum + bytes + displacedBytes, 0)
+  const totalBytes = jobs.reduce((sum, { work }) => sum + writtenBy(work), 0)
   const results: PartitionResult<Done>[] = []
   let doneBytes = 0
   for (const { topic, partition, refusal, work } of jobs) {
@@ -128,13 +150,13 @@ export async function runJobs<Done extends string>(
     else if (stop?.aborted || results.some(({ outcome }) => outcome === 'unfinished')) {
       results.push({ topic, partition, outcome: 'notReached' })
     } else {
-      const end = doneBytes + work.bytes + work.displacedBytes
+      const end = doneBytes + writtenBy(work)
       const advance = (bytes: number): void => {
         doneBytes = Math.min(end, doneBytes + bytes)
-        onProgress?.(doneBytes, totalBytes)
+        onProgress?.(Math.floor(doneBytes), totalBytes)
         stop?.throwIfAborted()
       }
-      const place = { folder, scratchOf, now, advance }
+      const place = { ...held, now, advance }
       try {
         await work.perform(place)
         results.push({ topic, partition, outcome: done })
@@ -147,7 +169,10 @@ export async function runJobs<Done extends string>(
         } else results.push({ topic, partition, outcome: 'refused', reason: reasonOf(error) })
       }
       // If this fails, the next partition is refused, because its staged folder exists.
-      await rm(stagedPath(place, work.target), { recursive: true, force: true }).catch(() => {})
+      const staged = stagedPath(place, work.target)
+      await machineOf(held.disks, staged)
+        .remove(staged)
+        .catch(() => {})
       doneBytes = end
       onProgress?.(doneBytes, totalBytes)
     }

@@ -1,31 +1,24 @@
 import { basename, join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
-import { fitsEpochs, type Run } from '../log-dir/batch-runs.js'
+import { fitsEpochs } from '../log-dir/batch-runs.js'
 import { checkpointText } from '../log-dir/checkpoints.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { StoredLog } from '../log-dir/stored-log.js'
-import { type Depth, type SegmentName, StoredSegment } from '../log-dir/stored-segment.js'
-import { type Offsets, readOffsets } from './offsets.js'
-import { type PlannedFile, textFile } from './owned-files.js'
+import type { Depth, SegmentName, SegmentScan } from '../log-dir/stored-segment.js'
+import { copySegment } from './copy-segment.js'
+import type { JournalledLog } from './journal.js'
+import { byTheirEnds } from './kept-log.js'
+import { readOffsets } from './offsets.js'
+import { machineOf, type Writing, writeText } from './owned-files.js'
 import type { ReplicaFolder } from './replica-folder.js'
 import { PartitionRefusal, type PartitionToCopy } from './request.js'
 
-/** A verified source, as the files and checkpoint entries that the target gets. */
-export interface SourceLog {
-  readonly files: readonly PlannedFile[]
-  readonly offsets: Offsets
-  readonly lastEpoch: number | null
-  /** Verifies the batches again in a written folder: a failing disk can return other bytes on each read. */
-  readonly verifyCopy: (folder: string) => Promise<void>
-}
-
 interface IntactSegment {
   readonly name: SegmentName
-  readonly runs: readonly Run[]
+  readonly scan: SegmentScan
 }
 
 export function openLog({ dir, path }: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
@@ -54,34 +47,46 @@ function isCompacted(dir: ReplicaFolder['dir'], wanted: PartitionToCopy): boolea
 }
 
 /**
- * Verifies every batch of the source, and plans a folder of segments, the topic id and the epochs, with nothing else.
+ * Verifies every batch of the source while it fills `folder` with segments, the topic id and the epochs, and nothing else.
  * Kafka recovers each segment that has no offset index, even after a clean shutdown, and so rebuilds its indexes,
  * its aborted transactions and the producer state from the batches.
- * @param checkStop throws to stop between two segments
  * @throws PartitionRefusal
  */
-export async function readSourceLog(
+export async function copySourceLog(
   source: ReplicaFolder,
   wanted: PartitionToCopy,
-  checkStop: () => void,
-): Promise<SourceLog> {
-  const stored = await openSource(source, wanted, 'whole')
+  writing: Writing,
+  folder: string,
+): Promise<JournalledLog> {
+  // Only the scans show which segments belong to the log, so each is written under a number first.
+  const parts = new Map<SegmentScan, string>()
+  const stored = await openSource(source, wanted, async (name, scan) => {
+    const path = join(folder, `${parts.size}.part`)
+    const scanned = await copySegment(writing, path, name, scan)
+    parts.set(scanned, path)
+    return scanned
+  })
   const { logStartOffset, logEndOffset, epochs } = stored.intact
-  const segments = await intactSegments(stored, checkStop)
-  const files = segments.map(
-    ({ name, runs }): PlannedFile => ({ name: fileName(name), from: name.path, bytes: runs.at(-1)?.end ?? 0 }),
-  )
+  const [segments, machine] = [await intactSegments(stored), machineOf(writing.disks, folder)]
+  const add = (name: string, text: string) => writeText(writing, join(folder, name), text)
   // Where compaction or DeleteRecords left no batch at an end of the log, an empty segment marks it.
-  const emptyAt = (offset: number): PlannedFile => textFile(`${String(offset).padStart(20, '0')}.log`, '')
-  if ((segments[0]?.name.baseOffset ?? logEndOffset) > logStartOffset) files.unshift(emptyAt(logStartOffset))
-  if (segments.at(-1)?.runs.at(-1)?.to !== logEndOffset - 1) files.push(emptyAt(logEndOffset))
-  files.push(textFile(EPOCH_CHECKPOINT, checkpointText(epochs.map((start) => `${start.epoch} ${start.startOffset}`))))
-  if (source.topicId !== null) files.push(textFile(TOPIC_ID_FILE, topicIdText(source.topicId)))
+  const addEmpty = (offset: number) => add(`${String(offset).padStart(20, '0')}.log`, '')
+  if ((segments[0]?.name.baseOffset ?? logEndOffset) > logStartOffset) await addEmpty(logStartOffset)
+  for (const { name, scan } of segments) {
+    const [part, end] = [parts.get(scan), scan.runs.at(-1)?.end ?? 0]
+    if (part === undefined || (await writing.disks.stat(part)).size !== end) throw damaged(scan.damageText(end))
+    await machine.rename(part, join(folder, basename(name.path, '.swap')))
+    parts.delete(scan)
+  }
+  for (const path of parts.values()) await machine.remove(path)
+  if (segments.at(-1)?.scan.runs.at(-1)?.to !== logEndOffset - 1) await addEmpty(logEndOffset)
+  await add(EPOCH_CHECKPOINT, checkpointText(epochs.map((start) => `${start.epoch} ${start.startOffset}`)))
+  if (source.topicId !== null) await add(TOPIC_ID_FILE, topicIdText(source.topicId))
 
-  const { highWatermark, cleanedTo } = await readOffsets(source.dir.path, partitionName(wanted))
+  const { highWatermark, cleanedTo } = await readOffsets(source.dir.files, source.dir.path, partitionName(wanted))
   const withinLog = (offset: number): number => Math.min(Math.max(offset, logStartOffset), logEndOffset)
   return {
-    files,
+    files: await byTheirEnds(writing.disks, folder),
     offsets: {
       // If the broker dies while it rebuilds the indexes, its next start must recover the whole log.
       recoveryPoint: 0,
@@ -90,23 +95,14 @@ export async function readSourceLog(
       logStart: logStartOffset,
     },
     lastEpoch: epochs.at(-1)?.epoch ?? null,
-    async verifyCopy(folder) {
-      for (const { name, runs } of segments) {
-        checkStop()
-        const rules = { isCompacted: isCompacted(source.dir, wanted) || name.isSwap, epochs: [] }
-        const copy = await new StoredSegment({ ...name, path: join(folder, fileName(name)) }, rules).scan()
-        if (!isDeepStrictEqual(copy.runs, runs)) throw damaged(`${name.path} gave other bytes when it was read again`)
-      }
-    },
   }
 }
 
 /** The segments that hold the offsets of the log. A `.swap` file stands in for those that it was replacing. */
-async function intactSegments(stored: StoredLog, checkStop: () => void): Promise<IntactSegment[]> {
+async function intactSegments(stored: StoredLog): Promise<IntactSegment[]> {
   const { logStartOffset, logEndOffset, epochs } = stored.intact
   const segments: IntactSegment[] = []
   for (let offset = logStartOffset; offset < logEndOffset; ) {
-    checkStop()
     const found = (await stored.find(offset)).at(-1)
     if (found === undefined) break
     if (found.kind === 'gap') {
@@ -117,21 +113,17 @@ async function intactSegments(stored: StoredLog, checkStop: () => void): Promise
     offset = found.run.to + 1
     const { name } = found.segment
     const before = segments.at(-1)
-    const isReplaced = before?.name.isSwap === true && name.baseOffset <= (before.runs.at(-1)?.to ?? -1)
+    const isReplaced = before?.name.isSwap === true && name.baseOffset <= (before.scan.runs.at(-1)?.to ?? -1)
     if (before?.name === name || isReplaced) continue
     if (before?.name.baseOffset === name.baseOffset) throw damaged(`${before.name.path} ends before its swap file`)
     // Kafka's recovery cuts a segment at its first bad batch, even if that lies below the log start.
-    const [[skipped], { runs, damageText }] = [await found.segment.skippedDamage(), await found.segment.scan()]
+    const [[skipped], scan] = [await found.segment.skippedDamage(), await found.segment.scan()]
     if (skipped !== undefined) throw damaged(skipped.text)
-    const stranger = runs.find((run) => !fitsEpochs(run, epochs))
-    if (stranger !== undefined) throw damaged(damageText(stranger.at))
-    segments.push({ name, runs })
+    const stranger = scan.runs.find((run) => !fitsEpochs(run, epochs))
+    if (stranger !== undefined) throw damaged(scan.damageText(stranger.at))
+    segments.push({ name, scan })
   }
   return segments
-}
-
-function fileName({ path }: SegmentName): string {
-  return basename(path, '.swap')
 }
 
 function damaged(cause: string): PartitionRefusal {

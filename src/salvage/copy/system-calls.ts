@@ -35,6 +35,13 @@ export function systemCalls(): SystemCalls {
   }
 }
 
+/** A machine without these calls can still keep the logs that a copy to a host displaces. */
+export function dropCache(descriptor: number): void {
+  try {
+    systemCalls().dropCache(descriptor)
+  } catch {}
+}
+
 function bind(): SystemCalls {
   const koffi = loadKoffi()
   const libc = koffi.load(null)

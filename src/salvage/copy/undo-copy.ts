@@ -1,45 +1,57 @@
-import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { unusable } from '../files/files.js'
+import { type Disks, localDisks } from '../files/hosts.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
-import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable } from './broker-dirs.js'
-import { exchange, keep, settle, stage, type Workplace } from './exchange.js'
+import { isHeld, openBrokerDirs, refuseFolderInLogDir, refuseUnwritable } from './broker-dirs.js'
+import { exchange, settle, stage, type Workplace } from './exchange.js'
 import { withHeldDirs } from './held-dirs.js'
 import { HEADER_NAME, type JournalEntry, type JournalHeader, keptPath, readEntries, readHeader } from './journal.js'
-import { findTargetFolder, hasLedSince, holds, type TargetFolder } from './replica-folder.js'
+import { isWhole, keep } from './kept-log.js'
+import { copyFile } from './owned-files.js'
+import { findTargetFolder, hasLedSince, holds } from './replica-folder.js'
 import { type CopyCheck, type CopyOptions, type CopyResult, PartitionRefusal } from './request.js'
-import { checkJobs, type Job, planJobs, runJobs, type Work } from './run-jobs.js'
-import { systemCalls } from './system-calls.js'
+import { checkJobs, type Job, type Keeping, keeping, planJobs, runJobs, type Work } from './run-jobs.js'
 
 /**
  * Previews an undo without writing. It lists the partitions that the copy has changed.
  * @throws as undoCopy does
  */
-export async function checkUndo(folder: string): Promise<CopyCheck> {
-  const { header, dirs } = await open(folder)
-  const check = await checkJobs(await plan(folder, dirs, 'sizes'), folder)
-  return { clusterId: header.clusterId, target: header.target, ...check }
+export async function checkUndo(folder: string, disks = localDisks): Promise<CopyCheck> {
+  const { header, dirs } = await open(disks, folder)
+  const check = await checkJobs(disks, await plan(folder, dirs, 'sizes'), folder)
+  return {
+    clusterId: header.clusterId,
+    target: header.target,
+    isHeld: await isHeld(disks, header.target.dirs),
+    ...check,
+  }
 }
 
 /**
  * Restores the displaced logs and their checkpoints, and keeps the copied logs in the folder.
  * @throws RefusedError, with nothing changed; InputFileError for a missing or damaged journal
  */
-export async function undoCopy(folder: string, options: CopyOptions = {}): Promise<CopyResult<'restored'>> {
-  const { header, dirs } = await open(folder)
+export async function undoCopy(
+  folder: string,
+  options: CopyOptions = {},
+  disks = localDisks,
+): Promise<CopyResult<'restored'>> {
+  const { header, dirs } = await open(disks, folder)
   const { clusterId, target } = header
-  return withHeldDirs(target, async (scratchOf) => {
-    const jobs = await plan(folder, dirs, 'contents')
-    await checkJobs(jobs, folder)
-    return { clusterId, target, partitions: await runJobs(jobs, 'restored', { folder, scratchOf }, options) }
+  const wasHeld = await isHeld(disks, target.dirs)
+  return withHeldDirs(disks, target, async (held) => {
+    // Taking over a hold rolls a half exchange back.
+    const jobs = await plan(folder, wasHeld ? (await open(disks, folder)).dirs : dirs, 'contents')
+    const { keptIn } = await checkJobs(disks, jobs, folder)
+    return { clusterId, target, keptIn, partitions: await runJobs(jobs, 'restored', { ...held, folder }, options) }
   })
 }
 
-async function open(folder: string): Promise<{ header: JournalHeader; dirs: MountedLogDir[] }> {
+async function open(disks: Disks, folder: string): Promise<{ header: JournalHeader; dirs: MountedLogDir[] }> {
   const header = await readHeader(folder)
   if (header === null) throw new InputFileError(`${folder}: is not the folder of a copy: it has no ${HEADER_NAME}`)
-  systemCalls()
-  const dirs = await openBrokerDirs(header.clusterId, header.target)
+  const dirs = await openBrokerDirs(disks, header.clusterId, header.target)
   await refuseUnwritable(dirs)
   refuseFolderInLogDir(folder)
   return { header, dirs }
@@ -52,12 +64,13 @@ async function plan(folder: string, dirs: readonly MountedLogDir[], depth: 'size
     if (entry.state === 'undone') return { ...unchanged, perform: async () => {} }
     if (await holds(target, entry.copied, depth)) {
       for (const { name, bytes } of entry.displaced.files) {
-        const path = join(keptPath(folder, entry, 'displaced'), name)
-        if ((await stat(path).catch(() => null))?.size !== bytes) throw damagedRefusal(path)
+        const path = join(keptPath(entry.keptIn ?? folder, entry, 'displaced'), name)
+        if ((await target.dir.files.stat(path).catch(unusable))?.size !== bytes) throw damagedRefusal(path)
       }
-      const perform = (place: Workplace): Promise<void> => restore(place, target, entry)
+      const kept = await keeping(target, folder, entry, 'copied')
+      const perform = (place: Workplace): Promise<void> => restore(place, kept, entry)
       const bytes = entry.displaced.files.reduce((sum, file) => sum + file.bytes, 0)
-      return { target, bytes, displacedBytes: target.bytes, keptAt: keptPath(folder, entry, 'copied'), perform }
+      return { ...kept, bytes, perform }
     }
     if (entry.state !== 'copied' && (await holds(target, entry.displaced, depth))) {
       return { ...unchanged, perform: (place) => settle(place, target, entry, 'undone') }
@@ -69,16 +82,18 @@ async function plan(folder: string, dirs: readonly MountedLogDir[], depth: 'size
   })
 }
 
-async function restore(place: Workplace, target: TargetFolder, entry: JournalEntry): Promise<void> {
-  const kept = keptPath(place.folder, entry, 'displaced')
+async function restore(place: Workplace, { target, keptAt }: Keeping, entry: JournalEntry): Promise<void> {
+  const kept = keptPath(entry.keptIn ?? place.folder, entry, 'displaced')
   // A killed broker's log needs recovery. If a clean shutdown has come between, only missing indexes bring that about.
   const mustRecover = !entry.wasCleanShutdown && target.dir.checkpointsOf(entry).isCleanShutdown
   const files = entry.displaced.files.filter(({ name }) => !(mustRecover && /\.(time)?index$/.test(name)))
-  const planned = files.map(({ name, bytes }) => ({ name, bytes, from: join(kept, name) }))
-  const written = await stage(place, target, planned)
-  const changed = files.find(({ sha256 }, index) => written[index]?.sha256 !== sha256)
-  if (changed !== undefined) throw damagedRefusal(join(kept, changed.name))
-  await keep(place, target, keptPath(place.folder, entry, 'copied'))
+  await stage(place, target, async (writing, staged) => {
+    for (const file of files) {
+      const [from, path] = [join(kept, file.name), join(staged, file.name)]
+      if (!(await isWhole(place.disks, path, await copyFile(writing, from, path), file))) throw damagedRefusal(from)
+    }
+  })
+  await keep({ ...place, owner: null }, target.path, keptAt)
   await exchange(place, target, entry, 'undone')
 }
 

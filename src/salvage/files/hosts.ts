@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
 import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
-import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
+import { hostPath, parseHostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
@@ -24,6 +24,8 @@ export interface Layout {
 /** The disks of this machine and of the brokers' hosts, for one piece of work. A connection that is lost stays lost in it. */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
+  /** The shell that reaches a path, for scripts that only read. */
+  shellOf(path: string): Shell
   /** The shell that changes a file, and the file's path in it. @throws RefusedError if nothing may be changed */
   writerOf(path: string): { readonly shell: Shell; readonly path: string }
 }
@@ -69,10 +71,10 @@ export class Hosts {
         return remote === null ? real : hostPath(remote.broker, real)
       },
       layoutOf: (broker) => layoutOf(disks, broker, this.#filled(broker, addressOf(broker))),
+      shellOf: (path) => connectionTo(parseHostPath(path)?.broker ?? null).shell,
       writerOf: (path) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
-        const remote = parseHostPath(path)
-        return { shell: connectionTo(remote?.broker ?? null).shell, path: remote?.path ?? resolve(path) }
+        return { shell: disks.shellOf(path), path: pathOnHost(path) }
       },
     }
     return disks
@@ -113,6 +115,7 @@ export class Hosts {
 export const localDisks: Disks = {
   ...localFiles,
   layoutOf: (broker) => new Hosts().disks().layoutOf(broker),
+  shellOf: (path) => LOCAL.disks().shellOf(path),
   writerOf: (path) => LOCAL.disks().writerOf(path),
 }
 const LOCAL = new Hosts()

@@ -12,6 +12,8 @@ export interface ShellResult {
 export interface ScriptOptions {
   /** How long the script may print nothing before the connection counts as lost. ms */
   readonly silenceMs?: number
+  /** Gets the number of bytes that the script has printed since the last call. It must not throw. */
+  readonly onOutput?: (bytes: number) => void
 }
 
 /** For the login. ms */
@@ -22,13 +24,14 @@ const SILENCE_MS = 120_000
 const SAID_LENGTH = 2_000
 /** The marker is followed by a status of three digits. */
 const STATUS_BYTES = 3
+const BLOCK_BYTES = 64 * 1024
 
 /** A value as one word of a script, whatever it contains. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`).replaceAll('\n', `'"$nl"'`)}'`
 }
 
-interface Pending {
+interface Pending extends ScriptOptions {
   readonly chunks: Buffer[]
   readonly silenceMs: number
   readonly resolve: (result: ShellResult) => void
@@ -73,7 +76,7 @@ export class Shell {
     const loop = `while IFS= read -r line; do [ "\${line%% *}" = ${this.#marker} ] || exit 1; eval "\${line#* }"; ${answer}; done`
     const noTerminal = `if [ -t 1 ]; then echo 'the prefix allocates a terminal: remove its -t'; exit 1; fi`
     const script = `{ ${noTerminal}; export LC_ALL=C; nl='\n'; cd /\n${functions}\n${answer}; ${loop}; exit; }\n`
-    this.#greeted = this.#send(script, greetingMs).catch(() => {})
+    this.#greeted = this.#send([script], { silenceMs: greetingMs }).catch(() => {})
   }
 
   get isLost(): boolean {
@@ -81,10 +84,23 @@ export class Shell {
   }
 
   /** @param script one line, with every value `quoted`. Its stderr is dropped. @throws HostError */
-  async run(script: string, { silenceMs = SILENCE_MS }: ScriptOptions = {}): Promise<ShellResult> {
+  async run(script: string, options: ScriptOptions = {}): Promise<ShellResult> {
     // Until its loop runs, the shell reads ahead, and would swallow the script.
     await this.#greeted
-    return this.#send(`${this.#marker} { ${script}; } </dev/null 2>/dev/null\n`, silenceMs)
+    return this.#send([`${this.#marker} { ${script}; } </dev/null 2>/dev/null\n`], options)
+  }
+
+  /**
+   * Appends to a file. Unlike `head`, `dd` reads no byte beyond the data, so the next script may follow at once. A
+   * failure ends the shell, since data may be left unread.
+   * @throws HostError
+   */
+  async append(path: string, data: Buffer): Promise<void> {
+    await this.#greeted
+    const [blocks, rest] = [Math.floor(data.length / BLOCK_BYTES), data.length % BLOCK_BYTES]
+    const sizes = [...(blocks > 0 ? [`${BLOCK_BYTES} count=${blocks}`] : []), ...(rest > 0 ? [`${rest} count=1`] : [])]
+    const read = sizes.map((size) => `dd iflag=fullblock status=none bs=${size}`).join(' && ')
+    await this.#send([`${this.#marker} { ${read || ':'}; } >>${quoted(path)} || exit 1\n`, data], {})
   }
 
   /** The far side finishes the script that it is running, and ends. */
@@ -92,16 +108,17 @@ export class Shell {
     this.#lose('the connection was closed')
   }
 
-  #send(text: string, silenceMs: number): Promise<ShellResult> {
+  #send(parts: readonly (string | Buffer)[], options: ScriptOptions): Promise<ShellResult> {
     return new Promise((resolve, reject) => {
       if (this.#lost !== null) return reject(this.#lost)
-      if (this.#pending.push({ chunks: [], silenceMs, resolve, reject }) === 1) this.#watch()
-      this.#child.stdin.write(text)
+      if (this.#pending.push({ chunks: [], silenceMs: SILENCE_MS, ...options, resolve, reject }) === 1) this.#watch()
+      for (const part of parts) this.#child.stdin.write(part)
     })
   }
 
   #receive(chunk: Buffer): void {
     if (!this.#isGreeted) this.#hear(chunk)
+    this.#pending[0]?.onOutput?.(chunk.length)
     let data = Buffer.concat([this.#rest, chunk])
     const trailer = this.#marker.length + STATUS_BYTES
     for (let at = data.indexOf(this.#marker); at >= 0 && at + trailer <= data.length; at = data.indexOf(this.#marker)) {

@@ -3,6 +3,7 @@ import { errorCode, type Files, unusable } from '../files/files.js'
 import { BatchRuns, type Run, type RunRules } from './batch-runs.js'
 import { DiskFile, errorWithin, type ReadError } from './disk-file.js'
 import {
+  type Extent,
   headerAt,
   intactBatches,
   type OffsetBounds,
@@ -20,8 +21,17 @@ export interface SegmentName extends OffsetBounds {
   readonly isSwap: boolean
 }
 
-/** whole: every batch is read. tail: only those from the last usable index entry on. */
-export type Depth = 'whole' | 'tail'
+/** Gets each batch with a valid CRC. The scan waits for a returned promise. */
+type OnBatch = (batch: Extent) => Promise<void> | undefined
+
+/** Runs the scan of a whole segment on files of its own, and so has the very bytes that were verified. */
+export type SegmentCopier = (
+  name: SegmentName,
+  scan: (files: Files, onBatch: OnBatch) => Promise<SegmentScan>,
+) => Promise<SegmentScan>
+
+/** whole: every batch is read, as it is for a copier. tail: only those from the last usable index entry on. */
+export type Depth = 'whole' | 'tail' | SegmentCopier
 
 /** Read at once of a tail, and the zeros that end it. Bytes. */
 const TAIL_BYTES = 64 * 1024
@@ -59,17 +69,19 @@ export class StoredSegment {
     private readonly depth: Depth = 'whole',
   ) {}
 
-  /** Rejects only with HostError: a file that cannot be opened is damaged as a whole. */
+  /** Rejects only with HostError or a copier's error: a file that cannot be opened is damaged as a whole. */
   scan(): Promise<SegmentScan> {
-    this.scanned ??= DiskFile.use(this.name.files, this.name.path, (file) => this.scanFile(file, WHOLE_FILE)).catch(
-      (error: unknown) => this.unreadable(error),
-    )
+    const scan = (files: Files, onBatch?: OnBatch): Promise<SegmentScan> =>
+      DiskFile.use(files, this.name.path, (file) => this.scanFile(file, WHOLE_FILE, onBatch)).catch((error: unknown) =>
+        this.unreadable(error),
+      )
+    this.scanned ??= typeof this.depth === 'function' ? this.depth(this.name, scan) : scan(this.name.files)
     return this.scanned
   }
 
   /** A scan that shows how the segment ends, as deep as was asked for. Rejects only with HostError. */
   ending(): Promise<SegmentScan> {
-    if (this.depth === 'whole') return this.scan()
+    if (this.depth !== 'tail') return this.scan()
     this.tailScanned ??= DiskFile.use(this.name.files, this.name.path, (file) => this.scanTail(file), TAIL_BYTES).catch(
       (error: unknown) => this.unreadable(error),
     )
@@ -78,7 +90,7 @@ export class StoredSegment {
 
   /** At least the runs that begin below this offset. Rejects only with HostError. */
   async runsBelow(offset: number): Promise<readonly Run[]> {
-    if (this.depth === 'whole' || offset >= this.name.endOffset) return (await this.scan()).runs
+    if (this.depth !== 'tail' || offset >= this.name.endOffset) return (await this.scan()).runs
     const read = async (file: DiskFile): Promise<readonly Run[]> =>
       (await this.runsOf(file, WHOLE_FILE, offset)).finish()
     return DiskFile.use(this.name.files, this.name.path, read, TAIL_BYTES).catch(
@@ -131,9 +143,9 @@ export class StoredSegment {
     return tail ?? this.scanFile(file, { from: 0, zeros: TAIL_BYTES })
   }
 
-  private async scanFile(file: DiskFile, reach: Reach): Promise<SegmentScan> {
+  private async scanFile(file: DiskFile, reach: Reach, onBatch?: OnBatch): Promise<SegmentScan> {
     const oldFormat = reach.from === 0 ? oldFormatOf(await file.bytes(0, AT.records)) : null
-    const found = await this.runsOf(file, reach)
+    const found = await this.runsOf(file, reach, Number.POSITIVE_INFINITY, onBatch)
     const runs = found.finish()
     const intactEnd = runs.at(-1)?.end ?? reach.from
     return {
@@ -146,10 +158,11 @@ export class StoredSegment {
     }
   }
 
-  private async runsOf(file: DiskFile, reach: Reach, belowOffset = Number.POSITIVE_INFINITY): Promise<BatchRuns> {
+  private async runsOf(file: DiskFile, reach: Reach, belowOffset: number, onBatch?: OnBatch): Promise<BatchRuns> {
     const found = new BatchRuns({ ...this.name, ...this.rules, fileBytes: file.size })
     for await (const batch of intactBatches(file, this.name, reach)) {
       found.add(batch)
+      if (onBatch !== undefined) await onBatch(batch)
       if (batch.from >= belowOffset) break
     }
     return found

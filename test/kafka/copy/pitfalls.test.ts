@@ -11,6 +11,7 @@ import { readEntry } from '../../../src/salvage/copy/journal.js'
 import { lowerOf, writeOffsets } from '../../../src/salvage/copy/offsets.js'
 import type { CopyRequest, PartitionToCopy } from '../../../src/salvage/copy/request.js'
 import { undoCopy } from '../../../src/salvage/copy/undo-copy.js'
+import { localDisks } from '../../../src/salvage/files/hosts.js'
 import { outcomes, segmentName, tree } from '../../salvage/copy/disks.js'
 import { startCluster, type TestCluster } from '../harness/cluster.js'
 import { type JavaClients, startJavaClients } from '../harness/java-clients.js'
@@ -188,7 +189,7 @@ describe('before the election', () => {
   })
 
   it('the broker cannot start while its directories are held', async () => {
-    await withHeldDirs(request([], '').target, async () => {
+    await withHeldDirs(localDisks, request([], '').target, async () => {
       await expect(kafka.broker(TARGET).start()).rejects.toThrow(/instead of starting/)
     })
     expect(await kafka.broker(TARGET).log()).toContain('Failed to acquire lock')
@@ -227,10 +228,12 @@ describe('before the election', () => {
 /** The state around the exchange, as test/salvage/copy/killed.slow.test.ts finds it: lowered checkpoints and a staging folder. */
 async function leaveAsKilled(topic: string, folder: string): Promise<void> {
   const { dir, displaced, copied } = (await readEntry(kept(folder), { topic, partition: 0 }))!
-  const scratch = await withHeldDirs({ broker: TARGET, dirs: [dir] }, async (scratchOf) => scratchOf(dir))
+  const scratch = await withHeldDirs(localDisks, { broker: TARGET, dirs: [dir] }, async ({ scratchOf }) =>
+    scratchOf(dir),
+  )
   mkdirSync(join(scratch, 'log'), { recursive: true })
   for (const name of ['partition.metadata', segmentName(0)]) writeFileSync(join(scratch, 'log', name), 'half')
-  await writeOffsets(dir, `${topic}-0`, lowerOf(displaced.offsets, copied.offsets), scratch)
+  await writeOffsets(localDisks, dir, `${topic}-0`, lowerOf(displaced.offsets, copied.offsets), scratch)
 }
 
 describe('after the election', () => {

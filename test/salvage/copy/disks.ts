@@ -52,6 +52,16 @@ export function batches(from: number, end: number): Buffer {
   return Buffer.concat(Array.from({ length: (end - from) / 5 }, (_, index) => batchAt(from + index * 5)))
 }
 
+/** Offsets of epoch 0, each in a batch of its own with a value of this size. */
+export function largeSegment(from: number, end: number, valueBytes: number): Buffer {
+  const batchAt = (offset: number) =>
+    encodeBatch({
+      leaderEpoch: 0,
+      records: [{ offset, timestamp: 1, key: null, value: Buffer.alloc(valueBytes, offset + 1), headers: [] }],
+    })
+  return Buffer.concat(Array.from({ length: end - from }, (_, index) => batchAt(from + index)))
+}
+
 export interface Disks {
   readonly root: string
   readonly source: string

@@ -31,7 +31,7 @@ vi.mock('node:fs/promises', async (original) => {
     if (flags === 'wx') hook.before('create')
     return hook.watched(await real.open(path, flags, mode), ['write', 'truncate', 'chown', 'chmod', 'sync'])
   }
-  return hook.watched({ ...real, open }, ['writeFile', 'rename', 'rm', 'chown', 'chmod', 'utimes'])
+  return hook.watched({ ...real, open }, ['writeFile', 'rename', 'link', 'rm', 'chown', 'chmod', 'utimes'])
 })
 vi.mock('node:fs', async (original) => hook.watched({ ...(await original<object>()) }, ['mkdirSync', 'writeFileSync']))
 

@@ -1,0 +1,158 @@
+import { createHash } from 'node:crypto'
+import { basename, dirname, join } from 'node:path'
+import { pathOnHost } from '../../lib/files/host-path.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { HostError } from '../files/files.js'
+import type { Disks } from '../files/hosts.js'
+import { quoted, type ScriptOptions, type Shell } from '../files/shell.js'
+import { isInUse } from '../log-dir/broker-lock.js'
+import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { ASIDE, HELD_META, type Hold, type Machine, type Ownership, SCRATCH, stagingName } from './machine.js'
+import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
+
+/** Syncing or removing a large file prints nothing. ms */
+const SILENCE_MS = 900_000
+/** A file is hashed in steps of this size, and each step prints one byte. */
+const STEP_MIB = 16
+const MIB = 1024 * 1024
+
+const word = (path: string): string => quoted(pathOnHost(path) || '/')
+const inFolder = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
+const owned = (path: string, { uid, gid, mode }: Ownership, bits: number): string =>
+  `chown ${uid}:${gid} ${word(path)} && chmod ${(mode & bits).toString(8)} ${word(path)}`
+
+/** @returns its output. @throws its last line as the system's error if it fails */
+async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
+  const { status, output } = await shell.run(`{ ${script}; } 2>&1`, { silenceMs: SILENCE_MS, ...options })
+  const text = String(output).trim()
+  if (status === 0) return text
+  throw Object.assign(new Error(text.split('\n').at(-1) || `a command ended with ${status}`), { code: 'EIO' })
+}
+
+/** The host that has this path. It needs only `sh`, and coreutils or busybox. */
+export function hostMachine(disks: Disks, place: string): Machine {
+  const read = (script: string, options?: ScriptOptions) => run(disks.shellOf(place), script, options)
+  const change = async (script: string) => void (await run(disks.writerOf(place).shell, script))
+  return {
+    async access(dir) {
+      const checks = `[ -w ${word(dir)} ] || echo EACCES; md5sum >/dev/null; dd iflag=fullblock status=none`
+      const [user, problem = null] = (await read(`id -u; ${checks}; :`)).split('\n')
+      return { user: Number(user), problem }
+    },
+    async entries(folder, names) {
+      if (names.length === 0) return []
+      const lines = await read(`(cd ${word(folder)} && stat -c '0x%f %s %b' ${inFolder(names)})`)
+      return lines.split('\n').map((line) => {
+        const [mode = 0, size = 0, blocks = 0] = line.split(' ').map(Number)
+        return { mode, size, blocks }
+      })
+    },
+    allocatedIn: async (folder) =>
+      1024 * Number.parseInt(await read(`du -sk ${word(folder)} 2>/dev/null || echo 0`), 10),
+    // sha256sum takes four times as long.
+    newChecksum: () => createHash('md5'),
+    async checksumOf(path, onBytes) {
+      let left = (await disks.stat(path)).size
+      const step = `dd bs=${MIB} count=${STEP_MIB} iflag=fullblock status=none && printf . >&3`
+      const steps = `n=${Math.ceil(left / (STEP_MIB * MIB))}; while [ $n -gt 0 ] && ${step}; do n=$((n - 1)); done`
+      const onOutput = (count: number): void => {
+        const bytes = Math.min(left, count * STEP_MIB * MIB)
+        left -= bytes
+        // A running script cannot be stopped. The caller's next report of progress throws again.
+        try {
+          onBytes(bytes)
+        } catch {}
+      }
+      const text = await read(`{ { ${steps}; } <${word(path)} | md5sum; } 3>&1`, { onOutput })
+      return /[0-9a-f]{32}/.exec(text)?.[0] ?? ''
+    },
+    makeDir: (path, owner) =>
+      change(
+        owner === null
+          ? `(umask 77 && mkdir -p ${word(path)})`
+          : `mkdir -m 777 ${word(path)} && ${owned(path, owner, 0o7777)}`,
+      ),
+    async create(path) {
+      const file = word(path)
+      await change(`(umask 77 && set -C && : >${file})`)
+      return {
+        write: (piece) => disks.writerOf(place).shell.append(pathOnHost(path), piece),
+        extend: (end) => change(`dd of=${file} bs=1 seek=${end} status=none`),
+        finish: (owner, modifiedAt) =>
+          change(
+            [
+              ...(owner === null ? [] : [owned(path, owner, 0o666)]),
+              ...(modifiedAt === null ? [] : [`touch -d @${modifiedAt} ${file}`]),
+              // Busybox cannot drop a file from the page cache.
+              `sync ${file} && { dd if=${file} iflag=nocache count=0 || :; }`,
+            ].join(' && '),
+          ),
+        close: async () => {},
+      }
+    },
+    link: (from, names, to) => change(`(cd ${word(from)} && ln ${inFolder(names)} ${word(to)})`),
+    rename: (from, to) => change(`mv -f ${word(from)} ${word(to)}`),
+    remove: (path) => change(`rm -rf ${word(path)}`),
+    sync: (folder) => change(`sync ${word(folder)}`),
+    exchange(current, staged) {
+      const [here, next, aside] = [current, staged, join(dirname(staged), ASIDE, basename(current))].map(word)
+      // With neither log in place, the shell must not go on to remove the staging folder.
+      const second = `mv ${next} ${here} || { mv ${aside} ${here} || exit 1; false; }`
+      return change(
+        `[ -d ${next} ] && [ ! -e ${aside} ] && mv ${here} ${aside} && { ${second}; } && mv ${aside} ${next}`,
+      )
+    },
+    hold: (target) => hold(disks, disks.writerOf(place).shell, target),
+  }
+}
+
+/**
+ * A shell cannot take Kafka's lock, so it renames meta.properties until it ends. It keeps a directory open meanwhile,
+ * which tells its hold from that of a killed shell. A half exchange is rolled back before any release.
+ */
+async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): Promise<Hold> {
+  const each = (script: string): string => `for d in ${dirs.map(word).join(' ')}; do ${script} || return; done`
+  const [meta, held] = [META_PROPERTIES, HELD_META].map((name) => `"$d/${name}"`)
+  const asides = `"$d"/${stagingName('*')}/${SCRATCH}/${ASIDE}/*-[0-9]*`
+  const rollBack = `for a in ${asides}; do [ ! -e "$a" ] || [ -e "$d/\${a##*/}" ] || mv "$a" "$d" || return; done`
+  const rivals = `for f in /proc/[0-9]*/fd/8; do [ $f = /proc/$$/fd/8 ] || [ ! $f -ef "$d" ] || echo $f; done`
+  const single = `[ ! -e ${meta} ] || [ ! -e ${held} ] || ! echo "$d has both ${META_PROPERTIES} and ${HELD_META}: keep one"`
+  const functions = [
+    `rivals() { ${each(rivals)}; }`,
+    `repair() { ${each(`${rollBack}; sync "$d"`)}; ${each(single)}; }`,
+    `hold() { repair && ${each(`{ [ -e ${held} ] || mv ${meta} ${held}; } && sync "$d"`)}; }`,
+    `unhold() { repair && ${each(`{ [ ! -e ${held} ] || mv ${held} ${meta}; } && sync "$d"`)}; }`,
+  ]
+  const signals = 'HUP INT PIPE TERM'
+  const end = `trap - EXIT ${signals}; exec 8<&-`
+  const [first = ''] = dirs.toSorted()
+  const rival = /\d+/.exec(await run(shell, `${functions.join('; ')}; command exec 8<${word(first)} && rivals`))?.[0]
+  if (rival !== undefined) {
+    await run(shell, end)
+    throw new RefusedError('running', `Another copy uses ${first}. Wait for it, or stop process ${rival} on that host.`)
+  }
+  const release = () => run(shell, `unhold; s=$?; ${end}; [ $s = 0 ]`)
+  try {
+    await run(shell, `trap "trap '' ${signals}; unhold >/dev/null 2>&1" EXIT; trap exit ${signals}; hold`)
+    for (const dir of dirs) if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
+  } catch (error) {
+    await release().catch(() => {})
+    throw error
+  }
+  return {
+    async confirm(dir) {
+      // A start script that formats the directory writes a new meta.properties.
+      const isHeld = (await shell.run(`d=${word(dir)}; [ -e ${held} ] && [ ! -e ${meta} ]`)).status === 0
+      if (!isHeld || (await isInUse(disks, dir))) throw new PartitionRefusal(`broker ${broker} was started meanwhile`)
+    },
+    release: () =>
+      release().then(
+        () => {},
+        (error: unknown) => {
+          const cause = errorText(error).replace(/\.( Try again\.)?$/, '')
+          throw new HostError(`${cause}. Run this again before broker ${broker} starts.`)
+        },
+      ),
+  }
+}
