@@ -77,6 +77,7 @@ export function changesTable(changes: readonly Change[]): Document {
   const columns: Column<Change>[] = [
     { title: 'CHANGE', cell: (change) => changeWords(change)[0] },
     { title: 'FILE', cut: 'middle', cell: (change) => changeWords(change)[1] },
+    { title: 'TO', drop: 1, cell: (change) => changeWords(change)[2] },
   ]
   return table(columns, changes)
 }

@@ -3,11 +3,10 @@ import type { CopiedLog, Move, Step } from '../assessment/steps/step.js'
 import { alternativeText } from '../assessment/steps/text.js'
 import { costOfStopping } from '../incident/detectors/stopping-cost.js'
 import { disksIn } from '../incident/disks.js'
-import { faultText } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
-import type { Preview } from '../recovery/drive/operator.js'
+import type { Preview, RemedyPlan } from '../recovery/drive/operator.js'
 import { skipCost } from '../recovery/drive/perform.js'
 import { type Document, facts, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
@@ -26,26 +25,35 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
     summary: [
       ...(hasTotals ? facts(...totalFacts(totals, { savedLater: savedLaterText(step, assessment) })) : []),
       ...riskSentences(step.accept.map((code) => stepRiskText(code, [step], assessment))),
+      ...(remedy === undefined ? [] : remedySummary(remedy)),
       ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
         ...changeTexts(step, assessment),
         ...copying,
-        ...(remedy?.findings ?? []).map((finding, index) =>
-          index === 0 ? [finding.remedy, finding.cost].filter(Boolean).join(' ') : faultText(finding),
-        ),
-        remedy === undefined || remedy.asides.length === 0
-          ? null
-          : `Nothing is deleted: what is moved goes to ${remedy.asides.join(', ')}.`,
         keepingText(step, assessment),
         step.kind === 'save' && step.isOptional ? skipCost(step) : null,
       ]),
     ],
     details: [
       ...changeTable(step),
-      ...changesTable(remedy?.changes ?? []),
+      ...(remedy === undefined ? [] : remedyDetails(remedy)),
       ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : []),
     ],
   }
+}
+
+function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
+  const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.`
+  return [
+    ...riskSentences([...new Set(findings.flatMap(({ cost }) => cost ?? []))]),
+    ...sentences([`${counted(changes.length, 'change')}, which can be undone. Nothing is deleted.${kept}`]),
+  ]
+}
+
+/** The step's reason has the first cause. */
+function remedyDetails({ findings, changes }: RemedyPlan): Document {
+  const texts = findings.map(({ cause, remedy }) => (findings.length === 1 ? remedy : `${cause} ${remedy}`))
+  return [...sentences(texts), ...changesTable(changes)]
 }
 
 /** A write that truncates records reads as their loss, unless the steps that save them are named. */

@@ -1,6 +1,6 @@
+import { basename } from 'node:path'
 import { z } from 'zod'
 import { pathOnHost } from '../../lib/files/host-path.js'
-import { count } from '../../lib/text/wording.js'
 
 const path = z.string().regex(/^(broker-\d+:)?\//, 'is not an absolute path')
 const id = z.int().min(0)
@@ -19,19 +19,24 @@ export const changeSchema = z.discriminatedUnion('kind', [
 /** One change of a remedy to a stopped broker's disk. */
 export type Change = Readonly<z.output<typeof changeSchema>>
 
-/** A verb, and the rest of a line. */
-export function changeWords(change: Change): readonly [verb: string, what: string] {
+/** A verb, the file as its host spells it, and what it becomes. */
+export function changeWords(change: Change): readonly [verb: string, file: string, result: string] {
   const file = pathOnHost(change.path)
   switch (change.kind) {
     case 'aside':
-      return ['move out', file]
+      return ['move out', file, '']
     case 'rename':
-      return ['rename', `${file} to ${change.to.slice(change.to.lastIndexOf('/') + 1)}`]
-    case 'write': {
-      const lines = change.text.trim().split('\n')
-      return ['write', `${file}: ${lines.length > 4 ? `${count(lines.length)} lines` : lines.join(', ')}`]
-    }
+      return ['rename', file, basename(change.to)]
+    case 'write':
+      return [
+        'write',
+        file,
+        change.text
+          .trim()
+          .split('\n')
+          .findLast((line) => /^(topic_id|directory\.id)/.test(line)) ?? '',
+      ]
     case 'own':
-      return ['chown', `${file} to ${change.owner.uid}:${change.owner.gid}, mode ${change.owner.mode.toString(8)}`]
+      return ['chown', file, `${change.owner.uid}:${change.owner.gid}, mode ${change.owner.mode.toString(8)}`]
   }
 }

@@ -143,7 +143,7 @@ async function runAll(
       .writerOf(change.path)
       .shell.run(`{ ${script}; } 2>&1`, { silenceMs: MOVE_MS })
     const said = String(output).trim().split('\n').at(-1) || `exit ${status}`
-    if (status !== 0) return `Could not ${changeWords(change).join(' ')}: ${said}`
+    if (status !== 0) return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${said}`
     onProgress(index + 1)
   }
   return null
