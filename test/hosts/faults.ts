@@ -88,8 +88,10 @@ export const REMEDIED: Readonly<Record<string, Fault>> = {
   'an empty twin of a partition': {
     code: 'twin',
     reaction: 'exits',
-    make({ a, log }) {
+    make(disk) {
+      const { a, log } = disk
       mkdirSync(join(a, log))
+      cpSync(idFile(disk), join(a, log, 'partition.metadata'))
       writeFileSync(join(a, log, `${'0'.repeat(20)}.log`), '')
     },
   },
@@ -106,7 +108,9 @@ export const REMEDIED: Readonly<Record<string, Fault>> = {
 }
 
 /** What Kafka starts with all the same. */
-export function makeHarmless({ b, log }: Disk): void {
+export function makeHarmless({ a, b, log }: Disk): void {
+  // A twin without a topic id is set aside.
+  mkdirSync(join(a, log))
   writeFileSync(join(b, 'notes.txt'), 'a plain file')
   mkdirSync(join(b, 'backup-1'))
   writeFileSync(join(b, 'cleaner-offset-checkpoint'), '')

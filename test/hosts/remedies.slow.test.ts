@@ -8,6 +8,7 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  truncateSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
@@ -17,7 +18,7 @@ import type { Operator } from '../../src/recovery/drive/operator.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
 import { PREFIXES } from '../salvage/files/prefixes.js'
-import { type Disk, makeHarmless, makeOtherCluster, REMEDIED } from './faults.js'
+import { type Disk, makeHarmless, makeOtherCluster, REMEDIED, setProperty } from './faults.js'
 
 const logOn = (logDir: string, logEndOffset: number) => ({ logDir, logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
 
@@ -125,7 +126,7 @@ test('what Kafka starts with needs no remedy, and no question is asked', async (
   const { stopped, steps } = await json('recover', '--yes')
   expect([stopped, steps.map(({ kind }: { kind: string }) => kind)]).toEqual(['byHand', ['save', 'inspect', 'start']])
   expect(unwrapped((await run('inspect', '--broker', '1')).stdout)).toMatch(
-    /Kafka will start, and serve 2 of them.*backup-1/,
+    /Kafka will start, and serve 2 of them.*orders-0 is no replica.*backup-1/,
   )
   expect(dirs()).toEqual(before)
 })
@@ -177,12 +178,34 @@ describe('the state of the disks', () => {
   test.each([
     ['a volume may not be mounted', (disk: Disk) => emptied(disk, /^$/), /Mount its volume/],
     ['a directory is of another cluster', makeOtherCluster, /Do not edit the id/],
+    [
+      'a directory names another broker',
+      ({ b }: Disk) => setProperty(b, 'node.id', '2'),
+      /Mount this broker's own disk/,
+    ],
+    [
+      'a directory may be of a controller',
+      (disk: Disk) => {
+        rmSync(join(disk.a, 'orders-1'), { recursive: true })
+        setProperty(disk.a, 'node.id', '3000')
+      },
+      /Mount this broker's own disk/,
+    ],
     ['a directory is missing', ({ b }: Disk) => rmSync(b, { recursive: true }), /no such directory/],
   ])('is asked for where %s', async (_, make, says) => {
     const { disk, run, open } = await onHosts()
     make(disk)
     const { stdout, stderr } = await run('recover', '--yes')
     expect(unwrapped(stdout + stderr)).toMatch(says)
+    expect((await open())[0]).toBe('declare-1')
+  })
+
+  test('is asked for where the only directory that is named is blank, and brokers have two', async () => {
+    const brokers = OUTAGE.brokers.map((broker) => ({ ...broker, logDirs: ['/a', '/b'] }))
+    const { host, disk, run, open } = await onHosts({ ...OUTAGE, brokers })
+    rmSync(join(disk.a, 'orders-1'), { recursive: true })
+    writeFileSync(join(host, 'server.properties'), `log.dirs=${disk.a}`)
+    await run('recover', '--yes')
     expect((await open())[0]).toBe('declare-1')
   })
 
@@ -200,8 +223,7 @@ test('what only a person can remedy holds the start until the disks show it', as
   const { disk, run, json, open } = await onHosts()
   const twin = join(disk.a, 'orders-0')
   cpSync(join(disk.a, 'orders-1'), twin, { recursive: true })
-  writeFileSync(join(twin, 'leader-epoch-checkpoint'), '')
-  writeFileSync(join(twin, 'partition.metadata'), 'version: 0\ntopic_id: AAAAAAAAQACAAAAAAAAAqg')
+  truncateSync(join(twin, `${'0'.repeat(20)}.log`), 100)
   await run('recover', '--yes')
   const { stopped, steps } = await json('recover', '--yes')
   expect([stopped, steps.find(({ state }: { state: string }) => state === 'ready')]).toMatchObject([

@@ -80,12 +80,13 @@ export async function look(
  * Null: the operator has to say. Logs that are all empty may be of a new disk on which the broker has run once, or of
  * topics that nobody wrote to. An earlier declaration stands, and the logs that are read then speak for themselves.
  */
-function stateOf({ inspection }: Examined, pending: readonly Declaration[]): 'intact' | 'emptied' | null {
+function stateOf({ inspection, joined }: Examined, pending: readonly Declaration[]): 'intact' | 'emptied' | null {
   const logs = logsOf(inspection)
   if (logs.some(({ offsets }) => offsets?.logEndOffset !== 0)) return 'intact'
   // The disk that was declared readable is not in this host.
   if (pending.length > 0) return pending.some(({ disks }) => disks === 'readable') ? null : 'intact'
-  return logs.length === 0 ? 'emptied' : null
+  // A directory that the settings leave out may hold the logs.
+  return logs.length === 0 && joined.event.isPartial !== true ? 'emptied' : null
 }
 
 function declaration(

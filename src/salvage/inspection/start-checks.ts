@@ -90,9 +90,12 @@ export const START_CHECKS = {
     find(dir, scene) {
       const { meta } = dir
       if (meta === null || meta.broker === scene.broker || meta.clusterId !== clusterOf(scene)) return []
-      // The disk of another broker of this cluster is in the wrong host.
+      // It may be the disk of another broker or of a controller, in the wrong host or behind a wrong setting.
+      const isReplica = (log: LogFacts): boolean => mayBeAssigned(log, scene) && !hasOtherId(log, scene)
       const isOwn =
-        scene.directoryIds.includes(meta.directoryId ?? '') || scene.brokers?.includes(meta.broker) === false
+        scene.directoryIds.length > 0
+          ? scene.directoryIds.includes(meta.directoryId ?? '')
+          : scene.brokers?.includes(meta.broker) === false && dir.logs.some(isReplica)
       return [
         { path: join(dir.path, META_PROPERTIES), changes: isOwn ? writeMeta(dir, scene, meta.directoryId) : null },
       ]
@@ -185,9 +188,9 @@ export const START_CHECKS = {
     phrase: /Duplicate log directories/,
     remedy: 'Move it out: the other folder has all of its records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
-    find: (dir, { current }) =>
+    find: (dir, scene) =>
       dir.logs.flatMap((log) => {
-        const [kept, ...others] = (current.get(partitionName(log)) ?? []).toSorted((a, b) => endOf(b) - endOf(a))
+        const [kept, ...others] = loadedOf(log, scene).sort((a, b) => endOf(b) - endOf(a))
         if (kept === undefined || !others.includes(log)) return []
         const isSame = log.topicId === kept.topicId && isDeepStrictEqual(historyOf(log), historyOf(kept))
         const isSafe = isEmpty(log) || (isSame && kept.damage.length === 0 && !dir.isMountPoint)
@@ -254,6 +257,7 @@ export const START_CHECKS = {
         .filter(
           (log) => log.idText === null && meta?.directoryId !== null && holdsRecords(log) && mayBeAssigned(log, scene),
         )
+        .filter((log) => !isSuperseded(log, scene))
         .map((log) => ({ path: join(log.path, TOPIC_ID_FILE), changes: writeTopicId(log, log.path, scene) })),
   },
   otherTopicId: {
@@ -265,7 +269,7 @@ export const START_CHECKS = {
     find: ({ logs }, scene) =>
       logs
         .filter((log) => holdsRecords(log) && hasOtherId(log, scene) && isCountedOn(log, scene))
-        .filter((log) => scene.current.get(partitionName(log))?.length === 1)
+        .filter((log) => !isSuperseded(log, scene))
         .map((log) => ({ path: join(log.path, TOPIC_ID_FILE), changes: writeTopicId(log, log.path, scene) })),
   },
   stray: {
@@ -331,7 +335,12 @@ export const START_CHECKS = {
     find: ({ logs }, scene) =>
       logs
         .filter((log) => log.role === 'current')
-        .filter((log) => !mayBeAssigned(log, scene) || (hasOtherId(log, scene) && !isCountedOn(log, scene)))
+        .filter(
+          (log) =>
+            !mayBeAssigned(log, scene) ||
+            isSuperseded(log, scene) ||
+            (hasOtherId(log, scene) && !isCountedOn(log, scene)),
+        )
         .map(({ path }) => ({ path, changes: null })),
   },
   noEpochs: {
@@ -383,6 +392,19 @@ function checkpointHits({ damagedCheckpoints }: DirFacts, isOfLogStart: boolean)
 
 function stateOf(log: LogFacts, { partitions }: Scene): PartitionState | undefined {
   return partitions?.get(partitionName(log))
+}
+
+/** The current logs of that name which Kafka does not set aside for their topic id. */
+function loadedOf(log: LogFacts, scene: Scene): LogFacts[] {
+  const named = scene.current.get(partitionName(log)) ?? []
+  const setsAside = scene.dirs.some(({ meta }) => meta?.directoryId !== null)
+  return named.filter((one) => !(setsAside && one.idText === null) && !hasOtherId(one, scene))
+}
+
+/** Whether Kafka sets this log aside, and loads another of its name that has records. */
+function isSuperseded(log: LogFacts, scene: Scene): boolean {
+  const loaded = loadedOf(log, scene)
+  return !loaded.includes(log) && loaded.some(holdsRecords)
 }
 
 function endOf({ offsets }: LogFacts): number {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { DescribeLogDirs } from '../../../src/kafka/protocol/rpc/describe-log-dirs.js'
@@ -63,8 +63,8 @@ describe('a broker that does not start', () => {
     const { disk, expectRecords } = await stoppedWithRecords(stage, 'untidy')
     const robot = await operator(stage, true)
     makeHarmless(disk)
-    execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.b])
-    expect((await inspected(robot)).faults).toMatchObject([{ code: 'setAside', reaction: 'starts' }])
+    execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.a, disk.b])
+    expect((await inspected(robot)).faults).toMatchObject([{ code: 'setAside' }, { code: 'setAside' }])
     expect(await robot.succeed('recover', '--yes')).not.toContain('Remedy')
     await expectRecords()
   })
@@ -92,12 +92,12 @@ describe('a broker that does not start', () => {
     const { disk, expectRecords } = await stoppedWithRecords(stage, 'full')
     const robot = await operator(stage, true)
     const kept = `${disk.b}.kept`
-    cpSync(disk.b, kept, { recursive: true })
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=2m', 'tmpfs', disk.b])
+    execFileSync('cp', ['-a', disk.b, kept])
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'tmpfs', disk.b])
     try {
       execFileSync('sh', [
         '-c',
-        `cp -a ${kept}/. ${disk.b}; chown -R ${BROKER_USER}:${BROKER_USER} ${disk.b}; cat /dev/zero >${disk.b}/ballast 2>/dev/null; true`,
+        `cp -a --sparse=always ${kept}/. ${disk.b}; chown -R ${BROKER_USER}:${BROKER_USER} ${disk.b}; cat /dev/zero >${disk.b}/ballast 2>/dev/null; true`,
       ])
       expect((await inspected(robot)).faults).toMatchObject([
         { code: 'full', remedy: expect.stringContaining('Delete no segment') },
