@@ -1,5 +1,6 @@
 import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
+import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
@@ -254,9 +255,11 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
   const mounts = new Set(declarations.flatMap((fact) => fact.mounts))
   // A path that is declared again may have been repaired, or hold another volume now.
   const disks = progress.disks.map((disk) => ({ ...disk, read: disk.read.filter((path) => !mounts.has(path)) }))
+  // The steps look at the target of a copy on its host once it has stopped, which must not take the copy back.
+  const isSeenOnHost = declarations.every((fact) => fact.disks === 'intact' && fact.mounts.some(parseHostPath))
   return {
     remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
-    progress: { ...withoutNamedCopy(progress, brokers), disks },
+    progress: { ...(isSeenOnHost ? progress : withoutNamedCopy(progress, brokers)), disks },
   }
 }
 

@@ -193,7 +193,7 @@ export class Driver<R extends Read> {
       operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
     }
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
-    const copying = await previewOfCopy(assessment, step, ports.folders.salvages)
+    const copying = await previewOfCopy(assessment, step, ports.folders.salvages, ports.hosts)
     const remedy = await untilStopped(planRemedy(assessment, step, { ...ports, stop: operator.stop }), operator.stop)
     const preview = { step, assessment, forecast: await forecastOf(assessment, step), replay, remedy, copying, command }
     operator.progress({ type: 'preview', ...preview })

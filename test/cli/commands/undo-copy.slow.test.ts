@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
@@ -60,6 +60,22 @@ describe('the steps of a copy', () => {
     await night.recover()
     expect(await readFile(join(night.target, SEGMENT))).toEqual(await readFile(join(night.source, SEGMENT)))
     expect(await finish(night)).toMatchObject({ cut: 40, saved: 40, produced: 40 })
+  })
+
+  test.each(['as it stopped', 'held by a killed copy'])('reach a survivor on its host, %s', async (state) => {
+    const night = await asked()
+    const host = ['--host-prefix', 'env', '--host-log-dirs', night.target]
+    await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', 'broker-1:', ...host)
+    await night.simulator.apply({ brokerDown: 1 })
+    expect(unwrapped((await night.run('recover', ...host)).stdout)).toMatch(
+      /It takes about \d s if .* at 100 MiB\/s.* The old logs stay on their disk/,
+    )
+    const meta = join(night.target, 'meta.properties')
+    if (state !== 'as it stopped') await rename(meta, `${meta}.held`)
+    const { stdout } = await night.run('recover', '--yes', ...host)
+    expect(unwrapped(stdout)).toMatch(/Copied .*2 logs to broker 1\. Its old logs are in broker-1:/)
+    expect(await readFile(join(night.target, SEGMENT))).toEqual(await readFile(join(night.source, SEGMENT)))
+    expect(await readdir(night.target)).toContain('meta.properties')
   })
 
   test('need a confirmation, and write nothing with --read-only', async () => {
