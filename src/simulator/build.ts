@@ -37,6 +37,7 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
         state: broker.state ?? 'up',
         stoppedCleanly: broker.stopped !== 'kill',
         notOnListener: broker.notOnListener ?? false,
+        startFaults: broker.startFaults,
       }),
   )
   const cluster = new SimulatedCluster({

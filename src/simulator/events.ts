@@ -226,7 +226,7 @@ export class Events {
   async #start(broker: SimulatedBroker): Promise<void> {
     broker.cutOffAt = null
     const isNewProcess = broker.state.current === 'down' || broker.stoppedAt !== null
-    if ((broker.isUp && !isNewProcess) || !broker.canRun) return
+    if ((broker.isUp && !isNewProcess) || !broker.canRun || broker.startFaults.length > 0) return
     await this.#setVoter(broker, true)
     if (isNewProcess && this.#cluster.quorum.leader < 0) {
       this.#booting.add(broker)

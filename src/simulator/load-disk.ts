@@ -3,12 +3,15 @@ import { join } from 'node:path'
 import { batchesIn } from '../kafka/records/read-batches.js'
 import type { SimulatedCluster } from './model/cluster.js'
 import type { EpochEntry } from './model/replica-log.js'
+import { startFaultsIn } from './start-faults.js'
 
 /**
- * Gives a stopped broker the logs that a folder of writeDisk holds now, as a broker loads them when it starts.
+ * Gives a stopped broker the logs and the faults that a folder of writeDisk holds now, as a broker loads them when it starts.
  * @throws the system's error
  */
 export async function loadDisk(cluster: SimulatedCluster, id: number, logDir: string, from: string): Promise<void> {
+  const broker = cluster.brokers.get(id)
+  if (broker?.logDirs[0] === logDir) broker.startFaults = startFaultsIn(from).map(({ fault }) => fault)
   const offsetsIn = async (kind: string): Promise<ReadonlyMap<string, number>> => {
     const entries = await entriesOf(join(from, `${kind}-offset-checkpoint`))
     return new Map(entries.map(([topic, index, offset]) => [`${topic}-${index}`, Number(offset)]))

@@ -5,6 +5,7 @@ import type { SimulatedCluster } from './model/cluster.js'
 import type { SimulatedPartition } from './model/partition.js'
 import type { ReplicaLog } from './model/replica-log.js'
 import { storedBatches } from './model/stored-batches.js'
+import { START_FAULTS } from './start-faults.js'
 
 interface Replica {
   readonly partition: SimulatedPartition
@@ -46,6 +47,9 @@ export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: s
     offsets((log) => log.highWatermark),
   )
   for (const replica of replicas) await writeReplica(replica, into)
+  for (const fault of new Set(logDir === broker.logDirs[0] ? broker.startFaults : [])) {
+    START_FAULTS[fault].make(join(into, START_FAULTS[fault].name))
+  }
 }
 
 async function writeReplica({ partition, log }: Replica, into: string): Promise<void> {

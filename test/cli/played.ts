@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import type { Step } from '../../src/assessment/steps/step.js'
-import { demoOperator } from '../../src/cli/tasks/demo-operator.js'
+import { demoHosts, demoOperator } from '../../src/cli/tasks/demo-operator.js'
 import { driveSession } from '../../src/cli/tasks/driving.js'
 import { withOperator } from '../../src/cli/tasks/operator.js'
 import { type Session, type SessionRead, withSession } from '../../src/cli/tasks/session.js'
@@ -11,6 +11,7 @@ import { Driver, type Turn } from '../../src/recovery/drive/driver.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
+import { hostWords } from '../../src/views/command-line.js'
 import { WRITES } from './harness.js'
 import { contextOf, runInProcess } from './in-process.js'
 
@@ -56,10 +57,12 @@ export async function played(given: object, ...connection: readonly string[]): P
   const bootstrapServer = [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`).join()
   const bootstrapController = scenario.bootstrapController === true ? simulator.bootstrapControllers : null
   const controllers = bootstrapController === null ? [] : ['--bootstrap-controller', bootstrapController]
-  const server = ['--bootstrap-server', bootstrapServer, ...controllers, ...connection]
+  const hosts = await demoHosts({ simulator, scenario, folder })
+  const server = ['--bootstrap-server', bootstrapServer, ...controllers, ...hostWords(hosts), ...connection]
   const timeout = connection.indexOf('--request-timeout-ms')
   const options = {
     bootstrapServer,
+    ...hosts,
     ...(bootstrapController === null ? {} : { bootstrapController }),
     ...(timeout < 0 ? {} : { requestTimeoutMs: Number(connection[timeout + 1]) }),
   }

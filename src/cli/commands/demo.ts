@@ -14,7 +14,7 @@ import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { whileConnected } from '../tasks/connected.js'
-import { demoHands } from '../tasks/demo-operator.js'
+import { demoHands, demoHosts } from '../tasks/demo-operator.js'
 import { scenarioNamed } from '../tasks/scenario-file.js'
 import { consoleOn, linesToCopy, type ScreenOptions } from './console.js'
 import { playRecovery } from './demo-walk.js'
@@ -48,6 +48,7 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
       ...(bootstrapServers === '' ? {} : { bootstrapServer: bootstrapServers }),
       ...(controllers === null ? {} : { bootstrapController: controllers }),
       ...(await kip1275Config(simulator, folder)),
+      ...(await demoHosts(stage)),
       ...(hasSilence ? { requestTimeoutMs: SILENT_TIMEOUT_MS } : {}),
     }
     if (isPlayed) return await playRecovery(context, connection, stage)

@@ -1,16 +1,18 @@
 import { existsSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { Step } from '../../assessment/steps/step.js'
 import type { DemoHands } from '../../console/model/services.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { HostOptions } from '../../kafka/config/host-settings.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Operator, Question, Reply } from '../../recovery/drive/operator.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
+import { startFaultsIn } from '../../simulator/start-faults.js'
 
 /** A simulated cluster, and a folder for the disks that are mounted. */
 export interface Stage {
@@ -77,7 +79,28 @@ function trueState({ id, disks }: ScenarioBroker, asked: Question): DiskState | 
   return isEmpty ? 'emptied' : 'intact'
 }
 
-/** Where the demo has a directory of a broker that takes a copy. */
+function reachesHosts({ scenario }: Stage): boolean {
+  return scenario.brokers.some(({ startFaults }) => startFaults !== undefined)
+}
+
+/** Makes this machine the host of every broker, if the scenario asks for it. @returns the options that reach them */
+export async function demoHosts(stage: Stage): Promise<HostOptions> {
+  if (!reachesHosts(stage)) return {}
+  for (const { id, logDirs, state, disks = 'intact' } of stage.scenario.brokers) {
+    const dirs = logDirs.map((path) => hostDisk(stage, id, path))
+    await writeFile(hostFile(stage, id, 'properties'), `process.roles=broker\nlog.dirs=${dirs.join()}\n`)
+    await writeFile(hostFile(stage, id, 'log'), '')
+    if (state === 'down' && disks === 'intact') await writeHostDisks(stage, id)
+  }
+  const serverProperties = hostFile(stage, '{broker}', 'properties')
+  return { hostPrefix: 'env', serverProperties, serverLog: hostFile(stage, '{broker}', 'log') }
+}
+
+function hostFile({ folder }: Stage, broker: number | string, kind: 'properties' | 'log'): string {
+  return join(folder, `server-${broker}.${kind}`)
+}
+
+/** Where the demo has a directory of a broker that takes a copy, or whose host is reached. */
 function hostDisk({ folder }: Stage, broker: number, path: string): string {
   return join(folder, `broker-${broker}`, path)
 }
@@ -90,12 +113,16 @@ async function writeHostDisks(stage: Stage, broker: number): Promise<string[]> {
   return logDirs.map((path) => hostDisk(stage, broker, path))
 }
 
-/** Starts from what the copy step has really written. */
+/** Starts from what a copy or a remedy has really written. A start that exits leaves its error, and the files. */
 async function loadHostDisks(stage: Stage, broker: number): Promise<void> {
   if (!existsSync(hostDisk(stage, broker, ''))) return
-  for (const path of brokerOf(stage, broker).logDirs)
-    await stage.simulator.loadDisk(broker, path, hostDisk(stage, broker, path))
-  await rm(hostDisk(stage, broker, ''), { recursive: true })
+  const { logDirs } = brokerOf(stage, broker)
+  for (const path of logDirs) await stage.simulator.loadDisk(broker, path, hostDisk(stage, broker, path))
+  const [found] = startFaultsIn(hostDisk(stage, broker, logDirs[0] ?? ''))
+  if (found === undefined) return rm(hostDisk(stage, broker, ''), { recursive: true })
+  const at = new Date().toISOString().replace('T', ' ').replace('.', ',').slice(0, -1)
+  const exit = `[${at}] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n${found.error}\n`
+  await appendFile(hostFile(stage, broker, 'log'), exit)
 }
 
 async function onHost(stage: Stage, { action }: Step): Promise<void> {
@@ -103,7 +130,7 @@ async function onHost(stage: Stage, { action }: Step): Promise<void> {
   if (action.kind === 'stop') {
     await simulator.apply({ supervise: { broker: action.broker } })
     await simulator.apply({ brokerDown: action.broker })
-    if (action.cause === 'copy') await writeHostDisks(stage, action.broker)
+    if (action.cause === 'copy' || reachesHosts(stage)) await writeHostDisks(stage, action.broker)
   }
   for (const node of 'controllerOnly' in action ? action.controllerOnly : [])
     await simulator.apply({ controllerOnly: node })

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import type { StartFault } from '../start-faults.js'
 import { History } from './history.js'
 
 /** Where every simulated node listens. */
@@ -38,6 +39,8 @@ export class SimulatedBroker {
   readonly notOnListener: boolean
   /** Its registration's epoch, a metadata offset. */
   brokerEpoch: number
+  /** What its first log directory has, and keeps it from starting. */
+  startFaults: readonly StartFault[]
   /** By path. */
   readonly #directoryIds = new Map<string, string>()
 
@@ -52,6 +55,7 @@ export class SimulatedBroker {
     readonly state: BrokerState
     readonly stoppedCleanly: boolean
     readonly notOnListener: boolean
+    readonly startFaults?: readonly StartFault[] | undefined
   }) {
     this.id = init.id
     this.rack = init.rack
@@ -65,6 +69,7 @@ export class SimulatedBroker {
     this.stoppedCleanly = init.stoppedCleanly
     this.notOnListener = init.notOnListener
     this.brokerEpoch = init.id
+    this.startFaults = init.startFaults ?? []
   }
 
   get isUp(): boolean {
@@ -84,6 +89,7 @@ export class SimulatedBroker {
 
   /** Formats an empty disk at this path: it gets another id. */
   formatLogDir(logDir: string): void {
+    if (logDir === this.configuredLogDirs[0]) this.startFaults = []
     this.#directoryIds.set(logDir, idFrom(this.directoryId(logDir)))
   }
 

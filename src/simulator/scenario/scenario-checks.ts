@@ -43,7 +43,13 @@ export function firstMistake(scenario: Scenario, apiNames: ReadonlySet<string>):
     const { afterMs: _, ...happening } = event
     checkEvent(happening, `events[${index}]`, brokers, topics, voters ?? [], report)
   })
-  scenario.brokers.forEach(({ id, state, controllerOnly }, index) => {
+  // A failed directory is looked at under the path that its broker reports, which would be one of this machine.
+  const hasFailure =
+    scenario.brokers.some(({ failedLogDirs = [] }) => failedLogDirs.length > 0) ||
+    scenario.events?.some(({ failLogDir }) => failLogDir !== undefined) === true
+  scenario.brokers.forEach(({ id, state, controllerOnly, startFaults }, index) => {
+    if (startFaults !== undefined && (state !== 'down' || hasFailure))
+      report(`brokers[${index}].startFaults`, 'needs the state down, and a scenario in which no directory fails')
     if (controllerOnly === true && (state !== 'down' || voters?.includes(id) !== true))
       report(`brokers[${index}].controllerOnly`, 'needs the state down, and the id among quorum.voters')
   })

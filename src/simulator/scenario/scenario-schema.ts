@@ -89,6 +89,8 @@ const broker = z.strictObject({
   disks: z.enum(['intact', 'emptied', 'readable', 'gone']).optional(),
   /** The operator of `demo` can write its directories, and so accepts a copy to it. The simulator ignores it. */
   takesCopy: z.boolean().optional(),
+  /** It does not start while its first log directory has these. With this key on any broker, `demo` reaches the hosts. */
+  startFaults: z.array(z.enum(['lostAndFound', 'zeroedCheckpoint'])).optional(),
 })
 
 const brokerOnly = z.union([id, z.strictObject({ broker: id })])

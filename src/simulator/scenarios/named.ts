@@ -16,6 +16,7 @@ import {
 } from './lessons.js'
 import { nightShift } from './night-shift.js'
 import type { NamedScenario } from './parts.js'
+import { willNotStart } from './will-not-start.js'
 
 /** The first is the demo's. A name is the cluster id without SIMULATED-. */
 const NAMED: readonly NamedScenario[] = [
@@ -24,7 +25,7 @@ const NAMED: readonly NamedScenario[] = [
   saveFirst,
   keepOffsets,
   allBrokersDown,
-
+  willNotStart,
   waitForTheReturn,
   emptiedLeader,
   failingDirectory,

@@ -16,6 +16,7 @@ const LESSONS: Readonly<Record<string, RegExp>> = {
     /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Truncated: 40 offsets in 1 partition, all of them saved/,
   'all-brokers-down':
     /comes from the controllers.*Start broker 2\..*Elect broker 2 .*Start broker 3 with its empty disks/,
+  'will-not-start': /^(?!.*(Declare|\] Elect)).*Look at the disks.*Remedy 2 faults.*Made 2 changes.*Start broker 1\./,
   'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1\./,
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,
