@@ -76,6 +76,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
       brokers: view.isLive ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
+      ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !ranUnseen.includes(broker)) }),
       ...unreadBrokersOf(progress, snapshot, { failedDirs, declarations, ranUnseen }),
       ...observeNodes(progress, view, at),
       silent: silentBrokers(progress, view, at),

@@ -8,7 +8,7 @@ import { isCheaper } from './cost.js'
 import { findingsOf, indexOf, truncatedUnder } from './findings.js'
 import { afterStop } from './forecast.js'
 import { candidateOf } from './outlook.js'
-import { mayHold, type Partition, type Replica, type Risk, type StartEffect, type Unsaved } from './partition.js'
+import { lacks, mayHold, type Partition, type Replica, type Risk, type StartEffect, type Unsaved } from './partition.js'
 import { pathOf } from './path.js'
 import type { Host, World } from './world.js'
 
@@ -85,9 +85,14 @@ function isUnreadHolder(replica: Replica): boolean {
 }
 
 /** Running brokers about which the operator has to say whether they came back with their data. */
-export function doubtedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
-  if (!isDoubtful || !replicas.some(isUnreadHolder)) return []
+export function doubtedBrokers({ declared, view }: World, { state, replicas, isDoubtful }: Partition): number[] {
+  if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
+  // A look comes before the questions, and records that it finds on a stopped broker leave the doubt standing.
+  const holdsMore = (holder: Replica): boolean =>
+    holder.source === 'disk' && mayHold(holder) && suspects.some(({ log }) => log !== null && lacks(log, holder))
+  if (!replicas.some((replica) => isUnreadHolder(replica) || (view.reachesHosts === true && holdsMore(replica))))
+    return []
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 

@@ -1,3 +1,4 @@
+import { dirsOfTarget } from '../../incident/copies.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { StartFault } from '../../incident/start-faults.js'
@@ -29,7 +30,10 @@ export function lookAtHosts(world: World): Draft[] {
 function isToLookAt({ incident: { progress } }: World, { id, disks }: Host): boolean {
   const { pending, mounts, isGivenUp } = disks
   const isLost = pending.some((fact) => fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied'))
-  const isReadElsewhere = hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id)))
+  // A look would replace the paths of an old disk, or of a copy's target. Any other mount does not show the host's faults.
+  const isReadElsewhere =
+    (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
+    (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isGivenUp || isLost || isReadElsewhere) return false
   const last = lookAt(progress, id, null)
   return last === undefined || pending.some(({ at }) => at > last.at)

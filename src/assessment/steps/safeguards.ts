@@ -1,4 +1,5 @@
 import type { AdvisedNodes } from '../../incident/event.js'
+import type { Reading } from '../../incident/reading.js'
 import type { Hold } from '../../incident/record.js'
 import { alarmOf, blockersOf } from './check-start.js'
 import {
@@ -49,11 +50,16 @@ function isPlainStart({ action }: Draft): boolean {
   return action.kind === 'start' && action.controllerOnly === undefined && action.restoreRoles === undefined
 }
 
+/** On a host that is reached, the disks are looked at and remedied after any stop, so a repair's stop has to hold too. */
+function isToHold(action: Action, view: Reading): action is Action & { readonly kind: 'stop' } {
+  return mustHold(action) || (action.kind === 'stop' && view.reachesHosts === true)
+}
+
 /** What the incident record has to know of a path. */
-export function nodesAskedBy(steps: readonly Step[]): AdvisedNodes {
+export function nodesAskedBy(steps: readonly Step[], view: Reading): AdvisedNodes {
   const next = steps[0]?.action
   return {
-    toHold: steps.flatMap(({ action }) => (mustHold(action) ? [action.broker] : [])),
+    toHold: steps.flatMap(({ action }) => (isToHold(action, view) ? [action.broker] : [])),
     controllerOnly: next !== undefined && 'controllerOnly' in next ? next.controllerOnly : [],
   }
 }
@@ -83,7 +89,7 @@ export function unheldIn(world: World): Unheld {
 }
 
 function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
-  if (mustHold(action) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
+  if (isToHold(action, world.view) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
   const isSeen = action.kind === 'wait' && action.until === 'held'
   if (isSeen) return new Set()
   return action.kind === 'start' ? new Set([...unheld].filter((id) => id !== action.broker)) : unheld
@@ -105,7 +111,7 @@ function keepingHolds(world: World, unheld: Unheld, draft: Draft): Draft {
     const seconds = Math.ceil(holdMsOf(world) / 1_000)
     return broker === null ? draft : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }
-  if (!mustHold(action)) return draft
+  if (!isToHold(action, world.view)) return draft
   const { returns = 0 } = world.incident.progress.holds?.find(({ broker }) => broker === action.broker) ?? {}
   return returns === 0 ? draft : { ...draft, action: { ...action, returns }, accept: [...accept, 'supervised'] }
 }

@@ -196,7 +196,7 @@ export async function observeAndAssess(
   const advised: IncidentEvent = {
     type: 'advised',
     next: advice.steps[0] ?? null,
-    nodes: nodesAskedBy(advice.steps),
+    nodes: nodesAskedBy(advice.steps, view),
     at,
   }
   const applied = { before, after: update(incident, advised) }
