@@ -1,8 +1,8 @@
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import type { Scenario } from '../../src/simulator/scenario.js'
 import { Random } from './random.js'
-import { idsIn, idsOnLeader, type RecordId } from './records.js'
-import { type Disk, type Fate, type Move, World } from './world.js'
+import { idsIn, idsOnLeader, nameOf, type RecordId } from './records.js'
+import { type Disk, type Fate, type Move, type StartFault, World } from './world.js'
 
 /** Something that happens by itself during the recovery. Its details are drawn from the state at that moment. */
 export interface Mishap {
@@ -30,6 +30,9 @@ export interface Incident {
   readonly inspects: boolean
   /** Whether the program is given the controllers' address. */
   readonly readsControllers: boolean
+  /** Whether the program has a shell on the brokers' hosts. Only then do `faults` exist, since nothing else shows them. */
+  readonly reachesHosts?: boolean
+  readonly faults?: readonly (Pick<Disk, 'broker' | 'path'> & NonNullable<Disk['fault']>)[]
   readonly hasProducers: boolean
   /** Whether they also write between any two requests of the program. */
   readonly hasBusyProducers?: boolean
@@ -47,6 +50,7 @@ export const PLAIN_OPERATOR = { acceptsCopy: false, inspects: false, readsContro
  * lostTails: killed brokers lose unflushed records. crossedTails: in-sync replicas are killed together, each leader with
  * an uncommitted tail. electedAtOnce: an emptied replica can lead as soon as its broker has started.
  * busyProducers, supervisors: see Incident. combinedNodes: three of the brokers are the controllers.
+ * hostAccess: the program looks at the disks, some of which have a fault.
  */
 const HAZARDS = {
   lostTails: 0.35,
@@ -55,6 +59,7 @@ const HAZARDS = {
   busyProducers: 0.4,
   supervisors: 0.3,
   combinedNodes: 0.35,
+  hostAccess: 0.3,
 }
 export type Hazard = keyof typeof HAZARDS
 
@@ -63,10 +68,10 @@ export const ALL_HAZARDS = Object.keys(HAZARDS) as Hazard[]
 /** What the operator uses, instead of what the seed draws, and the hazards that the seed may draw. */
 export type Given = Partial<typeof PLAIN_OPERATOR> & { readonly hazards?: readonly Hazard[] }
 
-/** Whether the operator gives the program a path to this disk while its broker does not serve it. */
-export function canMount(world: World, { mountsIntact }: Incident, disk: Disk): boolean {
+/** Whether the program can read this disk while its broker does not serve it: by the operator's path, or on its host. */
+export function canMount(world: World, { mountsIntact, reachesHosts = false }: Incident, disk: Disk): boolean {
   const fate = world.fateOf(disk)
-  return fate === 'readable' || (fate === 'intact' && mountsIntact)
+  return fate === 'readable' || (fate === 'intact' && mountsIntact) || (reachesHosts && fate !== 'gone')
 }
 
 /** Topics with this name are never written. */
@@ -109,12 +114,26 @@ export async function incidentOf(
     offlineRecords,
     ...operator,
     mountsIntact,
+    ...(hazards.includes('hostAccess') && { reachesHosts: true, faults: faultsIn(world, new Random(seed + 2 ** 23)) }),
     hasProducers,
     hasBusyProducers: hazards.includes('busyProducers'),
     supervised: hazards.includes('supervisors') ? up : [],
     balancesLeaders,
     mishaps,
   }
+}
+
+/** A directory that has failed under a running broker can only have the fault that does not end the process. */
+function faultsIn(world: World, random: Random): NonNullable<Incident['faults']> {
+  const unused = world.disks.filter((disk) => !world.isLive(disk) && world.fateOf(disk) === 'intact')
+  return unused.flatMap((disk) => {
+    const { broker, path } = disk
+    const held = random.pick(world.replicasOn(disk).filter(({ log }) => log.logEndOffset > 0))
+    const noTopicId = held === undefined || world.cluster.usesZookeeper ? 0 : 3
+    const drawn = random.weighted<StartFault>({ foreignFolder: 2, checkpoint: 2, full: 2, noTopicId })
+    const is = world.broker(broker).isUp ? 'checkpoint' : drawn
+    return random.chance(0.5) ? [{ broker, path, is, log: held === undefined ? '' : nameOf(held.partition) }] : []
+  })
 }
 
 /** Null: no majority would return, or nothing would answer the first read. */
@@ -127,11 +146,17 @@ function votersOf({ brokers, dead }: World, random: Random): number[] | null {
 export async function played(incident: Incident, world = new World(incident.scenario)): Promise<World> {
   const { seed, mode, scenario, history, mountsIntact } = incident
   world.story.push(`seed ${seed}, ${mode}; the operator mounts ${mountsIntact ? 'intact and ' : 'only '}readable disks`)
-  const sources = (['acceptsCopy', 'inspects', 'readsControllers'] as const).filter((key) => incident[key])
+  const sources = (['acceptsCopy', 'inspects', 'readsControllers', 'reachesHosts'] as const).filter(
+    (key) => incident[key],
+  )
   world.story.push(`  ${sources.join(', ')}`)
   for (const { name, config } of scenario.topics) world.story.push(`  ${name} ${JSON.stringify(config)}`)
   world.story.push('history')
   for (const move of history) await world.play(move)
+  world.reachesHosts = incident.reachesHosts === true
+  for (const { broker, path, ...fault } of world.reachesHosts ? (incident.faults ?? []) : []) {
+    world.disksOf(broker, path)[0]!.fault = fault
+  }
   world.story.push('the recovery begins', ...world.describe())
   return world
 }

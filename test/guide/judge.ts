@@ -24,7 +24,12 @@ interface Other extends LookAlike {
   robot?: Cost
 }
 
-const SOURCES = { mountsIntact: 'paths', inspects: 'inspections', readsControllers: 'controllers' } as const
+const SOURCES = {
+  mountsIntact: 'paths',
+  inspects: 'inspections',
+  readsControllers: 'controllers',
+  reachesHosts: 'hosts',
+} as const
 
 /**
  * Recovers an incident, and compares the cost with that of other ways. No two ways would meet the same mishaps and

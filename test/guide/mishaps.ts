@@ -138,6 +138,7 @@ export class Mishaps {
       return brokers
         .filter(({ id, isUp }) => !isUp && !dead.has(id) && !this.keptDown.has(id) && !cluster.quorum.running.has(id))
         .map(({ id }) => id)
+        .filter((id) => !this.world.hasFault(id))
     }
     // A failed directory already has a fate, which the broker's new one would contradict.
     const mayDie = kind === 'brokerDies' && up.length > 1 ? up : []

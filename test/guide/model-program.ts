@@ -12,10 +12,12 @@ import { totalsOf } from '../../src/incident/totals.js'
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
 import type { Clock } from '../../src/lib/clock.js'
+import { parseHostPath } from '../../src/lib/files/host-path.js'
 import { RefusedError } from '../../src/lib/refused.js'
 import { declare } from '../../src/recovery/drive/declare.js'
 import { joinInspection } from '../../src/recovery/drive/join-inspection.js'
 import { performStep } from '../../src/recovery/drive/perform.js'
+import { planRemedy, remedy } from '../../src/recovery/drive/perform-remedy.js'
 import type { Performer } from '../../src/recovery/drive/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
@@ -23,6 +25,7 @@ import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage
 import { memoryStore } from '../memory-store.js'
 import { modelCluster } from './model-cluster.js'
 import { withModelControllers } from './model-controllers.js'
+import { ModelHosts } from './model-hosts.js'
 import { inspectionOf } from './model-inspection.js'
 import { ModelSalvages, mountOf } from './model-salvages.js'
 import type { BeforeRequest, Program } from './program.js'
@@ -52,7 +55,9 @@ export async function modelProgram(
     sleep: async (ms) => world.clock.advance(ms),
   }
   const reports = mkdtempSync(join(tmpdir(), 'robot-'))
-  let ports = stateFolder(salvages)
+  const hosts = new ModelHosts(world, reports)
+  const newPorts = (): StateFolder => ({ ...stateFolder(salvages), ...(world.reachesHosts && { hosts }) })
+  let ports = newPorts()
 
   const readLive = (): Promise<Assessment> => {
     world.clock.advance(1_000)
@@ -84,7 +89,12 @@ export async function modelProgram(
       stop: new AbortController().signal,
       onEvent() {},
     }
-    const outcome = await Promise.race([performStep(assessment, step, performer), killed])
+    const { action } = step
+    const previewed = { ...performer, remedy: await planRemedy(assessment, step, performer) }
+    const outcome =
+      isKilled && action.kind === 'remedy'
+        ? await remedy({ assessment, step, action }, previewed).then(() => null)
+        : await Promise.race([performStep(assessment, step, previewed), killed])
     world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
   }
 
@@ -120,10 +130,11 @@ export async function modelProgram(
       const step = assessment.steps.find((one) => one.id === id && one.state === 'ready')
       if (step === undefined) return void world.story.push('  no longer advised')
       world.story.push(`  ${JSON.stringify(step.action).replaceAll('"', '')}`)
-      const outcome = salvages.perform(assessment, step, clock.now(), isKilled)
+      const outcome = isOnHost(step) ? null : salvages.perform(assessment, step, clock.now(), isKilled)
       if (outcome?.begun !== undefined) await record(ports, clusterId, outcome.begun)
 
-      if (outcome === null) await perform(assessment as Assessment, step, isKilled)
+      if (isOnHost(step)) await hosts.on(step.broker!, () => perform(assessment, step, isKilled))
+      else if (outcome === null) await perform(assessment as Assessment, step, isKilled)
       else if (!isKilled) {
         const result = outcome.isDone ? 'done' : 'failed'
         world.story.push(`  ${outcome.text}`)
@@ -139,12 +150,20 @@ export async function modelProgram(
     },
     wait: () => clock.sleep(60_000),
     loseState() {
-      ports = stateFolder(salvages)
+      ports = newPorts()
     },
     saved: async () => salvages.records(),
     totals: async () => totalsOf(await ports.progress.load(clusterId)),
-    close: async () => rmSync(reports, { recursive: true }),
+    async close() {
+      hosts.close()
+      rmSync(reports, { recursive: true })
+    },
   }
+}
+
+function isOnHost({ action }: Step): boolean {
+  if (action.kind === 'inspect') return action.mounts.some((path) => parseHostPath(path) !== null)
+  return action.kind === 'remedy' || action.kind === 'fix'
 }
 
 type StateFolder = RecordPorts & { readonly journals: { storage: MemoryStorage; processes: FakeProcesses } }

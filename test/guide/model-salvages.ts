@@ -7,6 +7,7 @@ import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { batchesIn } from '../../src/kafka/records/read-batches.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../../src/kafka/replication/ranges.js'
+import { hostPath } from '../../src/lib/files/host-path.js'
 import { rangesByPartition } from '../../src/recovery/drive/record-salvage.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { epochSpans, withAppended } from '../../src/simulator/model/replica-log.js'
@@ -52,8 +53,9 @@ export class ModelSalvages {
 
   /** A disk that its broker uses is not mounted. */
   #mounted(mounts: readonly string[]): Replica[] {
-    const disks = this.world.disks.filter((disk) => mounts.includes(mountOf(disk)) && !this.world.isLive(disk))
-    if (disks.length < mounts.length) throw new Error('a step reads a disk that is no longer mounted')
+    const pathsTo = (disk: Disk) => [mountOf(disk), hostPath(disk.broker), hostPath(disk.broker, disk.path)]
+    const disks = this.world.disks.filter((disk) => pathsTo(disk).some((path) => mounts.includes(path)))
+    if (disks.some((disk) => this.world.isLive(disk))) throw new Error('a step reads a disk that is no longer mounted')
     return disks.flatMap((disk) =>
       this.world.replicasOn(disk).map(({ partition, log }) => ({ partition, log: { ...log, logDir: mountOf(disk) } })),
     )

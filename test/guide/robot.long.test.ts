@@ -6,8 +6,8 @@ import { runRobot } from './robot.js'
 import { checkIncidents, selectedSeeds } from './survey.js'
 import { World } from './world.js'
 
-// A supervisor needs a clock that the robot moves.
-const hazards = ALL_HAZARDS.filter((hazard) => hazard !== 'supervisors')
+// A supervisor needs a clock that the robot moves, and only the model has hosts.
+const hazards = ALL_HAZARDS.filter((hazard) => hazard !== 'supervisors' && hazard !== 'hostAccess')
 
 test('the first ready step of the command line recovers each incident', { timeout: 3_600_000 }, async () => {
   const survey = await checkIncidents(selectedSeeds(20), async (seed) => {

@@ -132,6 +132,7 @@ class Robot {
       for (const disk of mounted) this.world.shownDisks.add(disk)
       await this.program.declare({ broker: step.broker!, disks: 'intact', logDir: null, mounted })
     } else if (kind === 'declare') {
+      this.#guardQuestion(step)
       const isInspected = await this.#inspect(step)
       const truth = this.#answer(step.broker!, step)
       // The disk of an inspected broker is mounted only if a step asks for it.
@@ -158,8 +159,28 @@ class Robot {
       else await this.program.declare(this.#answer(dead, step))
     } else if (kind === 'start') await this.#start(step.broker!, step)
     else if (kind === 'wait') await this.program.wait()
-    else if (step.args !== null) await this.program.run(step, isKilled)
+    else if (kind === 'fix') {
+      for (const disk of this.world.disksOf(step.broker!)) if (disk.fault?.is === 'full') disk.fault = null
+      await this.program.run(step, isKilled)
+    } else if (step.args !== null) await this.program.run(step, isKilled)
     else throw new Stuck(`no one can do ${kind}`, step.title)
+  }
+
+  /**
+   * Its host answers a question about a disk, except: whether logs that are all empty were ever written, and what becomes
+   * of a directory that has failed without a fault.
+   */
+  #guardQuestion({ broker, question, logDir, title }: RobotStep): void {
+    const { world } = this
+    const disks = world.disksOf(broker!, logDir ?? undefined)
+    if (!world.reachesHosts || disks.some((disk) => disk.ruin !== null || world.isLocked(disk))) return
+    const hasRecords = disks.some((disk) => world.replicasOn(disk).some(({ log }) => log.logEndOffset > 0))
+    const isShown = {
+      down: hasRecords || disks.every(({ isBlank }) => isBlank),
+      directory: hasRecords && disks.some(({ fault }) => fault !== null),
+      mount: hasRecords,
+    }[question as string]
+    if (isShown === true) throw new Stuck(`asks what a look shows: ${question}`, title)
   }
 
   async #inspect({ question, broker }: RobotStep): Promise<boolean> {
@@ -192,7 +213,8 @@ class Robot {
   }
 
   #mountable(disks: readonly Disk[]): Disk[] {
-    return disks.filter((disk) => !this.world.isLive(disk) && canMount(this.world, this.incident, disk))
+    const byHand = { ...this.incident, reachesHosts: false }
+    return disks.filter((disk) => !this.world.isLive(disk) && canMount(this.world, byHand, disk))
   }
 
   async #stop(broker: number, step: RobotStep): Promise<void> {
@@ -241,6 +263,7 @@ class Robot {
         else throw new Stuck('repairs a disk that cannot be repaired', `broker ${broker} ${disk.path}`)
       }
     }
+    if (world.hasFault(broker)) throw new Stuck('starts a broker with a fault', step.title)
     await world.play({ brokerUp: broker })
   }
 }

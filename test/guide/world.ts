@@ -19,6 +19,9 @@ import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
 /** What only the operator knows about a down broker or a failed directory. */
 export type Fate = 'intact' | 'emptied' | 'readable' | 'gone'
 
+/** With noTopicId a start loses a log, with checkpoint a directory, and with the others it exits. A person remedies full. */
+export type StartFault = 'foreignFolder' | 'checkpoint' | 'noTopicId' | 'full'
+
 /** One thing that happens to the cluster. A fate without a path is that of the whole broker. */
 export type Move =
   | ScenarioEvent
@@ -63,6 +66,10 @@ export interface Disk {
   /** Replicas that lost their data when the disk was replaced, and have not caught up since. */
   readonly unfilled: Set<SimulatedPartition>
   wasReplaced: boolean
+  /** It was replaced, and its broker has not run on it yet. */
+  isBlank: boolean
+  /** It lasts until it is remedied. `log`: the folder that has it, if it is a fault of one log. */
+  fault: { readonly is: StartFault; readonly log: string } | null
 }
 
 /** A clock that moves only when the test moves it. */
@@ -102,6 +109,8 @@ export class World {
   /** Disks that the operator has inspected or named for a copy, since their broker last ran. */
   readonly shownDisks = new Set<Disk>()
   electsEmptiedAtOnce = false
+  /** Whether the program has a shell on the brokers' hosts. */
+  reachesHosts = false
   #keepsVoters = false
   /** A transport with sockets sets its own. */
   ports: BrokerPorts = NO_PORTS
@@ -116,7 +125,16 @@ export class World {
     })
     this.disks = this.brokers.flatMap(({ id, logDirs }) =>
       logDirs.map(
-        (path): Disk => ({ broker: id, path, ruin: null, frozen: null, unfilled: new Set(), wasReplaced: false }),
+        (path): Disk => ({
+          broker: id,
+          path,
+          ruin: null,
+          frozen: null,
+          unfilled: new Set(),
+          wasReplaced: false,
+          isBlank: false,
+          fault: null,
+        }),
       ),
     )
   }
@@ -144,6 +162,15 @@ export class World {
   /** Whether its broker serves it now. */
   isLive(disk: Disk): boolean {
     return this.broker(disk.broker).isUp && !this.isFailed(disk)
+  }
+
+  /** Whether a process holds its lock file. */
+  isLocked(disk: Disk): boolean {
+    return this.isLive(disk)
+  }
+
+  hasFault(broker: number): boolean {
+    return this.disksOf(broker).some(({ fault }) => fault !== null)
   }
 
   fateOf(disk: Disk): Fate {
@@ -200,6 +227,7 @@ export class World {
     else await this.#apply(move)
     await this.settled()
     this.noteRefills()
+    for (const disk of this.disks) disk.isBlank &&= !this.isLive(disk)
     for (const partition of this.partitions) {
       const log = partition.log(partition.registration.current.leader)
       for (const record of placesIn(partition, log).slice(0, log?.highWatermark)) this.committed.add(record)
@@ -268,6 +296,8 @@ export class World {
       disk.ruin = null
       disk.frozen = null
       disk.wasReplaced = true
+      disk.isBlank = true
+      disk.fault = null
       for (const { partition } of this.replicasOn(disk)) disk.unfilled.add(partition)
     }
     const electedAtOnce = replaceLogDir?.electedAtOnce ?? this.electsEmptiedAtOnce
@@ -297,7 +327,8 @@ export class World {
   describe(): string[] {
     const brokers = this.brokers.map(({ id, state, isUp }) => {
       const disks = this.disksOf(id).map(
-        (disk) => `${disk.path} ${this.isFailed(disk) ? 'FAILED ' : ''}${this.fateOf(disk)}`,
+        (disk) =>
+          `${disk.path} ${this.isFailed(disk) ? 'FAILED ' : ''}${this.fateOf(disk)}${disk.fault === null ? '' : ` with ${disk.fault.is}`}`,
       )
       return `  broker ${id} ${this.dead.has(id) ? 'dead' : state.current}${isUp ? '' : `, ${this.stopOf(id)} stop`}: ${disks.join(', ')}`
     })
