@@ -19,8 +19,15 @@ export function lookAtHosts(world: World): Draft[] {
     .filter(({ state }) => state === 'up')
     .flatMap(({ id, failedDirs, disks }) =>
       failedDirs
-        .filter((path) => !disks.pending.some(({ logDir }) => logDir === path))
-        .filter((path) => lookAt(world.incident.progress, id, path) === undefined)
+        .filter((path) => {
+          const [last, fact] = [
+            lookAt(world.incident.progress, id, path),
+            disks.pending.find((one) => one.logDir === path),
+          ]
+          if (fact === undefined) return last === undefined
+          // A directory that is to be emptied may still be readable.
+          return fact.disks === 'emptied' && (last === undefined || fact.at > last.at)
+        })
         .map((path) => look(id, path)),
     )
   return [...stopped.map(({ id }) => look(id, null)), ...failed]

@@ -1,14 +1,16 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
+import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
 import { disksIn } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
 import { causesText, faultText, isHarmful, type StartFault } from '../../incident/start-faults.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import { faultOf, isForeign } from '../../salvage/inspection/diagnose.js'
-import { logsOf } from '../../salvage/inspection/inspection.js'
+import { type InspectedLog, logsOf } from '../../salvage/inspection/inspection.js'
 import { readLastStart } from '../../salvage/inspection/server-log.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
 import { type BrokerPlace, type Examined, examine, placeOnHost } from './examine.js'
@@ -55,10 +57,13 @@ export async function look(
       faults,
     }
   }
-  const pending = logDir === null ? disksIn(assessment.incident)(broker).pending : []
+  const pending = disksIn(assessment.incident)(broker).pending.filter(
+    (fact) => logDir === null || fact.logDir === logDir,
+  )
+  if (logDir !== null && pending.length > 0) return beforeEmptying(examined, pending, looked)
   // A directory that has failed for no reason that shows may be dying, and only the operator knows what becomes of it.
   const isUnexplained = logDir !== null && faults.length === 0
-  const state = isUnexplained || faults.some(isForeign) ? null : stateOf(examined, pending)
+  const state = isUnexplained || faults.some(isForeign) ? null : stateOf(assessment, examined, pending)
   const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
   // Before its remedy, a log that Kafka would not load reads as an empty one.
   const isRead = state === 'intact' && (logDir !== null || !faults.some(({ isAutomatic }) => isAutomatic))
@@ -76,17 +81,50 @@ export async function look(
   }
 }
 
+/** A failed directory that is declared emptied, and still shows records, is readable: they are saved first. */
+function beforeEmptying(
+  { inspection, findings, mounts }: Examined & BrokerPlace,
+  pending: readonly Declaration[],
+  looked: IncidentEvent & { readonly type: 'hostRead' },
+): Looked {
+  const hasRecords =
+    !findings.some(isForeign) && logsOf(inspection).some(({ offsets }) => (offsets?.logEndOffset ?? 0) > 0)
+  const declarations = pending.map((fact): Declaration => ({ ...fact, disks: 'readable', mounts }))
+  const declared: IncidentEvent = { type: 'declared', declarations, isOldDiskBack: false, at: looked.at }
+  const holds = hasRecords ? 'still holds records, which are read before it is emptied' : 'holds no record to save'
+  const text = `${looked.logDir} on broker ${looked.broker} ${holds}.`
+  return { isDone: true, text, notes: [], events: hasRecords ? [declared, looked] : [looked], faults: looked.faults }
+}
+
+/** Whether a directory has an empty log of an offline partition, and no record that is older than a new disk's could be. */
+function mayBeReplaced({ view }: Assessment, { inspection }: Examined): boolean {
+  const offline = new Set(view.snapshot.partitions.filter(({ leader }) => leader === null).map(partitionName))
+  const isOld = ({ offsets }: InspectedLog): boolean =>
+    offsets === null ||
+    offsets.logStartOffset > 0 ||
+    (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < LEAST_EPOCH)
+  return inspection.directories.some(
+    ({ logs }) =>
+      logs.some((log) => log.offsets?.logEndOffset === 0 && offline.has(partitionName(log))) && !logs.some(isOld),
+  )
+}
+
 /**
  * Null: the operator has to say. Logs that are all empty may be of a new disk on which the broker has run once, or of
  * topics that nobody wrote to. An earlier declaration stands, and the logs that are read then speak for themselves.
  */
-function stateOf({ inspection, joined }: Examined, pending: readonly Declaration[]): 'intact' | 'emptied' | null {
-  const logs = logsOf(inspection)
+function stateOf(
+  assessment: Assessment,
+  examined: Examined,
+  pending: readonly Declaration[],
+): 'intact' | 'emptied' | null {
+  if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
+  const logs = logsOf(examined.inspection)
   if (logs.some(({ offsets }) => offsets?.logEndOffset !== 0)) return 'intact'
   // The disk that was declared readable is not in this host.
   if (pending.length > 0) return pending.some(({ disks }) => disks === 'readable') ? null : 'intact'
   // A directory that the settings leave out may hold the logs.
-  return logs.length === 0 && joined.event.isPartial !== true ? 'emptied' : null
+  return logs.length === 0 && examined.joined.event.isPartial !== true ? 'emptied' : null
 }
 
 function declaration(
