@@ -49,20 +49,14 @@ const RARE_WITH_HOSTS = {
   'a broker that was looked at starts and dies unseen': 117,
   'a broker with a full disk is declared and inspected after its look': 190,
   'a supervisor starts a broker that was stopped for a remedy': 320,
+  'a failed directory that is to be emptied has the only copy': 1037,
+  'one of two directories was replaced earlier, and has new records': 1131,
 }
 
 test.each(sampleOf(Object.entries(RARE_WITH_HOSTS)))('the steps recover an incident in which %s', async (_, seed) => {
   const incident = await incidentOf(seed)
   const { failures, story } = await judge(incident, modelProgram)
   expect([incident.reachesHosts, failures], story).toEqual([true, []])
-})
-
-test.runIf(process.env.ROBOT_HOSTS)('TEMP hosts', { timeout: 600_000 }, async () => {
-  const seeds = []
-  for (const seed of SEEDS) if ((await incidentOf(seed)).reachesHosts) seeds.push(seed)
-  await checkIncidents(seeds, async (seed) =>
-    (process.env.ROBOT_HOSTS === 'j' ? judge : runRobot)(await incidentOf(seed), modelProgram),
-  )
 })
 
 test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {

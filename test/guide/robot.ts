@@ -1,9 +1,10 @@
+import { epochSpans } from '../../src/simulator/model/replica-log.js'
 import { type Cost, costMeter, costText } from './cost.js'
 import { canMount, type Incident, played } from './incident.js'
 import { Mishaps } from './mishaps.js'
 import { type Cause, Oracle, type Verdict } from './oracle.js'
 import type { Answer, Failure, OpenProgram, Program, RobotStep } from './program.js'
-import { type Disk, World } from './world.js'
+import { type Disk, type Replica, World } from './world.js'
 
 /** Five brokers and six partitions need far fewer. */
 const MAX_STEPS = 80
@@ -167,17 +168,23 @@ class Robot {
   }
 
   /**
-   * Its host answers a question about a disk, except: whether logs that are all empty were ever written, and what becomes
-   * of a directory that has failed without a fault.
+   * Its host answers a question about a disk, except: whether empty logs were ever written, if nothing beside them
+   * shows the disk's age, and what becomes of a directory that has failed without a fault.
    */
   #guardQuestion({ broker, question, logDir, title }: RobotStep): void {
     const { world } = this
     const disks = world.disksOf(broker!, logDir ?? undefined)
     if (!world.reachesHosts || disks.some((disk) => disk.ruin !== null || world.isLocked(disk))) return
     const hasRecords = disks.some((disk) => world.replicasOn(disk).some(({ log }) => log.logEndOffset > 0))
+    const mayBeNew = disks.some((disk) => {
+      const replicas = disk.isBlank ? [] : world.replicasOn(disk)
+      const isAtStake = ({ partition, log }: Replica) =>
+        log.logEndOffset === 0 && partition.registration.current.leader < 0
+      return replicas.some(isAtStake) && !replicas.some(({ log }) => epochSpans(log)[0]?.epoch === 0)
+    })
     const isShown = {
-      down: hasRecords || disks.every(({ isBlank }) => isBlank),
-      directory: hasRecords && disks.some(({ fault }) => fault !== null),
+      down: (hasRecords && !mayBeNew) || disks.every(({ isBlank }) => isBlank),
+      directory: hasRecords && !mayBeNew && disks.some(({ fault }) => fault !== null),
       mount: hasRecords,
     }[question as string]
     if (isShown === true) throw new Stuck(`asks what a look shows: ${question}`, title)

@@ -18,7 +18,7 @@ export async function expectOneScreenThroughout(name: string, ...connection: rea
     process.argv[1] = script
   })
   const scenario = loadNamedScenario(name)
-  const { simulator, run, walk } = await played(scenario, ...connection)
+  const { simulator, folder, run, walk } = await played(scenario, ...connection)
   for (const { failLogDir } of scenario.events ?? [])
     if (failLogDir !== undefined) await simulator.apply({ failLogDir })
   const screen = async (): Promise<string> => {
@@ -37,7 +37,7 @@ export async function expectOneScreenThroughout(name: string, ...connection: rea
     // A wait can end between the two readings.
     if (kind !== 'wait') {
       expect(text).toContain(`DO NOW ${title}`)
-      expect(text).toMatch(/DO NOW .*kafka-recovery\.js \\ recover [^A-Z]*$/)
+      expect(text.replaceAll(folder, '')).toMatch(/DO NOW .*kafka-recovery\.js \\ recover [^A-Z]*$/)
     }
     return true
   })
