@@ -62,7 +62,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     progress: {
       ...progress,
       partitions,
-      disks: withDisk(progress, broker, ({ stop: _, ...disk }) => ({
+      disks: withDisk(progress, broker, ({ stop: _, absent: __, ...disk }) => ({
         ...disk,
         ...marks,
         readAt: event.at,

@@ -60,6 +60,7 @@ function disksOf(
       .map(({ path, partitions }) => [path, new Set(partitions)]),
   )
   const handled = progress.disks.find((disk) => disk.broker === broker)
+  const absent = new Set(handled?.absent)
   // The directories that a copy writes are the disk itself. A mount may be an image of it.
   const written = whole?.disks === 'intact' ? dirsOfTarget(progress, broker) : null
   const mounts = written ?? [...new Set(pending.flatMap((fact) => fact.mounts))]
@@ -71,6 +72,7 @@ function disksOf(
   )
   const fateInDirectory = (partition: TopicPartition, seen: SeenLog | undefined): Fate => {
     if (changed.size === 0) return 'kept'
+    if (absent.has(partitionName(partition)) && [...changed.values()].every((fate) => fate === 'lost')) return 'lost'
     // A log that was found on a mounted disk is in none of the directories whose data is lost.
     if (seen?.source === 'disk' && [...changed.values()].every((fate) => fate === 'lost')) return 'kept'
     const name = partitionName(partition)

@@ -126,6 +126,7 @@ const disk = z.object({
   readAt: date.exactOptional(),
   inspectedAt: date.exactOptional(),
   brokerEpoch: z.int().exactOptional(),
+  absent: z.array(z.string()).exactOptional(),
   stop: z.enum(['clean', 'unclean']).exactOptional(),
 } satisfies Fields<HandledDisk>)
 

@@ -132,6 +132,8 @@ export interface HandledDisk {
   readonly inspectedAt?: Date
   /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
   readonly brokerEpoch?: number
+  /** partitionName of the replicas that none of its remaining directories holds, beside one that is emptied. */
+  readonly absent?: readonly string[]
   /** The kind of stop that its directories show. Absent: unknown. */
   readonly stop?: StopKind
 }

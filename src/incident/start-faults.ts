@@ -33,6 +33,11 @@ export function isHarmful({ reaction }: StartFault): boolean {
   return reaction !== 'starts'
 }
 
+/** Whether a log reads as shorter than it is while the fault stands, so that no election may be chosen by it. */
+export function hidesLog({ reaction, code }: StartFault): boolean {
+  return reaction === 'empty' || code === 'twin' || code === 'damagedTopicId'
+}
+
 /** The first cause, and how many more there are. */
 export function causesText([first, ...others]: readonly StartFault[]): string {
   const more =

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { batchesIn } from '../kafka/records/read-batches.js'
 import type { SimulatedCluster } from './model/cluster.js'
 import type { EpochEntry } from './model/replica-log.js'
-import { startFaultsIn } from './start-faults.js'
+import { startFaultsIn } from './model/start-faults.js'
 
 /**
  * Gives a stopped broker the logs and the faults that a folder of writeDisk holds now, as a broker loads them when it starts.

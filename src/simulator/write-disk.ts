@@ -4,8 +4,8 @@ import { makeAnyFolder } from '../lib/files/make-folder.js'
 import type { SimulatedCluster } from './model/cluster.js'
 import type { SimulatedPartition } from './model/partition.js'
 import type { ReplicaLog } from './model/replica-log.js'
+import { START_FAULTS } from './model/start-faults.js'
 import { storedBatches } from './model/stored-batches.js'
-import { START_FAULTS } from './start-faults.js'
 
 interface Replica {
   readonly partition: SimulatedPartition

@@ -90,6 +90,7 @@ export class ModelHosts extends Hosts {
         role: world.cluster.quorum.voters.includes(broker) ? 'voter' : 'broker',
         serverLog: null,
       }),
+      shellOf: () => local.shellOf(this.folder),
       writerOf: (path) => {
         const { broker, path: own } = parseHostPath(path)!
         const { shell } = local.writerOf(this.folder)

@@ -1,7 +1,7 @@
 import { dirsOfTarget } from '../../incident/copies.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
-import type { StartFault } from '../../incident/start-faults.js'
+import { hidesLog, type StartFault } from '../../incident/start-faults.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { missingHosts } from './path.js'
 import { type Draft, stepKey } from './step.js'
@@ -59,7 +59,7 @@ export function remedyFaults(world: World): Draft[] {
     const faults = faultsOf(world, host)
     const automatic = faults.filter(({ isAutomatic }) => isAutomatic)
     if (automatic.length > 0) return { action: { kind: 'remedy', broker: host.id, faults: automatic }, partitions: [] }
-    return (faults.some(({ reaction }) => reaction === 'empty') ? fixFirst(world, host) : null) ?? []
+    return (faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
   })
 }
 

@@ -119,7 +119,7 @@ export function diskCommands(program: Command, run: Run): void {
   )
   run(
     withAll(withJson(withConnection(program.command('undo-remedy'))))
-      .description('put back the files that a remedy step changed on a stopped broker')
+      .description('restore the files that a remedy step changed on a stopped broker')
       .addArgument(new Argument('<folder>', 'the folder that the remedy step named'))
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/undo-remedy.js')).undoRemedyCommand,

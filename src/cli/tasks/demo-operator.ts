@@ -9,10 +9,10 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { HostOptions } from '../../kafka/config/host-settings.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Operator, Question, Reply } from '../../recovery/drive/operator.js'
+import { startFaultsIn } from '../../simulator/model/start-faults.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
-import { startFaultsIn } from '../../simulator/start-faults.js'
 
 /** A simulated cluster, and a folder for the disks that are mounted. */
 export interface Stage {

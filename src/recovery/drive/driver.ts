@@ -67,7 +67,7 @@ export class Driver<R extends Read> {
   #shown: { readonly step: Step; readonly sinceMs: number } | null = null
   /** Steps on a host that were confirmed, and whose effect is awaited. */
   readonly #awaited = new Set<string>()
-  /** By the id of a start: what its broker's host shows, and what was last said of it. */
+  /** By the id of a start: what its broker's host shows, and the last note about it. */
   readonly #watches = new Map<string, { readonly watch: StartWatch; said: string }>()
   #isAuto = false
   /** The dry run that the operator confirmed last, and the profile's commands that it showed. */

@@ -2,6 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { leaderLog } from '../../incident/detectors/held-logs.js'
+import { disksIn } from '../../incident/disks.js'
 import type { DiskLog, IncidentEvent } from '../../incident/event.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
@@ -10,6 +11,7 @@ import { faultText, isHarmful } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
 import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
@@ -103,9 +105,15 @@ export async function diskReadOf(
   const { snapshot, planning, isLive } = assessment.view
   const isUp = planning.brokers.get(broker) === 'up'
   const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
-  const replicas = replicasIn(inspection, states).filter(
+  const own = replicasIn(inspection, states).filter(
     (replica) => hasFolder(replica) || replica.state.replicas.includes(broker),
   )
+  // A look at a stopped broker's host reads every directory but the emptied ones, so those held what it does not find.
+  const isRestEmptied =
+    !isUp &&
+    mounts.some((path) => parseHostPath(path) !== null) &&
+    disksIn(assessment.incident)(broker).pending.some(({ logDir, disks }) => logDir !== null && disks === 'emptied')
+  const replicas = isRestEmptied ? own.filter(hasFolder) : own
   const loaded = loadedLogs(assessment, inspection, replicas)
   const led = loaded
     .filter(({ log }) => log !== null)
@@ -140,6 +148,9 @@ export async function diskReadOf(
     ...(isClean && isPartial ? {} : { stop: isClean ? ('clean' as const) : ('unclean' as const) }),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
+    ...(isRestEmptied && {
+      absent: own.flatMap((replica) => (hasFolder(replica) ? [] : partitionName(replica.state))),
+    }),
   }
   const taken = loaded.filter(({ log }) => log !== null).length - recreated.length
   const verdict =

@@ -4,7 +4,7 @@ import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
 import { disksIn } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
-import { causesText, faultText, isHarmful, type StartFault } from '../../incident/start-faults.js'
+import { causesText, faultText, hidesLog, isHarmful, type StartFault } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -66,7 +66,8 @@ export async function look(
   const state = isUnexplained || faults.some(isForeign) ? null : stateOf(assessment, examined, pending)
   const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
   // Before its remedy, a log that Kafka would not load reads as an empty one.
-  const isRead = state === 'intact' && (logDir !== null || !faults.some(({ isAutomatic }) => isAutomatic))
+  const isRead =
+    state === 'intact' && (logDir !== null || !faults.some((fault) => fault.isAutomatic || hidesLog(fault)))
   const { joined } = examined
   const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
   const verdict = { intact: 'hold its data', emptied: 'are emptied', unsure: 'do not show what became of its data' }
@@ -111,7 +112,7 @@ function mayBeReplaced({ view }: Assessment, { inspection }: Examined): boolean 
 
 /**
  * Null: the operator has to say. Logs that are all empty may be of a new disk on which the broker has run once, or of
- * topics that nobody wrote to. An earlier declaration stands, and the logs that are read then speak for themselves.
+ * topics that no one wrote to. An earlier declaration stands, and the logs that are read then speak for themselves.
  */
 function stateOf(
   assessment: Assessment,

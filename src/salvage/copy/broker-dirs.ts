@@ -10,6 +10,7 @@ import type { Disks } from '../files/hosts.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
 import {
+  HELD_META,
   identityOf,
   META_PROPERTIES,
   type MountedLogDir,
@@ -18,7 +19,7 @@ import {
   pathsOf,
 } from '../log-dir/mounted-log-dir.js'
 import { HEADER_NAME, readHeader } from './journal.js'
-import { HELD_META, ownershipIn } from './machine.js'
+import { ownershipIn } from './machine.js'
 import { machineOf } from './owned-files.js'
 import { type BrokerDirs, type CopyRequest, runningRefusal } from './request.js'
 

@@ -7,8 +7,8 @@ import { HostError } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
 import { quoted, type ScriptOptions, type Shell } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
-import { ASIDE, HELD_META, type Hold, type Machine, type Ownership, SCRATCH, stagingName } from './machine.js'
+import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { ASIDE, type Hold, type Machine, type Ownership, SCRATCH, stagingName } from './machine.js'
 import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
 
 /** Syncing or removing a large file prints nothing. ms */

@@ -78,5 +78,3 @@ export const stagingName = (id: string): string => `kafka-recovery-copy-0.${id}-
 export const SCRATCH = 'scratch'
 /** In the scratch directory: where a log is between the two renames of an exchange on a host. */
 export const ASIDE = 'aside'
-/** What meta.properties is called while a copy holds a broker on its host. Kafka then exits before it registers. */
-export const HELD_META = 'meta.properties.held'

@@ -6,7 +6,7 @@ import { bytesText } from '../../lib/text/bytes.js'
 import { checkpointText } from '../log-dir/checkpoints.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
-import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import { type DirFacts, type LogFacts, METADATA_FOLDER, type StartFacts } from './start-facts.js'
 
@@ -60,8 +60,6 @@ export interface StartCheck {
 
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
-/** A copy holds its target down by giving meta.properties this name. */
-const HELD_META = `${META_PROPERTIES}.held`
 const MOVE = 'Move it out of the log directory.'
 const CHECKPOINT_PHRASE = 'Error while reading checkpoint file'
 const SECOND_RESTART =

@@ -217,3 +217,6 @@ async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<str
     return new Map()
   }
 }
+
+/** What meta.properties is called while a copy holds a broker on its host. Kafka then exits before it registers. */
+export const HELD_META = 'meta.properties.held'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import type { StartFault } from '../start-faults.js'
 import { History } from './history.js'
+import type { StartFault } from './start-faults.js'
 
 /** Where every simulated node listens. */
 export const HOST = '127.0.0.1'
