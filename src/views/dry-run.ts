@@ -203,6 +203,7 @@ export function phasedTitle(step: Parameters<typeof phaseOf>[0]): string {
 const NOUNS: Readonly<Record<string, readonly [one: string, many: string]>> = {
   declare: ['question', 'questions'],
   inspect: ['disk reading', 'disk readings'],
+  remedy: ['remedy', 'remedies'],
   save: ['save', 'saves'],
   elect: ['election', 'elections'],
   start: ['start', 'starts'],

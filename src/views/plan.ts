@@ -138,7 +138,7 @@ export function termsView(terms: ShownTerms): Document {
 }
 
 /** Scripts read this line, so its form stays. */
-export function countsText(plan: Plan): string {
+function countsText(plan: Plan): string {
   const left = leftOf(plan)
   const waiting = left.filter(({ verdict }) => verdict === 'waiting').length
   const counts = [

@@ -29,7 +29,7 @@ export const PHASE_WORDS: Readonly<Record<RepairPhase, string>> = {
   unknown: 'not reported',
 }
 
-export const METHOD_TITLES: Readonly<Record<RepairMethod, string>> = {
+const METHOD_TITLES: Readonly<Record<RepairMethod, string>> = {
   keep: 'keep the directory',
   replace: 'replace the disk',
   remove: 'take the directory out of log.dirs',

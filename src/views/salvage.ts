@@ -66,7 +66,7 @@ export function notShown(
   ])
 }
 
-export function offsetsOf(ranges: SalvagedFile['ranges']): string {
+function offsetsOf(ranges: SalvagedFile['ranges']): string {
   const first = ranges.at(0)
   const last = ranges.at(-1)
   if (first === undefined || last === undefined) return 'no offsets'

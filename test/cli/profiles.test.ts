@@ -20,6 +20,10 @@ const PROD = {
   colour: 'red',
   readOnly: true,
   brokerEndpoints: { 1: 'localhost:19091', 2: 'localhost:19092' },
+  hostPrefix: ['ssh', '{host}'],
+  serverProperties: '/etc/kafka/server.properties',
+  hostLogDirs: '/data/a,/data/b',
+  serverLog: '/var/log/kafka/server.log',
   repair: { commands: COMMANDS },
 }
 const LAB = { bootstrapServers: 'lab:9092' }

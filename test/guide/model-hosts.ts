@@ -88,6 +88,7 @@ export class ModelHosts extends Hosts {
       layoutOf: async (broker) => ({
         logDirs: world.disksOf(broker).map(({ path }) => hostPath(broker, path)),
         role: world.cluster.quorum.voters.includes(broker) ? 'voter' : 'broker',
+        isComplete: true,
         serverLog: null,
       }),
       shellOf: () => local.shellOf(this.folder),

@@ -202,10 +202,9 @@ describe('the state of the disks', () => {
 
   test('is asked for where the only directory that is named is blank, and brokers have two', async () => {
     const brokers = OUTAGE.brokers.map((broker) => ({ ...broker, logDirs: ['/a', '/b'] }))
-    const { host, disk, run, open } = await onHosts({ ...OUTAGE, brokers })
+    const { disk, run, open } = await onHosts({ ...OUTAGE, brokers })
     rmSync(join(disk.a, 'orders-1'), { recursive: true })
-    writeFileSync(join(host, 'server.properties'), `log.dirs=${disk.a}`)
-    await run('recover', '--yes')
+    await run('recover', '--yes', '--host-log-dirs', disk.a)
     expect((await open())[0]).toBe('declare-1')
   })
 

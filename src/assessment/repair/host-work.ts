@@ -19,7 +19,7 @@ export interface HostWork {
 }
 
 export const say = (text: string): HostAction => ({ kind: 'words', text })
-export const onHost = (...words: readonly string[]): HostAction => ({ kind: 'onHost', words })
+const onHost = (...words: readonly string[]): HostAction => ({ kind: 'onHost', words })
 
 export const STOP_BROKER = onHost('kafka-server-stop.sh')
 export const START_BROKER = onHost('kafka-server-start.sh', '-daemon', 'SERVER.PROPERTIES')

@@ -47,7 +47,7 @@ function isToLookAt({ incident: { progress } }: World, { id, disks }: Host): boo
 }
 
 /** The faults that the last look found on a stopped broker that is to start again. */
-export function faultsOf({ incident, view }: World, { id, state, disks }: Host): readonly StartFault[] {
+function faultsOf({ incident, view }: World, { id, state, disks }: Host): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
   const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
   return view.reachesHosts === true && state === 'down' && disks.returns && isCurrent ? last.faults : []

@@ -127,11 +127,7 @@ async function onlyNodeOf(
   ports: RecordPorts,
 ): Promise<string | null> {
   const [address, ...others] = servers.map(parseEndpoint)
-  if (address === undefined || typeof address === 'string' || others.length > 0) return null
-  if (hosts.settings === null) {
-    output.note('If that broker does not start, run inspect --log-dir on its host, or add --host-prefix.')
-    return null
-  }
+  if (hosts.settings === null || address === undefined || typeof address === 'string' || others.length > 0) return null
   const { recordOnlyNode } = await import('../../recovery/read/only-node.js')
   return recordOnlyNode(ports, address, new Date()).catch((error: unknown) => {
     if (!(error instanceof InputFileError)) throw error

@@ -1,7 +1,7 @@
 import type { ListState, RowKeys } from './list-state.js'
 
 /** An order that `s` can choose. */
-export interface SortOrder<Row> {
+interface SortOrder<Row> {
   readonly id: string
   /** What it is called on screen: "by name". */
   readonly label: string

@@ -20,7 +20,7 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
     replicaLogInfoApiKey: settings.replicaLogInfoApiKey,
     whenAllDown:
       settings.controllers === undefined
-        ? 'with KRaft, --bootstrap-controller shows the state'
+        ? 'with KRaft, --bootstrap-controller shows the state, and inspect why a broker does not start'
         : 'this needs a broker, and status shows which to start',
     transport: {
       clientId: settings.clientId,

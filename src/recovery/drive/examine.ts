@@ -28,6 +28,8 @@ export interface Examined {
   /** What its logs add to the record, which does not have it yet. */
   readonly joined: Joined
   readonly findings: readonly Finding[]
+  /** Whether no directory of the broker was left out. */
+  readonly isComplete: boolean
 }
 
 export type ExaminePorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'>
@@ -76,7 +78,11 @@ export async function examine(
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
   // A broker is fenced early in its shutdown. One that no step has stopped is more likely to be starting.
   const isStarting = asked?.kind === 'start' && asked.broker === broker
-  const mayBeStopping = !isOnHost || disksIn(incident)(broker).isAsLastRead
+  // A node that goes on as a controller only keeps the lock of its metadata directory.
+  const votes = incident.progress.voters?.some(
+    ({ id, isAsked, aloneSince }) => id === broker && (isAsked ?? aloneSince),
+  )
+  const mayBeStopping = !isOnHost || (disksIn(incident)(broker).isAsLastRead && votes !== true)
   if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'if it is starting, go on once it is up' })
   const inspection = await inspectDirs(dirs, {
@@ -87,9 +93,17 @@ export async function examine(
   })
   const joined = await diskReadOf(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
-  const expected = expectedBy(assessment, broker, isOnHost ? (await disks.layoutOf(broker)).role : null)
+  const layout = isOnHost ? await disks.layoutOf(broker) : null
+  const expected = expectedBy(assessment, broker, layout?.role ?? null)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
-  return { dirs, inspection, joined, findings: await diagnose(disks, inspection, { ...expected, spare: names }, stop) }
+  const findings = await diagnose(disks, inspection, { ...expected, spare: names }, stop)
+  return {
+    dirs,
+    inspection,
+    joined,
+    findings,
+    isComplete: layout?.isComplete === true || joined.event.isPartial !== true,
+  }
 }
 
 /** Performs the reading of a disk whose place is declared. */

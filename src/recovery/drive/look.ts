@@ -124,8 +124,7 @@ function stateOf(
   if (logs.some(({ offsets }) => offsets?.logEndOffset !== 0)) return 'intact'
   // The disk that was declared readable is not in this host.
   if (pending.length > 0) return pending.some(({ disks }) => disks === 'readable') ? null : 'intact'
-  // A directory that the settings leave out may hold the logs.
-  return logs.length === 0 && examined.joined.event.isPartial !== true ? 'emptied' : null
+  return logs.length === 0 && examined.isComplete ? 'emptied' : null
 }
 
 function declaration(

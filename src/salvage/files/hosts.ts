@@ -15,6 +15,8 @@ import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
 export interface Layout {
   /** With the directory of the metadata log, if that is a separate one. */
   readonly logDirs: readonly string[]
+  /** Whether server.properties gave them, so that none is left out. */
+  readonly isComplete: boolean
   /** Whether the node also votes, and whether it is the only voter. Null: its server.properties is not named. */
   readonly role: 'broker' | 'voter' | 'onlyVoter' | null
   /** Null: none is named. */
@@ -140,6 +142,7 @@ async function layoutOf(files: Files, broker: number, settings: HostSettings): P
   const votes = list(config.get('process.roles')).includes('controller')
   return {
     logDirs: [...new Set(paths.map((path) => hostPath(broker, resolve(path))))],
+    isComplete: hostLogDirs === undefined,
     role: file === null ? null : !votes ? 'broker' : voters.length === 1 ? 'onlyVoter' : 'voter',
     serverLog: serverLog === undefined ? null : hostPath(broker, serverLog),
   }

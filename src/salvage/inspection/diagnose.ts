@@ -64,12 +64,13 @@ function findingsIn(facts: StartFacts, expected: Expected): Finding[] {
     const foreign = all.filter(({ code, hits }) => isForeign({ code, isAutomatic: hits[0]?.changes !== null }))
     return foreign.length > 0 ? foreign : all
   })
-  const offline = new Set(found.filter(({ reaction }) => reaction === 'offline').map(({ dir }) => dir))
-  // A broker halts without its metadata directory, or without any directory.
-  const isVital = (dir: DirFacts): boolean => dir.metadata !== null || offline.size === facts.dirs.length
+  // A broker halts without the directory of its metadata log.
   return found
     .map((one) =>
-      findingOf({ ...one, reaction: one.reaction === 'offline' && isVital(one.dir) ? 'exits' : one.reaction }, scene),
+      findingOf(
+        { ...one, reaction: one.reaction === 'offline' && one.dir.metadata !== null ? 'exits' : one.reaction },
+        scene,
+      ),
     )
     .sort((a, b) => REACTIONS.indexOf(a.reaction) - REACTIONS.indexOf(b.reaction))
 }

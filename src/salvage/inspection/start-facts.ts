@@ -16,9 +16,9 @@ export const METADATA_FOLDER = '__cluster_metadata-0'
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
 const CHECKPOINT = /^(replication|recovery-point|cleaner|log-start)-offset-checkpoint$/
 
-export type Owner = Pick<FileInfo, 'uid' | 'gid' | 'mode'>
+type Owner = Pick<FileInfo, 'uid' | 'gid' | 'mode'>
 
-export interface Entry {
+interface Entry {
   readonly path: string
   readonly name: string
   readonly info: FileInfo

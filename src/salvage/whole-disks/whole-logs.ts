@@ -12,7 +12,7 @@ import type { PartitionLoss } from '../take/partition-salvage.js'
 import { type DiskTopic, mayHoldRecords } from './disk-topics.js'
 
 /** Offsets of a log that the best log of its partition has replaced with others. */
-export interface DivergedTail extends TopicPartition {
+interface DivergedTail extends TopicPartition {
   readonly broker: number
   readonly offsets: number
 }

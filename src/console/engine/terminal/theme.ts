@@ -98,7 +98,7 @@ export function drawLine(line: Line, width: number, theme: Theme): string {
 }
 
 /** Neighbours of one meaning as one piece: each piece costs its sequences. */
-export function joined(parts: readonly Span[]): readonly Span[] {
+function joined(parts: readonly Span[]): readonly Span[] {
   const pieces: Span[] = []
   for (const part of parts) {
     const last = pieces.at(-1)
