@@ -31,8 +31,8 @@ export interface Reading {
   readonly missingFolders: ReadonlySet<string>
   /** Brokers whose disks the profile's inspect command can read on their hosts. Absent: none. */
   readonly inspectable?: ReadonlySet<number>
-  /** A shell can be had on the brokers' hosts. */
-  readonly reachesHosts?: true
+  /** `Hosts.key` of the settings that give a shell on the brokers' hosts. Absent: there are none. */
+  readonly hostsVia?: string
   /** The voters in a running broker's configuration. They are read only where no quorum reports them. */
   readonly configuredVoters?: readonly number[]
   /** How long a protective stop must be seen to hold. Absent: the default. ms */

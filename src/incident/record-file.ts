@@ -151,6 +151,7 @@ const look = z.object({
   broker: z.int(),
   logDir: z.string().nullable(),
   faults: z.array(startFaultSchema),
+  via: z.string().nullable(),
   at: date,
 } satisfies Fields<HostRead>)
 

@@ -86,6 +86,8 @@ export interface HostRead {
   readonly logDir: string | null
   /** What keeps the broker from starting, or from serving its logs. */
   readonly faults: readonly StartFault[]
+  /** `Hosts.key` of the settings that reached it. Null: the faults are known from a mount, an inspection or an undo. */
+  readonly via: string | null
   readonly at: Date
 }
 

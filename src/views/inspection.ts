@@ -19,6 +19,9 @@ import { nextCommand, programOn } from './program.js'
 /** Epochs of one log that a row names, the newest ones. */
 const EPOCHS_SHOWN = 3
 
+const NOT_COMPARED =
+  'Its cluster id and topic ids were not compared with the cluster, and may be wrong: add --bootstrap-server.'
+
 type Offsets = NonNullable<InspectedLog['offsets']>
 
 /** A cell of a log whose offsets could be read. */
@@ -55,15 +58,15 @@ export function inspectionHeadline(inspection: Inspection): string {
   const worst = inspection.faults?.find(isHarmful)?.reaction
   const found = damaged > 0 ? `, ${count(damaged)} damaged` : worst === undefined ? ', no damage found' : ''
   const served = logs.filter((log) => log.served).length
+  const some = `${worst === undefined ? '' : 'ONLY '}${count(served)}`
+  const share = served === logs.length ? 'all' : served === 0 ? 'NONE' : some
   const start =
-    worst === 'exits'
-      ? 'Kafka will NOT START on these directories.'
-      : `Kafka will start, and serve ${served === logs.length ? 'all' : `${worst === undefined ? '' : 'ONLY '}${count(served)}`} of them.`
+    worst === 'exits' ? 'Kafka will NOT START on these directories.' : `Kafka will start, and serve ${share} of them.`
   return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${start}`
 }
 
 function faultFacts({ cause, remedy, cost, reaction }: StartFault): Document {
-  if (reaction === 'starts') return sentences([cause], 'muted')
+  if (reaction === 'starts' && remedy === null) return sentences([cause], 'muted')
   const rows = facts(
     ['Cause', cause, 'danger'],
     remedy === null ? null : ['Remedy', remedy],
@@ -79,7 +82,7 @@ export function changesTable(changes: readonly Change[]): Document {
     { title: 'FILE', cut: 'middle', cell: (change) => changeWords(change)[1] },
     { title: 'TO', drop: 1, cell: (change) => changeWords(change)[2] },
   ]
-  return table(columns, changes)
+  return table(changes.some((change) => changeWords(change)[2] !== '') ? columns : columns.slice(0, 2), changes)
 }
 
 /** `file`: where the inspection was written. Null: nowhere. */
@@ -87,7 +90,8 @@ export function inspectionReport(
   inspection: Inspection,
   file: string | null,
   all: boolean,
-  connection: ConnectionOptions = {},
+  connection: ConnectionOptions,
+  checked: { readonly isCompared: boolean; readonly changes: readonly Change[] },
 ): Document {
   const { clusterId, broker, host, inspectedAt, directories, faults = [], lastStart = null } = inspection
   const run = programOn({})
@@ -101,7 +105,9 @@ export function inspectionReport(
       `Cluster ${clusterId ?? 'unknown'}, read on ${host} at ${utcText(new Date(inspectedAt))}.`,
     ]),
     ...sentences([lastStart === null ? null : `At its last start: ${lastStart}`], 'warning'),
+    ...sentences([checked.isCompared ? null : NOT_COMPARED], 'warning'),
     ...faults.flatMap(faultFacts),
+    ...section('The remedies, file by file', changesTable(checked.changes)),
     ...directories.flatMap((directory) => directorySection(directory, all)),
     { line: '' },
     ...sentences([

@@ -127,6 +127,6 @@ function declareLines(
     ...answerLines(step),
     ...say(hints[question]),
     ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
-    ...(question === 'down' && assessment.view.reachesHosts !== true ? say(LOOK_INSTEAD) : []),
+    ...(question === 'down' && assessment.view.hostsVia === undefined ? say(LOOK_INSTEAD) : []),
   ]
 }

@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import type { Assessment } from '../assessment/assessment.js'
 import type { CopiedLog, Move, Step } from '../assessment/steps/step.js'
 import { alternativeText } from '../assessment/steps/text.js'
@@ -45,15 +46,18 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
 function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
   const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.`
   return [
-    ...riskSentences([...new Set(findings.flatMap(({ cost }) => cost ?? []))]),
-    ...sentences([`${counted(changes.length, 'change')}, which can be undone. Nothing is deleted.${kept}`]),
+    ...riskSentences(
+      findings.flatMap(({ cost, paths }) => (cost === null ? [] : `${basename(paths[0] ?? '')}: ${cost}`)),
+    ),
+    ...sentences([
+      `${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses them until the broker starts.${kept}`,
+    ]),
   ]
 }
 
 /** The step's reason has the first cause. */
 function remedyDetails({ findings, changes }: RemedyPlan): Document {
-  const texts = findings.map(({ cause, remedy }) => (findings.length === 1 ? remedy : `${cause} ${remedy}`))
-  return [...sentences(texts), ...changesTable(changes)]
+  return [...sentences(findings.slice(1).map(({ cause }) => cause)), ...changesTable(changes)]
 }
 
 /** A write that truncates records reads as their loss, unless the steps that save them are named. */

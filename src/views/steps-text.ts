@@ -106,7 +106,7 @@ export function hostAdvice(
   if (action.kind === 'start') {
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
     const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
-    const otherwise = action.changed.length === 0 ? 'Leave its disks as they are.' : ''
+    const otherwise = action.changed.length === 0 && action.faults === undefined ? 'Leave its disks as they are.' : ''
     return `${accept.includes('repairDisk') ? first : otherwise} ${where}`.trim()
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'

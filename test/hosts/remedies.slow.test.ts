@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
   appendFileSync,
@@ -139,6 +140,43 @@ test('--read-only looks, and changes nothing on a host', async () => {
   expect([dirs(), (await open())[0]]).toEqual([before, 'remedy-1'])
 })
 
+test('the printed undo runs as it stands, and the start then names the fault without a host prefix', async () => {
+  const { night, disk, json } = await onHosts()
+  REMEDIED['lost+found']!.make(disk)
+  const { text } = (await json('recover', '--yes')).performed.at(-1)
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${text.slice(text.indexOf('undo-remedy'))}`], {
+    encoding: 'utf8',
+  })
+  expect((await runInProcess(['kafka-recovery', ...words.trimEnd().split('\n'), '--yes'])).exit).toBe(0)
+  expect(unwrapped((await night.run('status')).stdout)).toMatch(/Start broker 1\. First remedy this: \S+lost\+found/)
+})
+
+test('the start names the fault of a mounted disk until that is read without it', async () => {
+  const { night, disk } = await onHosts()
+  REMEDIED['lost+found']!.make(disk)
+  const afterReading = async () => {
+    await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', disk.a, '--log-dir', disk.b)
+    return unwrapped((await night.run('recover', '--yes')).stdout)
+  }
+  expect(await afterReading()).toMatch(/Start broker 1\. First remedy this/)
+  rmSync(join(disk.b, 'lost+found'), { recursive: true })
+  expect(await afterReading()).toMatch(/Start broker 1\. This can/)
+})
+
+test('a look that failed is repeated with corrected settings', async () => {
+  const { night, host, run, open } = await onHosts()
+  await night.run('recover', '--yes', '--host-prefix', 'false', '--host-log-dirs', host)
+  await run('recover', '--yes')
+  expect(await open()).toEqual(['start-1'])
+})
+
+test('inspect without a cluster says what it could not check, and names a stray', async () => {
+  const { disk } = await onHosts()
+  REMEDIED['a stray']!.make(disk)
+  const { stdout } = await runInProcess(['kafka-recovery', 'inspect', '--log-dir', disk.b])
+  expect(unwrapped(stdout)).toMatch(/serve NONE of them.*were not compared with the cluster.*rename the stray back/)
+})
+
 test('a remedy is not undone once the broker has run', async () => {
   const { disk, run, dirs, remedyFolder } = await onHosts()
   REMEDIED['a stray']!.make(disk)
@@ -202,10 +240,10 @@ describe('the state of the disks', () => {
 
   test('is asked for where the only directory that is named is blank, and brokers have two', async () => {
     const brokers = OUTAGE.brokers.map((broker) => ({ ...broker, logDirs: ['/a', '/b'] }))
-    const { disk, run, open } = await onHosts({ ...OUTAGE, brokers })
+    const { disk, run } = await onHosts({ ...OUTAGE, brokers })
     rmSync(join(disk.a, 'orders-1'), { recursive: true })
-    await run('recover', '--yes', '--host-log-dirs', disk.a)
-    expect((await open())[0]).toBe('declare-1')
+    const { stdout } = await run('recover', '--yes', '--host-log-dirs', disk.a)
+    expect(unwrapped(stdout)).toMatch(/do not show what became of its data.*needs your answer/)
   })
 
   test('is asked for where the host does not answer, and the recovery goes on from the answer', async () => {

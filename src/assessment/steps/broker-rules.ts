@@ -14,7 +14,7 @@ import {
 import { FREE, isCheaper, movedIn } from './cost.js'
 import { findingsOf, truncatedUnder } from './findings.js'
 import { afterStop } from './forecast.js'
-import { fixFirst } from './host-rules.js'
+import { fixFirst, knownFaults } from './host-rules.js'
 import { mayHold, type Partition, type Replica } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
@@ -134,7 +134,8 @@ function leadersAfter(partition: Partition, broker: number): readonly number[] {
   return findingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
 }
 
-function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host): Draft {
+function bringBack(world: World, host: Host): Draft {
+  const { id: broker, state, failedDirs, disks } = host
   if (state === 'up') return stopWhenReady(world, broker, 'repair', [])
 
   const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
@@ -153,6 +154,8 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
   const led = kept.filter((partition) => leadersAfter(partition, broker).length > 0)
   const electable = kept.filter((partition) => leadersAfter(partition, broker).length === 0)
   const emptied = own.filter(isEmptied)
+  // With a host prefix, a forecast has remedied them by now.
+  const faults = world.isForecast && world.view.hostsVia !== undefined ? [] : knownFaults(world, host)
   const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
   return {
     action: {
@@ -160,6 +163,7 @@ function bringBack(world: World, { id: broker, state, failedDirs, disks }: Host)
       broker,
       changed,
       isFenced: state === 'fenced',
+      ...(faults.length > 0 && { faults }),
       recovers: led.length,
       electable: electable.length,
       emptied: emptied.map((partition) => partition.state),

@@ -91,7 +91,7 @@ export function doubtedBrokers({ declared, view }: World, { state, replicas, isD
   // A look comes before the questions, and records that it finds on a stopped broker leave the doubt standing.
   const holdsMore = (holder: Replica): boolean =>
     holder.source === 'disk' && mayHold(holder) && suspects.some(({ log }) => log !== null && lacks(log, holder))
-  if (!replicas.some((replica) => isUnreadHolder(replica) || (view.reachesHosts === true && holdsMore(replica))))
+  if (!replicas.some((replica) => isUnreadHolder(replica) || (view.hostsVia !== undefined && holdsMore(replica))))
     return []
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }

@@ -1,6 +1,7 @@
 import { dirsOfTarget } from '../../incident/copies.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
+import type { HostRead } from '../../incident/record.js'
 import { hidesLog, type StartFault } from '../../incident/start-faults.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { missingHosts } from './path.js'
@@ -9,7 +10,7 @@ import type { Host, World } from './world.js'
 
 /** Where the hosts can be reached, their disks are looked at before anyone is asked about them. */
 export function lookAtHosts(world: World): Draft[] {
-  if (world.view.reachesHosts !== true) return []
+  if (world.view.hostsVia === undefined) return []
   const look = (broker: number, logDir: string | null): Draft => ({
     action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look: { logDir } },
     partitions: [],
@@ -20,10 +21,7 @@ export function lookAtHosts(world: World): Draft[] {
     .flatMap(({ id, failedDirs, disks }) =>
       failedDirs
         .filter((path) => {
-          const [last, fact] = [
-            lookAt(world.incident.progress, id, path),
-            disks.pending.find((one) => one.logDir === path),
-          ]
+          const [last, fact] = [lastLook(world, id, path), disks.pending.find((one) => one.logDir === path)]
           if (fact === undefined) return last === undefined
           // A directory that is to be emptied may still be readable.
           return fact.disks === 'emptied' && (last === undefined || fact.at > last.at)
@@ -33,8 +31,15 @@ export function lookAtHosts(world: World): Draft[] {
   return [...stopped.map(({ id }) => look(id, null)), ...failed]
 }
 
+/** A look with other settings does not count: they may have been wrong. */
+function lastLook({ incident, view }: World, broker: number, logDir: string | null): HostRead | undefined {
+  const last = lookAt(incident.progress, broker, logDir)
+  return last?.via === view.hostsVia ? last : undefined
+}
+
 /** A look is repeated after each later declaration, since the operator may have repaired the host or its disks. */
-function isToLookAt({ incident: { progress } }: World, { id, disks }: Host): boolean {
+function isToLookAt(world: World, { id, disks }: Host): boolean {
+  const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
   const isLost = pending.some((fact) => fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied'))
   // A look would replace the paths of an old disk, or of a copy's target. Any other mount does not show the host's faults.
@@ -42,15 +47,20 @@ function isToLookAt({ incident: { progress } }: World, { id, disks }: Host): boo
     (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isGivenUp || isLost || isReadElsewhere) return false
-  const last = lookAt(progress, id, null)
+  const last = lastLook(world, id, null)
   return last === undefined || pending.some(({ at }) => at > last.at)
 }
 
-/** The faults that the last look found on a stopped broker that is to start again. */
-function faultsOf({ incident, view }: World, { id, state, disks }: Host): readonly StartFault[] {
+/** The faults that are known of a stopped broker that is to start again. */
+export function knownFaults({ incident }: World, { id, state, disks }: Host): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
   const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
-  return view.reachesHosts === true && state === 'down' && disks.returns && isCurrent ? last.faults : []
+  return state === 'down' && disks.returns && isCurrent ? last.faults : []
+}
+
+/** Those that steps can remedy, or check again. */
+function faultsOf(world: World, host: Host): readonly StartFault[] {
+  return lastLook(world, host.id, null) === undefined ? [] : knownFaults(world, host)
 }
 
 /** A log that Kafka would not load counts as empty, so remedies come before any election is chosen. */

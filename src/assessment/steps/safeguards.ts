@@ -52,7 +52,7 @@ function isPlainStart({ action }: Draft): boolean {
 
 /** On a host that is reached, the disks are looked at and remedied after any stop, so a repair's stop has to hold too. */
 function isToHold(action: Action, view: Reading): action is Action & { readonly kind: 'stop' } {
-  return mustHold(action) || (action.kind === 'stop' && view.reachesHosts === true)
+  return mustHold(action) || (action.kind === 'stop' && view.hostsVia !== undefined)
 }
 
 /** What the incident record has to know of a path. */

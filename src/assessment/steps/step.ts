@@ -120,6 +120,8 @@ export type Action =
       readonly truncates: number
       /** Whether a log that was not read may lead a partition of which records were saved. */
       readonly mayCutSaved: boolean
+      /** What is known to keep it from starting or serving, and what no earlier step remedies. Absent: nothing. */
+      readonly faults?: readonly StartFault[]
       /** Other nodes that have to run first, as controllers only, for it to find a quorum. */
       readonly controllerOnly?: readonly number[]
       /** Its node runs as a controller only, and is restarted with both roles. */

@@ -315,6 +315,7 @@ function startWords(action: ActionOf<'start'>): Words {
         ? `Reconnect broker ${broker} to the controller, or restart it.`
         : `Start broker ${broker}${how}.`,
     reason: [
+      ...(action.faults ?? []).map((fault) => `First remedy this: ${faultText(fault)}`),
       ...(emptied.length === 0
         ? []
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),

@@ -5,11 +5,12 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { expectedBy } from '../../recovery/drive/examine.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import { diagnose, expectedOf, withFindings } from '../../salvage/inspection/diagnose.js'
+import { changesOf, diagnose, expectedOf, withFindings } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
 import { readLastStart } from '../../salvage/inspection/server-log.js'
 import { InUseError, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import type { Change } from '../../salvage/remedy/changes.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { inspectionHeadline, inspectionReport } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
@@ -37,14 +38,15 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
   // The server.log of directories on this machine is here too.
   const { serverLog: _, ...withoutLog } = options
   const isLocal = paths.every((path) => parseHostPath(path) === null)
-  const inspection = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
+  const { inspection, ...checked } = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
     interruption.whileReading(inspected(disks, assessment, paths, options, interruption.signal)),
   )
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)
   const all = options.all === true
   if (isPiped) output.note(inspectionHeadline(inspection))
   if (isPiped || output.json) output.document(inspectionDocument(inspection))
-  else output.text(documentText(inspectionReport(inspection, file, all, options), { width: output.columns, all }))
+  else
+    output.text(documentText(inspectionReport(inspection, file, all, options, checked), { width: output.columns, all }))
   return EXIT.done
 }
 
@@ -54,7 +56,7 @@ async function inspected(
   paths: readonly string[],
   options: InspectOptions,
   stop: AbortSignal,
-): Promise<Inspection> {
+): Promise<{ readonly inspection: Inspection; readonly isCompared: boolean; readonly changes: readonly Change[] }> {
   const remote = parseHostPath(paths[0] ?? '')
   const broker = options.broker ?? remote?.broker
   const layout = remote === null ? null : await disks.layoutOf(remote.broker)
@@ -73,8 +75,10 @@ async function inspected(
       ? expectedOf(found.broker, role === null ? null : role !== 'broker')
       : expectedBy(assessment, found.broker, role)
   const lastStart = typeof last === 'string' ? last : last?.cause
+  const findings = await diagnose(disks, found, expected, stop)
   return {
-    ...withFindings(found, await diagnose(disks, found, expected, stop)),
-    ...(lastStart != null && { lastStart }),
+    inspection: { ...withFindings(found, findings), ...(lastStart != null && { lastStart }) },
+    isCompared: expected.partitions !== null,
+    changes: changesOf(findings),
   }
 }

@@ -20,12 +20,12 @@ interface UndoRemedyOptions extends ConnectionOptions, JsonOption, AllOption {
 export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (context, options, [path = '']) => {
   const { output, interruption } = context
   const journal = await readRemedy(resolve(path))
-  const { clusterId, broker } = journal
+  const { clusterId, broker, faults } = journal
   return withDisksOf(context, options, [hostPath(broker)], async (disks) => {
     const changes = await interruption.whileReading(changesToUndo(disks, journal))
     if (changes.length === 0)
       throw new CliError(EXIT.refused, `${path}: none of its changes is in place; nothing was changed`)
-    output.note(`Undoes these changes on broker ${broker}, which brings its faults back:`)
+    output.note(`The remedy made these changes on broker ${broker}. Each is reversed, which brings the faults back:`)
     for (const line of documentText(changesTable(changes), { width: output.columns, all: options.all === true })) {
       output.note(typeof line === 'string' ? line : line.text)
     }
@@ -36,7 +36,12 @@ export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (conte
     const step = { id: `undo-${at.getTime()}`, kind: 'undoRemedy', title: text, reason: '', broker, partitions: [] }
     if ((await stores.progress.load(clusterId)).id !== null) {
       const result = problem === null ? 'done' : 'failed'
-      await record(stores, clusterId, { type: 'hostChanged', broker, at }, { type: 'step', step, result, text, at })
+      await record(
+        stores,
+        clusterId,
+        { type: 'hostRead', broker, logDir: null, faults, via: null, at },
+        { type: 'step', step, result, text, at },
+      )
     }
     if (output.json) output.document({ clusterId, broker, changes, problem })
     else output.text([text])

@@ -5,6 +5,7 @@ import { type SavePorts, saveCut } from '../../recovery/drive/election.js'
 import type { DrivePorts } from '../../recovery/drive/performing.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
+import { connectionWords, startedAs } from '../../views/command-line.js'
 import type { SalvageOptions } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
@@ -34,8 +35,9 @@ export function driveSession(session: Session, options: DriveOptions): DriveSess
     timeLimitMs,
     pollMs,
     read: () => session.read(),
-    portsAt: ({ connected }) => ({
+    portsAt: ({ connected, connection }) => ({
       ...local,
+      commandOf: (...words) => [...startedAs('kafka-recovery'), ...words, ...connectionWords(connection)],
       cluster: connected?.cluster ?? null,
       clusterName: connected?.reportName ?? null,
       requestTimeoutMs: connected?.requestTimeoutMs ?? 0,

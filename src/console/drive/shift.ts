@@ -95,6 +95,7 @@ export function drivePortsIn({ place }: ConsoleData, services: ConsoleServices):
     clock: systemClock,
     folders: stepTools.folders,
     clusterName: place.name,
+    commandOf: (...words) => [...place.program, ...words, ...place.connectionOptions],
     maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND,
   }
 }

@@ -322,7 +322,7 @@ export class Driver<R extends Read> {
   #watchOf(step: Step, reading: R): { readonly watch: StartWatch; said: string } | null {
     const { action, id } = step
     const { assessment } = reading
-    if (action.kind !== 'start' || assessment.view.reachesHosts !== true) return null
+    if (action.kind !== 'start' || assessment.view.hostsVia === undefined) return null
     const disks = (): Disks => disksOf(this.session.portsAt(reading).hosts, assessment)
     const watched = this.#watches.get(id) ?? { watch: new StartWatch(action.broker, disks), said: '' }
     this.#watches.set(id, watched)

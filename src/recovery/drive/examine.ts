@@ -1,17 +1,17 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { disksIn } from '../../incident/disks.js'
-import { causesText, isHarmful } from '../../incident/start-faults.js'
+import { isHarmful } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks, Layout } from '../../salvage/files/hosts.js'
-import { diagnose, type Finding } from '../../salvage/inspection/diagnose.js'
+import { diagnose, type Finding, faultOf } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import type { Inspection } from '../../salvage/inspection/inspection.js'
 import type { Expected } from '../../salvage/inspection/start-checks.js'
 import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
 import { type MountedLogDir, openLogDirs, pathsOf } from '../../salvage/log-dir/mounted-log-dir.js'
-import { diskReadOf, type Joined } from './join-inspection.js'
+import { diskReadOf, faultsNoted, type Joined } from './join-inspection.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type Job, type LocalPerformer } from './performing.js'
 
@@ -121,9 +121,7 @@ export async function inspect({ assessment, action }: Job<'inspect'>, performer:
   const faults = findings.filter(
     (one) => isHarmful(one) && one.reaction !== 'empty' && !['denied', 'full'].includes(one.code),
   )
-  const warning =
-    faults.length === 0 || !disksIn(assessment.incident)(broker).returns
-      ? []
-      : [`Before broker ${broker} starts: ${causesText(faults)} Run inspect for the remedy.`]
-  return { isDone: true, text: joined.text, notes: [...warning, ...joined.notes], events: [joined.event] }
+  const isMounted = mounts.every((path) => parseHostPath(path) === null)
+  const noted = isMounted ? faultsNoted(assessment, broker, faults.map(faultOf), joined.event.at) : []
+  return { isDone: true, text: joined.text, notes: [...joined.notes], events: [joined.event, ...noted] }
 }

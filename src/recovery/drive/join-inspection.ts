@@ -4,10 +4,11 @@ import { partitionsText } from '../../assessment/steps/text.js'
 import { leaderLog } from '../../incident/detectors/held-logs.js'
 import { disksIn } from '../../incident/disks.js'
 import type { DiskLog, IncidentEvent } from '../../incident/event.js'
+import { lookAt } from '../../incident/host-reads.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
 import type { StepSummary } from '../../incident/record.js'
-import { faultText, isHarmful } from '../../incident/start-faults.js'
+import { isHarmful, type StartFault } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
@@ -52,9 +53,7 @@ export async function joinInspection(
   refuseUnfit(assessment, inspection, source)
   const joined = await diskReadOf(assessment, inspection, [], ports)
   const { event, text } = joined
-  const faults = (inspection.faults ?? [])
-    .filter(isHarmful)
-    .map((fault) => `Before broker ${broker} starts: ${faultText(fault)}`)
+  const faults = faultsNoted(assessment, broker, (inspection.faults ?? []).filter(isHarmful), event.at)
   const id = `inspected-${broker}-${Date.parse(inspectedAt)}`
   const asked = assessment.steps.find(
     (step) => step.state === 'ready' && step.broker === broker && isFetch(step.action),
@@ -62,8 +61,19 @@ export async function joinInspection(
   const step: StepSummary = asked ?? { id, kind: 'inspect', title: text, reason: '', broker, partitions: [] }
   const isRepeated = assessment.done.some((done) => done.id === step.id)
   const noted: IncidentEvent[] = isRepeated ? [] : [{ type: 'step', step, result: 'done', text, at: event.at }]
-  await record(ports, assessment.view.snapshot.clusterId, event, ...noted)
-  return { ...joined, notes: [...faults, ...joined.notes] }
+  await record(ports, assessment.view.snapshot.clusterId, event, ...faults, ...noted)
+  return joined
+}
+
+/** The faults of disks that no host prefix has reached, for the broker's start to name. They replace earlier ones. */
+export function faultsNoted(
+  { incident }: Assessment,
+  broker: number,
+  faults: readonly StartFault[],
+  at: Date,
+): IncidentEvent[] {
+  const isNews = faults.length > 0 || lookAt(incident.progress, broker, null)?.via === null
+  return isNews ? [{ type: 'hostRead', broker, logDir: null, faults, via: null, at }] : []
 }
 
 function refuseUnfit(assessment: Assessment, inspection: Inspection, source: string): void {

@@ -46,7 +46,8 @@ export async function look(
     throw error
   })
   const faults = examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
-  const looked: IncidentEvent = { type: 'hostRead', broker, logDir, faults, at: performer.clock.now() }
+  const via = performer.hosts?.key ?? null
+  const looked: IncidentEvent = { type: 'hostRead', broker, logDir, faults, via, at: performer.clock.now() }
   if (examined instanceof Error) {
     const cause = examined instanceof InUseError ? await runningText(disks, broker) : examined.message
     return {

@@ -8,7 +8,6 @@ import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
-import { commandText } from '../../lib/text/command-text.js'
 import { counted, durationText, shareText } from '../../lib/text/wording.js'
 import { checkCopy, copyLogs } from '../../salvage/copy/copy-logs.js'
 import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../salvage/copy/request.js'
@@ -17,7 +16,7 @@ import type { Disks, Hosts } from '../../salvage/files/hosts.js'
 import { inspect } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { newFolder } from './perform-save.js'
-import { disksOf, type Job, type LocalPerformer } from './performing.js'
+import { commandFor, disksOf, type Job, type LocalPerformer } from './performing.js'
 
 /** What the estimate of a preview assumes: a hard disk, or a network of 1 Gbit/s. */
 const BYTES_PER_SECOND = 100 * 1024 * 1024
@@ -42,7 +41,8 @@ export async function copy({ assessment, step, action }: Job<'copy'>, performer:
   const readBack = await inspect({ assessment, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
   const kept = copied === 0 || result.keptIn.length === 0 ? '' : ` Its old logs are in ${result.keptIn.join(' and ')}.`
-  const undo = copied === 0 ? '' : ` To undo it, run: ${commandText(['kafka-recovery', 'undo-copy', folder])}`
+  const isOnHost = dirs.some((dir) => parseHostPath(dir) !== null)
+  const undo = copied === 0 ? '' : ` To undo it, run: ${commandFor(isOnHost ? performer : {}, 'undo-copy', folder)}`
   return {
     isDone,
     text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undo}`,

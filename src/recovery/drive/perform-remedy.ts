@@ -3,15 +3,14 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
-import { commandText } from '../../lib/text/command-text.js'
 import { counted } from '../../lib/text/wording.js'
-import { changesOf } from '../../salvage/inspection/diagnose.js'
+import { changesOf, faultOf } from '../../salvage/inspection/diagnose.js'
 import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
 import { type ExaminePorts, examine, placeOnHost } from './examine.js'
 import { look } from './look.js'
 import type { RemedyPlan, StepOutcome } from './operator.js'
 import { newFolder } from './perform-save.js'
-import { disksOf, type Job, type LocalPerformer } from './performing.js'
+import { commandFor, disksOf, type Job, type LocalPerformer } from './performing.js'
 
 /** It only reads. Undefined: the step is no remedy. */
 export async function planRemedy(
@@ -48,12 +47,12 @@ export async function remedy(
   const { clusterId } = assessment.view.snapshot
   const onProgress = (done: number): void =>
     performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
-  const plan = { clusterId, broker, name: basename(folder), dirs, changes }
+  const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(faultOf) }
   const problem = await applyRemedy(disksOf(performer.hosts, assessment), plan, folder, onProgress)
   const after = await look(assessment, broker, null, performer)
   const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
   const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
-  const undo = `To undo it before the broker starts, run with your connection options: ${commandText(['kafka-recovery', 'undo-remedy', folder])}`
+  const undo = `To undo it before the broker starts, run: ${commandFor(performer, 'undo-remedy', folder)}`
   return { ...after, isDone: problem === null && after.isDone && !isLeft, text: `${made}. ${after.text} ${undo}` }
 }
 

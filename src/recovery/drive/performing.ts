@@ -5,6 +5,7 @@ import type { JournalPlace } from '../../election/journal/journal.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { Clock } from '../../lib/clock.js'
+import { commandText } from '../../lib/text/command-text.js'
 import { type Disks, type Hosts, localDisks } from '../../salvage/files/hosts.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
@@ -21,6 +22,8 @@ export interface DrivePorts extends IncidentStores {
   readonly hosts?: Hosts
   /** `salvages`: each salvage is a new folder below it. */
   readonly folders: { readonly salvages: string; readonly salvageIndex: string; readonly reports: string }
+  /** This program's command line for the same cluster and hosts. Absent: it has no connection options. */
+  readonly commandOf?: (...words: readonly string[]) => readonly string[]
   /** What reports call the cluster. */
   readonly clusterName: string | null
   readonly readOnly: boolean
@@ -28,6 +31,11 @@ export interface DrivePorts extends IncidentStores {
   readonly requestTimeoutMs: number
   /** For each broker; null: no limit. */
   readonly maxBytesPerSecond: number | null
+}
+
+/** A command that the operator can paste. */
+export function commandFor({ commandOf }: Pick<DrivePorts, 'commandOf'>, ...words: readonly string[]): string {
+  return commandText(commandOf?.(...words) ?? ['kafka-recovery', ...words])
 }
 
 /** The disks for one step, on hosts as the cluster or the record names them. */

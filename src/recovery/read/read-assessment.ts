@@ -176,7 +176,7 @@ export async function observeAndAssess(
   const held: Reading = {
     ...read,
     alarms,
-    ...(ports.hosts?.settings != null && { reachesHosts: true }),
+    ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
     ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
   }
   const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)

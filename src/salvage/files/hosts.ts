@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { resolve } from 'node:path'
 import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
 import type { HostSettings } from '../../kafka/config/host-settings.js'
@@ -47,6 +48,11 @@ export class Hosts {
     readonly settings: HostSettings | null = null,
     private readonly readOnly = false,
   ) {}
+
+  /** Tells one set of settings from another. Null: there are none. */
+  get key(): string | null {
+    return this.settings && createHash('sha256').update(JSON.stringify(this.settings)).digest('hex').slice(0, 16)
+  }
 
   /** @param addressOf the host name of a broker. Null: it is not known. */
   disks(addressOf: (broker: number) => string | null = () => null): Disks {

@@ -62,8 +62,11 @@ export interface StartCheck {
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 const MOVE = 'Move it out of the log directory.'
 const CHECKPOINT_PHRASE = 'Error while reading checkpoint file'
+const REBUILD_EPOCHS =
+  'Move it out, with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it.'
 const SECOND_RESTART =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until a second restart.'
+const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID".`
 const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`
 
 const aside = (path: string): Change => ({ kind: 'aside', path })
@@ -207,8 +210,8 @@ export const START_CHECKS = {
     reaction: 'offline',
     is: 'is damaged',
     phrase: new RegExp(`${CHECKPOINT_PHRASE} .*${EPOCH_CHECKPOINT}`),
-    remedy: 'Write it again from the leader epochs of the batches.',
-    byHand: 'Move it out, with the recovery-point checkpoint and .kafka_cleanshutdown: Kafka then rebuilds it.',
+    remedy: `Write it again from the leader epochs of the batches. By hand: ${REBUILD_EPOCHS}`,
+    byHand: REBUILD_EPOCHS,
     find: ({ logs }, { owner }) =>
       logs
         .filter(({ epochsFile }) => epochsFile === 'damaged')
@@ -232,7 +235,7 @@ export const START_CHECKS = {
     reaction: 'exits',
     is: 'is damaged',
     phrase: /Error while reading partition metadata file|base64-encoded UUID|PartitionMetadataReadBuffer/,
-    remedy: 'Write the topic id into it again.',
+    remedy: WRITE_TOPIC_ID,
     byHand: `${FIND_TOPIC_ID} If the topic was deleted, move the whole folder out.`,
     find: ({ logs }, scene) =>
       logs
@@ -247,7 +250,7 @@ export const START_CHECKS = {
     reaction: 'empty',
     is: 'is missing',
     phrase: null,
-    remedy: 'Write the topic id into it.',
+    remedy: WRITE_TOPIC_ID,
     byHand: FIND_TOPIC_ID,
     find: ({ logs, meta }, scene) =>
       logs
@@ -262,7 +265,7 @@ export const START_CHECKS = {
     reaction: 'empty',
     is: 'has another topic id, though the cluster counts on this replica',
     phrase: null,
-    remedy: "Write the topic's id into it.",
+    remedy: WRITE_TOPIC_ID,
     cost: 'If the topic was deleted and created again just as the broker stopped, its old records return.',
     find: ({ logs }, scene) =>
       logs
@@ -325,6 +328,22 @@ export const START_CHECKS = {
         ? []
         : [{ path: snapshot, changes: isSafe ? [aside(join(path, METADATA_FOLDER))] : null }]
     },
+  },
+  otherStray: {
+    reaction: 'starts',
+    is: 'holds records that Kafka has set aside, and does not serve',
+    phrase: null,
+    byHand:
+      "If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id.",
+    find: ({ logs }, scene) =>
+      logs
+        .filter((log) => log.role === 'stray' && endOf(log) > 0 && mayBeAssigned(log, scene))
+        .filter(
+          (log) =>
+            (scene.partitions === null || hasOtherId(log, scene)) &&
+            !scene.current.get(partitionName(log))?.some(holdsRecords),
+        )
+        .map(({ path }) => ({ path, changes: null })),
   },
   setAside: {
     reaction: 'starts',

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { z } from 'zod'
+import { startFaultSchema } from '../../incident/start-faults.js'
 import { replaceFile } from '../../lib/files/cluster-file.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { readRegularFile } from '../../lib/files/input-file.js'
@@ -31,6 +32,8 @@ const journalSchema = z
     /** By log directory: `lastRunOf` before the remedy. */
     dirs: z.record(z.string(), z.number().nullable()),
     changes: z.array(changeSchema),
+    /** What they remedy, and an undo brings back. */
+    faults: z.array(startFaultSchema),
   })
   .refine(
     ({ dirs, changes }) =>
@@ -43,7 +46,7 @@ const journalSchema = z
 /** Written whole before the first change. The disk itself shows how far a run came, so it is never updated. */
 export type RemedyJournal = z.output<typeof journalSchema>
 
-export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name'> {
+export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name' | 'faults'> {
   readonly dirs: readonly string[]
   readonly changes: readonly Change[]
 }

@@ -97,8 +97,7 @@ const emptiedLedger = offline(
 
 export const emptiedLeader: NamedScenario = {
   clusterId: 'SIMULATED-emptied-leader',
-  teaches:
-    'a replaced disk on the last leader: any election makes its empty log the leader; stop broker 1 first',
+  teaches: 'a replaced disk on the last leader: any election makes its empty log the leader; stop broker 1 first',
   brokers: [broker(1), broker(2), broker(3), broker(4, { state: 'down' })],
   topics: [
     {
