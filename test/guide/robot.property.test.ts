@@ -51,6 +51,7 @@ const RARE_WITH_HOSTS = {
   'a supervisor starts a broker that was stopped for a remedy': 320,
   'a failed directory that is to be emptied has the only copy': 1037,
   'one of two directories was replaced earlier, and has new records': 1131,
+  'a topic id is missing while no broker answers': 1908,
   'a replica is in none of the directories that are left': 159,
   'an emptied directory held a partition that was never written': 1096,
 }

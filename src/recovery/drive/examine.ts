@@ -42,6 +42,7 @@ export function expectedBy({ view, incident }: Assessment, broker: number, role:
     broker,
     clusterId: snapshot.clusterId,
     partitions: isLive ? new Map(snapshot.partitions.map((state) => [partitionName(state), state])) : null,
+    knownIds: new Map(snapshot.partitions.map(({ topic, topicId }) => [topic, topicId])),
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
     directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
     isVoter: role === null ? (voters?.some(({ id }) => id === broker) ?? null) : role !== 'broker',

@@ -17,7 +17,16 @@ export interface Finding extends StartFault {
 
 /** What is known of a broker without a cluster. */
 export function expectedOf(broker: number, isVoter: boolean | null = null): Expected {
-  return { broker, clusterId: null, partitions: null, brokers: null, directoryIds: [], isVoter, spare: new Set() }
+  return {
+    broker,
+    clusterId: null,
+    partitions: null,
+    knownIds: new Map(),
+    brokers: null,
+    directoryIds: [],
+    isVoter,
+    spare: new Set(),
+  }
 }
 
 /** What Kafka will do with the inspected directories, worst first. It writes nothing. */

@@ -17,6 +17,8 @@ export interface Expected {
   readonly clusterId: string | null
   /** By partitionName. Null: not all partitions are known. */
   readonly partitions: ReadonlyMap<string, PartitionState> | null
+  /** By topic, also those that only the incident state has while no broker answers. */
+  readonly knownIds: ReadonlyMap<string, string | null>
   /** The ids of all brokers. Null: unknown. */
   readonly brokers: readonly number[] | null
   /** The directory ids that the broker last registered. Empty: unknown. */
@@ -462,7 +464,7 @@ function hasOtherId(log: LogFacts, scene: Scene): boolean {
 /** Without the cluster, the other logs of the topic give its id, if they agree. `folder`: where the log will be. */
 function writeTopicId(log: LogFacts, folder: string, scene: Scene): Change[] | null {
   const [sibling = null, ...others] = scene.partitions === null ? (scene.topicIds.get(log.topic) ?? []) : []
-  const topicId = stateOf(log, scene)?.topicId ?? (others.length === 0 ? sibling : null)
+  const topicId = scene.knownIds.get(log.topic) ?? (others.length === 0 ? sibling : null)
   if (topicId === null) return null
   const path = join(folder, TOPIC_ID_FILE)
   return [
