@@ -124,5 +124,5 @@ export async function inspect({ assessment, action }: Job<'inspect'>, performer:
   )
   const isMounted = mounts.every((path) => parseHostPath(path) === null)
   const noted = isMounted ? faultsNoted(assessment, broker, faults.map(faultOf), joined.event.at) : []
-  return { isDone: true, text: joined.text, notes: [...joined.notes], events: [joined.event, ...noted] }
+  return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted] }
 }

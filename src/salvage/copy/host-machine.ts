@@ -3,12 +3,12 @@ import { basename, dirname, join } from 'node:path'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { HostError } from '../files/files.js'
+import { HostError, type Ownership } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
-import { quoted, type ScriptOptions, type Shell } from '../files/shell.js'
+import { pathWord, quoted, type ScriptOptions, type Shell } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
-import { ASIDE, type Hold, type Machine, type Ownership, SCRATCH, stagingName } from './machine.js'
+import { ASIDE, type Hold, type Machine, SCRATCH, stagingName } from './machine.js'
 import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
 
 /** Syncing or removing a large file prints nothing. ms */
@@ -17,10 +17,9 @@ const SILENCE_MS = 900_000
 const STEP_MIB = 16
 const MIB = 1024 * 1024
 
-const word = (path: string): string => quoted(pathOnHost(path) || '/')
 const inFolder = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
 const owned = (path: string, { uid, gid, mode }: Ownership, bits: number): string =>
-  `chown ${uid}:${gid} ${word(path)} && chmod ${(mode & bits).toString(8)} ${word(path)}`
+  `chown ${uid}:${gid} ${pathWord(path)} && chmod ${(mode & bits).toString(8)} ${pathWord(path)}`
 
 /** @returns its output. @throws its last line as the system's error if it fails */
 async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
@@ -36,20 +35,20 @@ export function hostMachine(disks: Disks, place: string): Machine {
   const change = async (script: string) => void (await run(disks.writerOf(place).shell, script))
   return {
     async access(dir) {
-      const checks = `[ -w ${word(dir)} ] || echo EACCES; md5sum >/dev/null; dd iflag=fullblock status=none`
+      const checks = `[ -w ${pathWord(dir)} ] || echo EACCES; md5sum >/dev/null; dd iflag=fullblock status=none`
       const [user, problem = null] = (await read(`id -u; ${checks}; :`)).split('\n')
       return { user: Number(user), problem }
     },
     async entries(folder, names) {
       if (names.length === 0) return []
-      const lines = await read(`(cd ${word(folder)} && stat -c '0x%f %s %b' ${inFolder(names)})`)
+      const lines = await read(`(cd ${pathWord(folder)} && stat -c '0x%f %s %b' ${inFolder(names)})`)
       return lines.split('\n').map((line) => {
         const [mode = 0, size = 0, blocks = 0] = line.split(' ').map(Number)
         return { mode, size, blocks }
       })
     },
     allocatedIn: async (folder) =>
-      1024 * Number.parseInt(await read(`du -sk ${word(folder)} 2>/dev/null || echo 0`), 10),
+      1024 * Number.parseInt(await read(`du -sk ${pathWord(folder)} 2>/dev/null || echo 0`), 10),
     // sha256sum takes four times as long.
     newChecksum: () => createHash('md5'),
     async checksumOf(path, onBytes) {
@@ -64,17 +63,17 @@ export function hostMachine(disks: Disks, place: string): Machine {
           onBytes(bytes)
         } catch {}
       }
-      const text = await read(`{ { ${steps}; } <${word(path)} | md5sum; } 3>&1`, { onOutput })
+      const text = await read(`{ { ${steps}; } <${pathWord(path)} | md5sum; } 3>&1`, { onOutput })
       return /[0-9a-f]{32}/.exec(text)?.[0] ?? ''
     },
     makeDir: (path, owner) =>
       change(
         owner === null
-          ? `(umask 77 && mkdir -p ${word(path)})`
-          : `mkdir -m 777 ${word(path)} && ${owned(path, owner, 0o7777)}`,
+          ? `(umask 77 && mkdir -p ${pathWord(path)})`
+          : `mkdir -m 777 ${pathWord(path)} && ${owned(path, owner, 0o7777)}`,
       ),
     async create(path) {
-      const file = word(path)
+      const file = pathWord(path)
       await change(`(umask 77 && set -C && : >${file})`)
       return {
         write: (piece) => disks.writerOf(place).shell.append(pathOnHost(path), piece),
@@ -91,12 +90,12 @@ export function hostMachine(disks: Disks, place: string): Machine {
         close: async () => {},
       }
     },
-    link: (from, names, to) => change(`(cd ${word(from)} && ln ${inFolder(names)} ${word(to)})`),
-    rename: (from, to) => change(`mv -f ${word(from)} ${word(to)}`),
-    remove: (path) => change(`rm -rf ${word(path)}`),
-    sync: (folder) => change(`sync ${word(folder)}`),
+    link: (from, names, to) => change(`(cd ${pathWord(from)} && ln ${inFolder(names)} ${pathWord(to)})`),
+    rename: (from, to) => change(`mv -f ${pathWord(from)} ${pathWord(to)}`),
+    remove: (path) => change(`rm -rf ${pathWord(path)}`),
+    sync: (folder) => change(`sync ${pathWord(folder)}`),
     exchange(current, staged) {
-      const [here, next, aside] = [current, staged, join(dirname(staged), ASIDE, basename(current))].map(word)
+      const [here, next, aside] = [current, staged, join(dirname(staged), ASIDE, basename(current))].map(pathWord)
       // With neither log in place, the shell must not go on to remove the staging folder.
       const second = `mv ${next} ${here} || { mv ${aside} ${here} || exit 1; false; }`
       return change(
@@ -112,7 +111,7 @@ export function hostMachine(disks: Disks, place: string): Machine {
  * which tells its hold from that of a killed shell. A half exchange is rolled back before any release.
  */
 async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): Promise<Hold> {
-  const each = (script: string): string => `for d in ${dirs.map(word).join(' ')}; do ${script} || return; done`
+  const each = (script: string): string => `for d in ${dirs.map(pathWord).join(' ')}; do ${script} || return; done`
   const [meta, held] = [META_PROPERTIES, HELD_META].map((name) => `"$d/${name}"`)
   const asides = `"$d"/${stagingName('*')}/${SCRATCH}/${ASIDE}/*-[0-9]*`
   const rollBack = `for a in ${asides}; do [ ! -e "$a" ] || [ -e "$d/\${a##*/}" ] || mv "$a" "$d" || return; done`
@@ -127,7 +126,9 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   const signals = 'HUP INT PIPE TERM'
   const end = `trap - EXIT ${signals}; exec 8<&-`
   const [first = ''] = dirs.toSorted()
-  const rival = /\d+/.exec(await run(shell, `${functions.join('; ')}; command exec 8<${word(first)} && rivals`))?.[0]
+  const rival = /\d+/.exec(
+    await run(shell, `${functions.join('; ')}; command exec 8<${pathWord(first)} && rivals`),
+  )?.[0]
   if (rival !== undefined) {
     await run(shell, end)
     throw new RefusedError('running', `Another copy uses ${first}. Wait for it, or stop process ${rival} on that host.`)
@@ -143,7 +144,7 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   return {
     async confirm(dir) {
       // A start script that formats the directory writes a new meta.properties.
-      const isHeld = (await shell.run(`d=${word(dir)}; [ -e ${held} ] && [ ! -e ${meta} ]`)).status === 0
+      const isHeld = (await shell.run(`d=${pathWord(dir)}; [ -e ${held} ] && [ ! -e ${meta} ]`)).status === 0
       if (!isHeld || (await isInUse(disks, dir))) throw new PartitionRefusal(`broker ${broker} was started meanwhile`)
     },
     release: () =>

@@ -1,9 +1,6 @@
 import { join } from 'node:path'
-import { type FileInfo, type Files, unusable } from '../files/files.js'
+import { type Files, type Ownership, unusable } from '../files/files.js'
 import type { BrokerDirs } from './request.js'
-
-/** The owner and mode of a directory. Its files get the same, without the execute bits. */
-export type Ownership = Pick<FileInfo, 'uid' | 'gid' | 'mode'>
 
 /**
  * For new entries of a log directory. The directory itself may belong to root and be writable by the broker's group,

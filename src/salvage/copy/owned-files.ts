@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto'
 import { parseHostPath } from '../../lib/files/host-path.js'
+import type { Ownership } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
 import { CHUNK_BYTES, Chunks } from './chunks.js'
 import { hostMachine } from './host-machine.js'
-import type { Machine, Ownership } from './machine.js'
+import type { Machine } from './machine.js'
 import { PartitionRefusal } from './request.js'
 import { thisMachine } from './this-machine.js'
 

@@ -96,3 +96,6 @@ export async function isListedAsLocked(locks: string, inode: string, mountOf: ()
   const device = new RegExp(`^${mount} \\d+ (\\d+:\\d+) `, 'm').exec(info)?.[1]
   return device === undefined || devices.includes(device)
 }
+
+/** An owner and a mode. A copy gives files those of their directory, without the execute bits. */
+export type Ownership = Pick<FileInfo, 'uid' | 'gid' | 'mode'>

@@ -1,6 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { Socket } from 'node:net'
+import { pathOnHost } from '../../lib/files/host-path.js'
 import { HostError } from './files.js'
 
 export interface ShellResult {
@@ -25,6 +26,11 @@ const SAID_LENGTH = 2_000
 /** The marker is followed by a status of three digits. */
 const STATUS_BYTES = 3
 const BLOCK_BYTES = 64 * 1024
+
+/** A path as one word of a script for the machine that has it. */
+export function pathWord(path: string): string {
+  return quoted(pathOnHost(path) || '/')
+}
 
 /** A value as one word of a script, whatever it contains. */
 export function quoted(text: string): string {

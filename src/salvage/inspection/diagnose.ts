@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { REACTIONS, type Reaction, type StartFault } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
@@ -126,7 +127,7 @@ export function changesOf(findings: readonly Finding[]): Change[] {
       changes.flatMap(({ kind, path }) => (kind === 'aside' || kind === 'rename' ? path : [])),
     ),
   )
-  const isInMoved = (path: string): boolean => moved.has(path.slice(0, path.lastIndexOf('/')))
+  const isInMoved = (path: string): boolean => moved.has(dirname(path))
   const all = findings.flatMap(({ code, changes }) =>
     changes.filter(({ kind, path }) => kind === 'own' || code === 'stray' || !isInMoved(path)),
   )
@@ -137,11 +138,7 @@ export function changesOf(findings: readonly Finding[]): Change[] {
 export function withFindings(inspection: Inspection, findings: readonly Finding[]): Inspection {
   const unserved = new Set(
     findings.flatMap(({ code, reaction, paths }) =>
-      code === 'setAside'
-        ? paths
-        : reaction === 'empty'
-          ? paths.map((path) => path.slice(0, path.lastIndexOf('/')))
-          : [],
+      code === 'setAside' ? paths : reaction === 'empty' ? paths.map((path) => dirname(path)) : [],
     ),
   )
   const isDown = (directory: string): boolean =>

@@ -260,8 +260,7 @@ export const START_CHECKS = {
         .filter(
           (log) => log.idText === null && meta?.directoryId !== null && holdsRecords(log) && mayBeAssigned(log, scene),
         )
-        .filter((log) => !isSuperseded(log, scene))
-        .map((log) => ({ path: join(log.path, TOPIC_ID_FILE), changes: writeTopicId(log, log.path, scene) })),
+        .flatMap((log) => topicIdHits(log, scene)),
   },
   otherTopicId: {
     reaction: 'empty',
@@ -272,8 +271,7 @@ export const START_CHECKS = {
     find: ({ logs }, scene) =>
       logs
         .filter((log) => holdsRecords(log) && hasOtherId(log, scene) && isCountedOn(log, scene))
-        .filter((log) => !isSuperseded(log, scene))
-        .map((log) => ({ path: join(log.path, TOPIC_ID_FILE), changes: writeTopicId(log, log.path, scene) })),
+        .flatMap((log) => topicIdHits(log, scene)),
   },
   stray: {
     reaction: 'empty',
@@ -407,6 +405,10 @@ function checkpointHits({ damagedCheckpoints }: DirFacts, isOfLogStart: boolean)
   return damagedCheckpoints
     .filter(({ name }) => name.startsWith('log-start') === isOfLogStart)
     .map(({ path }) => ({ path, changes: [aside(path)] }))
+}
+
+function topicIdHits(log: LogFacts, scene: Scene): Hit[] {
+  return when(!isSuperseded(log, scene), join(log.path, TOPIC_ID_FILE), writeTopicId(log, log.path, scene))
 }
 
 function stateOf(log: LogFacts, { partitions }: Scene): PartitionState | undefined {

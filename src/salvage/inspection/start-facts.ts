@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import { AT } from '../../kafka/records/layout.js'
 import { groupBy } from '../../lib/groups.js'
-import { type FileInfo, type Files, readEnd, type Space, unusable } from '../files/files.js'
+import { type FileInfo, type Files, type Ownership, readEnd, type Space, unusable } from '../files/files.js'
 import { EPOCH_ENTRY, entriesOf, OFFSET_ENTRY } from '../log-dir/checkpoints.js'
 import { DiskFile, PAGE_BYTES } from '../log-dir/disk-file.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
@@ -15,8 +15,6 @@ export const METADATA_FOLDER = '__cluster_metadata-0'
 /** The one folder of a log directory that Kafka does not take for a log. */
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
 const CHECKPOINT = /^(replication|recovery-point|cleaner|log-start)-offset-checkpoint$/
-
-type Owner = Pick<FileInfo, 'uid' | 'gid' | 'mode'>
 
 interface Entry {
   readonly path: string
@@ -53,7 +51,7 @@ export interface DirFacts {
 export interface StartFacts {
   readonly dirs: readonly DirFacts[]
   /** The broker's user, as the owners of the logs show it, with the mode of a new file. */
-  readonly owner: Owner
+  readonly owner: Ownership
 }
 
 /** Reads what an inspection of the logs leaves out. It writes nothing. */
@@ -95,7 +93,7 @@ function neededBits({ name, info }: Entry): number {
   return info.kind === 'directory' ? 7 : /\.(log|index|timeindex|txnindex|lock)$/.test(name) ? 6 : 4
 }
 
-function deniedTo({ uid, gid }: Owner, entries: readonly Entry[]): DirFacts['denied'] {
+function deniedTo({ uid, gid }: Ownership, entries: readonly Entry[]): DirFacts['denied'] {
   return entries.flatMap((entry) => {
     const { info } = entry
     // The user's other groups are not known, so any group but root's counts.
@@ -115,7 +113,7 @@ async function readDir(
   files: Files,
   { path, logs }: InspectedDirectory,
   entries: readonly Entry[],
-  owner: Owner,
+  owner: Ownership,
   stop?: AbortSignal,
 ): Promise<DirFacts> {
   const info = await files.stat(path)

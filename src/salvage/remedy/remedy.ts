@@ -14,7 +14,7 @@ import { readStrictJson } from '../../lib/strict-json.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { readEnd, unusable } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
-import { quoted } from '../files/shell.js'
+import { pathWord, quoted } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { type Change, changeSchema, changeWords } from './changes.js'
 
@@ -106,16 +106,14 @@ export async function applyRemedy(
   )
 }
 
-const word = (path: string): string => quoted(pathOnHost(path))
-
 /** Fails where the target exists, since mv would replace a file, or move into a folder. */
 function moveScript(from: string, to: string): string {
-  const isFree = `{ [ ! -e ${word(to)} ] && [ ! -L ${word(to)} ] || ! echo ${word(to)} exists; }`
-  return `${isFree} && mkdir -p ${word(dirname(to))} && mv ${word(from)} ${word(to)}`
+  const isFree = `{ [ ! -e ${pathWord(to)} ] && [ ! -L ${pathWord(to)} ] || ! echo ${pathWord(to)} exists; }`
+  return `${isFree} && mkdir -p ${pathWord(dirname(to))} && mv ${pathWord(from)} ${pathWord(to)}`
 }
 
 function ownScript(path: string, { uid, gid, mode }: (Change & { readonly kind: 'own' })['owner']): string {
-  return `chown ${uid}:${gid} ${word(path)} && chmod ${mode.toString(8).padStart(5, '0')} ${word(path)}`
+  return `chown ${uid}:${gid} ${pathWord(path)} && chmod ${mode.toString(8).padStart(5, '0')} ${pathWord(path)}`
 }
 
 function scriptOf(journal: RemedyJournal, change: Change): string {
@@ -130,8 +128,8 @@ function scriptOf(journal: RemedyJournal, change: Change): string {
     case 'write': {
       // Kafka ignores a plain file, so one that a kill leaves does no harm.
       const draft = `${path}.${journal.name}`
-      const write = `printf %s ${quoted(change.text)} >${word(draft)} && ${ownScript(draft, change.owner)}`
-      return `${write} && sync ${word(draft)} && ${moveScript(draft, path)}`
+      const write = `printf %s ${quoted(change.text)} >${pathWord(draft)} && ${ownScript(draft, change.owner)}`
+      return `${write} && sync ${pathWord(draft)} && ${moveScript(draft, path)}`
     }
   }
 }
