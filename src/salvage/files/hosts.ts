@@ -7,9 +7,9 @@ import { hostPath, parseHostPath, pathOnHost } from '../../lib/files/host-path.j
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
-import { errorCode, type Files, HostError, readEnd } from './files.js'
+import { errorCode, type Files, HostError, readEnd, unusable } from './files.js'
 import { localFiles } from './local-files.js'
-import { Shell } from './shell.js'
+import { pathWord, Shell } from './shell.js'
 import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
 
 /** Where a broker keeps its files, as `hostPath` gives them. */
@@ -24,7 +24,10 @@ export interface Layout {
   readonly serverLog: string | null
 }
 
-/** The disks of this machine and of the brokers' hosts, for one piece of work. A connection that is lost stays lost in it. */
+/**
+ * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
+ * lost, and a layout is read once. On a host, the lock of a node that runs as a controller only does not count.
+ */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
   /** The shell that reaches a path, for scripts that only read. */
@@ -57,6 +60,8 @@ export class Hosts {
   /** @param addressOf the host name of a broker. Null: it is not known. */
   disks(addressOf: (broker: number) => string | null = () => null): Disks {
     const used = new Map<number | null, Connection>()
+    const layouts = new Map<number, Promise<Layout>>()
+    const settingsOf = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
     const connectionTo = (broker: number | null): Connection => {
       const connection = used.get(broker) ?? this.#connect(broker, broker === null ? null : addressOf(broker))
       used.set(broker, connection)
@@ -73,12 +78,20 @@ export class Hosts {
       list: routed((files, path) => files.list(path)),
       open: routed((files, path) => files.open(path)),
       space: routed((files, path) => files.space(path)),
-      isLocked: routed((files, path) => files.isLocked(path)),
+      async isLocked(path) {
+        const broker = parseHostPath(path)?.broker
+        if (!(await routed((files, own) => files.isLocked(own))(path))) return false
+        return broker === undefined || !(await isControllerLock(disks, broker, settingsOf(broker), path))
+      },
       async realPath(path) {
         const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]
         return remote === null ? real : hostPath(remote.broker, real)
       },
-      layoutOf: (broker) => layoutOf(disks, broker, this.#filled(broker, addressOf(broker))),
+      layoutOf(broker) {
+        const layout = layouts.get(broker) ?? layoutOf(disks, broker, settingsOf(broker))
+        layouts.set(broker, layout)
+        return layout
+      },
       shellOf: (path) => connectionTo(parseHostPath(path)?.broker ?? null).shell,
       writerOf: (path) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
@@ -152,6 +165,19 @@ async function layoutOf(files: Files, broker: number, settings: HostSettings): P
     role: file === null ? null : !votes ? 'broker' : voters.length === 1 ? 'onlyVoter' : 'voter',
     serverLog: serverLog === undefined ? null : hostPath(broker, serverLog),
   }
+}
+
+/**
+ * Whether the node is set up as a controller only, and the lock's holder has no segment open but of the metadata log.
+ * The combined process may still be shutting down after the file was edited. False if no holder is seen.
+ */
+async function isControllerLock(disks: Disks, broker: number, settings: HostSettings, lock: string): Promise<boolean> {
+  if (settings.serverProperties === undefined) return false
+  const config = await configIn(disks, hostPath(broker, settings.serverProperties)).catch(unusable)
+  if (config?.get('process.roles')?.trim() !== 'controller') return false
+  const holders = `for f in /proc/[0-9]*/fd/*; do [ ! $f -ef ${pathWord(lock)} ] || ls -l \${f%/*}; done`
+  const open = String((await disks.shellOf(lock).run(holders)).output)
+  return open.includes('/.lock') && !/(?<!\/__cluster_metadata-0)\/\d{20}\.log/.test(open)
 }
 
 /** The file holds passwords, so no message quotes it. */

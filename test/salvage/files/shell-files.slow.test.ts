@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { hostPath } from '../../../src/lib/files/host-path.js'
+import { systemCalls } from '../../../src/salvage/copy/system-calls.js'
 import { errorCode, type Files, HostError, readEnd } from '../../../src/salvage/files/files.js'
 import { Hosts } from '../../../src/salvage/files/hosts.js'
 import { localFiles } from '../../../src/salvage/files/local-files.js'
@@ -154,6 +156,34 @@ test('server.properties gives the directories and the role, and is never quoted'
   })
   const single = 'log.dir=/a\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@h:1'
   expect(await layoutWith(single)).toMatchObject({ logDirs: ['broker-1:/a'], role: 'onlyVoter' })
+  const ofOneStep = hosts.disks()
+  await ofOneStep.layoutOf(1)
+  expect((await layoutWith('log.dir=/b')).logDirs).toEqual(['broker-1:/b'])
+  expect((await ofOneStep.layoutOf(1)).logDirs).toEqual(['broker-1:/a'])
   await expect(layoutWith('log.dirs=data')).rejects.toThrow(/^[^=]*data is no absolute path; give --host-log-dirs$/)
   hosts.close()
 })
+
+test.runIf(process.platform === 'linux').each(PREFIXES)(
+  'with %s, a lock does not count once its holder runs as a controller only',
+  async (_, prefix) => {
+    const [segment, metadata] = [fileAt(0), fileAt(0, '.log', '__cluster_metadata-0')]
+    const disk = madeDisk({ [segment]: '', [metadata]: '', '.lock': '' })
+    const serverProperties = join(disk, 'server.properties')
+    const hosts = new Hosts({ hostPrefix: prefix(), serverProperties })
+    const handles = await Promise.all(['.lock', segment, metadata].map((name) => open(join(disk, name), 'r+')))
+    onTestFinished(async () => {
+      hosts.close()
+      for (const handle of handles) await handle.close()
+    })
+    systemCalls().tryLock(handles[0]!.fd)
+    const disks = hosts.disks()
+    const isLockedAs = (roles: string) => {
+      writeFileSync(serverProperties, `process.roles=${roles}`)
+      return disks.isLocked(hostPath(1, join(disk, '.lock')))
+    }
+    expect(await isLockedAs('controller')).toBe(true)
+    await handles[1]!.close()
+    expect([await isLockedAs('broker,controller'), await isLockedAs('controller')]).toEqual([true, false])
+  },
+)
