@@ -113,9 +113,13 @@ function hasTakenPart(broker: number, before: PartitionState, now: PartitionStat
 function withoutExact(watched: WatchedPartition, hasRun: (broker: number) => boolean): WatchedPartition {
   const isOutdated = ({ source, log }: SeenLog): boolean => source === 'disk' && hasRun(log.broker)
   if (!watched.logs.some(isOutdated)) return watched
-  const logs = watched.logs.map(
-    (seen): SeenLog => (isOutdated(seen) ? { ...seen, source: 'broker', log: { ...seen.log, logDir: null } } : seen),
-  )
+  // The log cannot have grown before its broker ran, whatever has raised the epoch of the offline partition since.
+  const offlineEpoch = watched.state?.leader === null ? watched.state.leaderEpoch : 0
+  const logs = watched.logs.map((seen): SeenLog => {
+    if (!isOutdated(seen)) return seen
+    const leaderEpoch = Math.max(seen.leaderEpoch, offlineEpoch)
+    return { ...seen, source: 'broker', leaderEpoch, log: { ...seen.log, logDir: null } }
+  })
   return { ...watched, logs }
 }
 
