@@ -77,7 +77,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
       failedDirs,
       disks,
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !ranUnseen.includes(broker)) }),
-      ...unreadBrokersOf(progress, snapshot, { failedDirs, declarations, ranUnseen }),
+      ...unreadBrokersOf(progress, view, { failedDirs, declarations, ranUnseen }),
       ...observeNodes(progress, view, at),
       silent: silentBrokers(progress, view, at),
       asked: finished === null ? progress.asked : null,
@@ -209,7 +209,7 @@ interface Observed {
 /** The brokers that may have lost records that no one saw. */
 function unreadBrokersOf(
   progress: Progress,
-  snapshot: ClusterSnapshot,
+  { snapshot, returned = [] }: Reading,
   { failedDirs, declarations, ranUnseen }: Observed,
 ): Pick<Progress, 'unreadBrokers' | 'truncatedBrokers'> {
   const wasDown = (broker: number): boolean =>
@@ -220,7 +220,7 @@ function unreadBrokersOf(
     declarations.some((fact) => fact.broker === broker && fact.by === 'stop')
   const left = [
     ...snapshot.brokers
-      .filter(({ id, state }) => state === 'down' && !wasDown(id) && !isStopped(id))
+      .filter(({ id, state }) => (state === 'down' || returned.includes(id)) && !wasDown(id) && !isStopped(id))
       .map(({ id }) => id),
     ...lacking(failedDirs, progress.failedDirs),
   ].filter((id) => snapshot.partitions.some(({ replicas }) => replicas.includes(id)))
@@ -242,6 +242,7 @@ function unreadBrokersOf(
   const truncated = ascending([
     ...(progress.truncatedBrokers ?? []),
     ...back.filter((id) => !whole.includes(id)),
+    ...left.filter((id) => returned.includes(id)),
     ...ranUnseen.filter((id) => progress.unreadBrokers.includes(id)),
   ])
   return {

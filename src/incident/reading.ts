@@ -17,6 +17,8 @@ export interface Reading {
   /** Leaders of which it is unknown whether their logs were emptied. */
   readonly doubts: readonly UnsureLeaders[]
   readonly planning: PlanningContext
+  /** Brokers that were down when this reading began, and are up. Absent: none. */
+  readonly returned?: readonly number[]
   /** Absent: no partition is offline or can be moved, or the brokers did not report them. */
   readonly capabilities?: Capabilities
   /** Absent: the contents of log directories were not asked for. */

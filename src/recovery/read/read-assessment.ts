@@ -105,9 +105,13 @@ export async function readAssessment(
     configuredVoters(cluster, snapshot),
   ])
   const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
+  const returned = snapshot.brokers
+    .filter(({ id, state }) => state === 'up' && first.brokers.some((was) => was.id === id && was.state === 'down'))
+    .map(({ id }) => id)
   const view: Reading = {
     snapshot,
     isLive: true,
+    ...(returned.length > 0 && { returned }),
     logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
     alarms,
     doubts: unsure,
