@@ -1,5 +1,5 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { lastLeader, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { changed } from './change-watched.js'
 import { dirsOfTarget } from './copies.js'
@@ -35,7 +35,9 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     const isRefilled = seen !== undefined && isSurelyEmpty(seen) && !hasOlderThan(seen.leaderEpoch, log)
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
-  const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable }) => {
+  const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable, isRecreated }) => {
+    // Of an offline partition, the last leader has or has lost all that went with a follower's folder.
+    if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker) return watched
     if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
     const flags = { ...(isDamaged ? { isDamaged } : {}), ...(salvageable ? { salvageable } : {}) }

@@ -1,5 +1,7 @@
+import { posix } from 'node:path'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { StopKind } from '../kafka/replication/return-effect.js'
+import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { dirsOfTarget } from './copies.js'
 import { type Declaration, type DiskState, isPending } from './detectors/declarations.js'
 import { isSurelyEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
@@ -73,6 +75,8 @@ function disksOf(
   const fateInDirectory = (partition: TopicPartition, seen: SeenLog | undefined): Fate => {
     if (changed.size === 0) return 'kept'
     if (absent.has(partitionName(partition)) && [...changed.values()].every((fate) => fate === 'lost')) return 'lost'
+    const onHost = hostDirOf(seen)
+    if (onHost !== null) return changed.get(onHost) ?? 'kept'
     // A log that was found on a mounted disk is in none of the directories whose data is lost.
     if (seen?.source === 'disk' && [...changed.values()].every((fate) => fate === 'lost')) return 'kept'
     const name = partitionName(partition)
@@ -83,12 +87,19 @@ function disksOf(
     const [fate = 'kept', ...others] = new Set(paths.map((path): Fate => changed.get(path) ?? 'kept'))
     return others.length === 0 ? fate : 'unsure'
   }
+  const isWhollyChanged = whole !== undefined && whole.disks !== 'intact'
+  // A disk that is declared emptied may not be so yet, or may have taken records since it was.
+  const isStillThere = (partition: TopicPartition, seen: SeenLog | undefined): boolean => {
+    const dir = seen?.log.logEndOffset === 0 ? null : hostDirOf(seen)
+    return dir !== null && mounts.includes(hostPath(broker, dir)) && !absent.has(partitionName(partition))
+  }
   return {
     pending,
     returns: whole === undefined || whole.disks === 'intact' || whole.disks === 'emptied',
     isAsLastRead: whole?.by === 'stop',
     // A new or repaired directory has no marker of a clean stop, and one that is left out is not asked for it.
-    stop: handled?.stop === 'clean' && changed.size + failed.size > 0 ? null : (handled?.stop ?? null),
+    stop:
+      handled?.stop === 'clean' && (isWhollyChanged || changed.size + failed.size > 0) ? null : (handled?.stop ?? null),
     failedDirs: [...failed.keys()],
     mounts,
     unreadMounts: mounts.filter((path) => handled?.read.includes(path) !== true),
@@ -96,11 +107,17 @@ function disksOf(
     wasOnline: (partition) =>
       whole?.by === 'stop' && ![...failed.values()].some((held) => held.has(partitionName(partition))),
     fateOf(partition, seen) {
-      if (whole !== undefined && whole.disks !== 'intact') return FATES[whole.disks]
-      const fate = fateInDirectory(partition, seen)
+      const fate = isWhollyChanged ? FATES[whole.disks] : fateInDirectory(partition, seen)
+      if (fate === 'lost' && isStillThere(partition, seen)) return 'readable'
       // "Intact" after an empty log was seen means either that the original disk is back, or that a leader cut the log.
       const isDisputed = whole?.by === 'operator' && seen?.source !== 'disk' && wasSeenEmpty(partition)
       return fate === 'kept' && isDisputed ? 'unsure' : fate
     },
   }
+}
+
+/** The log directory of a log that was read on its broker's host. Null: it was read elsewhere. */
+function hostDirOf(seen: SeenLog | undefined): string | null {
+  const folder = seen?.source === 'disk' ? parseHostPath(seen.log.logDir ?? '') : null
+  return folder === null ? null : posix.dirname(folder.path)
 }

@@ -54,12 +54,24 @@ const RARE_WITH_HOSTS = {
   'a topic id is missing while no broker answers': 1908,
   'a replica is in none of the directories that are left': 159,
   'an emptied directory held a partition that was never written': 1096,
+  'a replaced disk has copied old records as a follower': 1239,
+  'a disk that is declared emptied has taken records since': 1982,
+  'an emptied follower of an unwritten partition is looked at twice': 1165,
+  'a follower of an unwritten partition has lost one of two directories': 1740,
 }
 
 test.each(sampleOf(Object.entries(RARE_WITH_HOSTS)))('the steps recover an incident in which %s', async (_, seed) => {
   const incident = await incidentOf(seed)
   const { failures, story } = await judge(incident, modelProgram)
   expect([incident.reachesHosts, failures], story).toEqual([true, []])
+})
+
+test.each([
+  ['a broker returns during the first read of a colleague', 1606],
+  ['a stop raises the epoch of a partition whose disk was read', 1234],
+])('the steps recover an incident in which %s', async (_, seed) => {
+  const { failures, story } = await judge(await incidentOf(seed), modelProgram)
+  expect(failures, story).toEqual([])
 })
 
 test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {

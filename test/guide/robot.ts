@@ -180,7 +180,14 @@ class Robot {
       const replicas = disk.isBlank ? [] : world.replicasOn(disk)
       const isAtStake = ({ partition, log }: Replica) =>
         log.logEndOffset === 0 && partition.registration.current.leader < 0
-      return replicas.some(isAtStake) && !replicas.some(({ log }) => epochSpans(log)[0]?.epoch === 0)
+      const ledLast = ({ partition }: Replica) => {
+        const { leader, lastKnownElr, isr } = partition.registration.current
+        return leader < 0 && (lastKnownElr[0] ?? isr[0]) === broker
+      }
+      // A new disk has no epoch in such a log, and copies old records as a follower.
+      const looksNew = replicas.some((one) => ledLast(one) && one.log.epochs.length === 0)
+      const isOld = (one: Replica) => epochSpans(one.log)[0]?.epoch === 0 && (!looksNew || ledLast(one))
+      return replicas.some(isAtStake) && !replicas.some(isOld)
     })
     const isShown = {
       down: (hasRecords && !mayBeNew) || disks.every(({ isBlank }) => isBlank),

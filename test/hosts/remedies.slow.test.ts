@@ -214,6 +214,38 @@ describe('the state of the disks', () => {
   })
 
   test.each([
+    ['all of them', () => [], 60],
+    ['one directory', ({ b }: Disk) => ['--log-dir', b], 30],
+  ])('may be declared emptied for %s, and the records still there are saved', async (_, named, records) => {
+    const { disk, run, json, open } = await onHosts()
+    REMEDIED['lost+found']!.make(disk)
+    await run('declare', '--broker', '1', '--disks', 'emptied', ...named(disk))
+    await run('recover', '--yes')
+    expect(await open()).toEqual(['copyTarget', 'elect', 'save-1', 'start-1', 'produce'])
+    await run('recover', '--step', 'copyTarget', '--skip')
+    const { totals } = await json('recover', '--yes', '--accept', 'committedLoss,betterMissing')
+    expect(totals).toMatchObject({ cut: records, saved: records })
+  })
+
+  test('may be declared emptied, and a fault of the new volume is still remedied', async () => {
+    const { disk, run, json } = await onHosts()
+    emptied(disk, /^meta/)
+    REMEDIED['lost+found']!.make(disk)
+    await run('declare', '--broker', '1', '--disks', 'emptied')
+    expect((await json('recover', '--yes')).performed).toContainEqual(
+      expect.objectContaining({ id: 'remedy-1', done: true }),
+    )
+  })
+
+  test('is not looked for on volumes that are declared emptied, and not formatted yet', async () => {
+    const { disk, run, open } = await onHosts()
+    emptied(disk, /^$/)
+    await run('declare', '--broker', '1', '--disks', 'emptied')
+    expect((await run('recover')).stdout).toContain('The disks of broker 1 have no record to save.')
+    expect(await open()).toEqual(['elect', 'start-1'])
+  })
+
+  test.each([
     ['a volume may not be mounted', (disk: Disk) => emptied(disk, /^$/), /Mount its volume/],
     ['a directory is of another cluster', makeOtherCluster, /Do not edit the id/],
     [

@@ -14,7 +14,7 @@ import {
 import { FREE, isCheaper, movedIn } from './cost.js'
 import { findingsOf, truncatedUnder } from './findings.js'
 import { afterStop } from './forecast.js'
-import { fixFirst, knownFaults } from './host-rules.js'
+import { fixFirst, isRemedied, knownFaults } from './host-rules.js'
 import { mayHold, type Partition, type Replica } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
@@ -164,6 +164,7 @@ function bringBack(world: World, host: Host): Draft {
       changed,
       isFenced: state === 'fenced',
       ...(faults.length > 0 && { faults }),
+      ...(world.hosts.size === 1 && { isAlone: true }),
       recovers: led.length,
       electable: electable.length,
       emptied: emptied.map((partition) => partition.state),
@@ -182,7 +183,7 @@ function bringBack(world: World, host: Host): Draft {
       }),
     },
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
-    accept: failedDirs.length > 0 ? ['repairDisk'] : [],
+    accept: failedDirs.some((dir) => !isRemedied(world, host, dir)) ? ['repairDisk'] : [],
   }
 }
 

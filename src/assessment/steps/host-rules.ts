@@ -41,12 +41,12 @@ function lastLook({ incident, view }: World, broker: number, logDir: string | nu
 function isToLookAt(world: World, { id, disks }: Host): boolean {
   const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
-  const isLost = pending.some((fact) => fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied'))
+  const isGone = pending.some((fact) => fact.logDir === null && fact.disks === 'gone')
   // A look would replace the paths of an old disk, or of a copy's target. Any other mount does not show the host's faults.
   const isReadElsewhere =
     (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
-  if (isGivenUp || isLost || isReadElsewhere) return false
+  if (isGivenUp || isGone || isReadElsewhere) return false
   const last = lastLook(world, id, null)
   return last === undefined || pending.some(({ at }) => at > last.at)
 }
@@ -61,6 +61,13 @@ export function knownFaults({ incident }: World, { id, state, disks }: Host): re
 /** Those that steps can remedy, or check again. */
 function faultsOf(world: World, host: Host): readonly StartFault[] {
   return lastLook(world, host.id, null) === undefined ? [] : knownFaults(world, host)
+}
+
+/** Whether a look found why a directory had failed, and a later one finds no fault on the stopped broker. */
+export function isRemedied(world: World, host: Host, logDir: string): boolean {
+  const isIntact = host.disks.pending.every(({ disks }) => disks === 'intact')
+  const [before, after] = [lastLook(world, host.id, logDir), lastLook(world, host.id, null)]
+  return isIntact && host.disks.mounts.length > 0 && (before?.faults.length ?? 0) > 0 && after?.faults.length === 0
 }
 
 /** A log that Kafka would not load counts as empty, so remedies come before any election is chosen. */

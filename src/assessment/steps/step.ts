@@ -114,6 +114,8 @@ export type Action =
       readonly electable: number
       /** The partitions that it brings back without any of their records. */
       readonly emptied: readonly TopicPartition[]
+      /** The cluster has no other broker. */
+      readonly isAlone?: true
       /** Whether it follows other leaders with logs that no one has read. */
       readonly followsUnread: boolean
       /** Offsets of the best logs that the leaders after its start are known to lack. */

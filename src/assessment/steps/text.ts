@@ -309,6 +309,7 @@ function startWords(action: ActionOf<'start'>): Words {
   const unread = followsUnread
     ? '; it truncates what its leaders lack, so after an unclean election declare its disk with --log-dir first'
     : ''
+  const follows = `${followsUnread ? 'It' : 'This is safe now: it'} returns as a follower and copies what it lacks${unread}.`
   return {
     title:
       isFenced && changed.length === 0
@@ -322,11 +323,7 @@ function startWords(action: ActionOf<'start'>): Words {
       ...(gains.length === 0 ? [] : [`This ${gains.join(', and ')}.`]),
       ...(truncates === 0 ? [] : [`This order truncates about ${counted(truncates, 'offset')}.`]),
       ...(mayCutSaved ? ['Replicas may be truncated; the saved copies stay.'] : []),
-      ...(gains.length + emptied.length > 0
-        ? []
-        : [
-            `${followsUnread ? 'It' : 'This is safe now: it'} returns as a follower and copies what it lacks${unread}.`,
-          ]),
+      ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
     ].join(' '),
   }
 }

@@ -4,13 +4,14 @@ import { isHarmful } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { unusable } from '../../salvage/files/files.js'
 import type { Disks, Layout } from '../../salvage/files/hosts.js'
 import { diagnose, type Finding, faultOf } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
-import type { Inspection } from '../../salvage/inspection/inspection.js'
+import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
 import type { Expected } from '../../salvage/inspection/start-checks.js'
 import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
-import { type MountedLogDir, openLogDirs, pathsOf } from '../../salvage/log-dir/mounted-log-dir.js'
+import { type MountedLogDir, metaIn, openLogDirs, pathsOf } from '../../salvage/log-dir/mounted-log-dir.js'
 import { diskReadOf, faultsNoted, type Joined } from './join-inspection.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type Job, type LocalPerformer } from './performing.js'
@@ -20,6 +21,8 @@ export interface BrokerPlace {
   readonly broker: number
   readonly mounts: readonly string[]
   readonly disks: Disks
+  /** Those that are declared lost. */
+  readonly lost?: readonly string[]
 }
 
 export interface Examined {
@@ -33,6 +36,11 @@ export interface Examined {
 }
 
 export type ExaminePorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'>
+
+/** A log that cannot be read may have some. */
+export function hasRecords({ offsets }: InspectedLog): boolean {
+  return offsets?.logEndOffset !== 0
+}
 
 /** What the cluster knows of a broker, for the checks of its start. `role`: from its server.properties. */
 export function expectedBy({ view, incident }: Assessment, broker: number, role: Layout['role']): Expected {
@@ -51,26 +59,39 @@ export function expectedBy({ view, incident }: Assessment, broker: number, role:
 }
 
 /**
- * The log directories on a broker's host. Those that are declared emptied are left out: what they still hold is about
- * to go. @throws InputFileError
+ * The log directories on a broker's host. One that is declared lost is left out unless it is still this broker's.
+ * @param logDir one failed directory. Null: all directories.
+ * @throws InputFileError
  */
-export async function placeOnHost(assessment: Assessment, broker: number, disks: Disks): Promise<BrokerPlace> {
-  const { pending } = disksIn(assessment.incident)(broker)
-  const lost = pending.flatMap(({ logDir, disks: state }) =>
-    logDir !== null && state === 'emptied' ? hostPath(broker, logDir) : [],
-  )
-  if (lost.length === 0) return { broker, mounts: [hostPath(broker)], disks }
-  const { logDirs } = await disks.layoutOf(broker)
-  const unknown = lost.find((dir) => !logDirs.includes(dir))
+export async function placeOnHost(
+  assessment: Assessment,
+  broker: number,
+  disks: Disks,
+  logDir: string | null = null,
+): Promise<BrokerPlace> {
+  const { clusterId } = assessment.view.snapshot
+  const scopes = disksIn(assessment.incident)(broker)
+    .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
+    .flatMap((fact) => (logDir === null || fact.logDir === logDir ? hostPath(broker, fact.logDir ?? '') : []))
+  const named = [hostPath(broker, logDir ?? '')]
+  if (scopes.length === 0) return { broker, mounts: named, disks }
+  const dirs = await pathsOf(disks, named)
+  const lost = await pathsOf(disks, scopes)
+  const unknown = lost.find((dir) => !dirs.includes(dir))
   if (unknown !== undefined)
-    throw new InputFileError(`${unknown}: is declared emptied, and is none of ${logDirs.join(', ')}`)
-  return { broker, mounts: logDirs.filter((dir) => !lost.includes(dir)), disks }
+    throw new InputFileError(`${unknown}: is declared emptied, and is none of ${dirs.join(', ')}`)
+  const mounts: string[] = []
+  for (const dir of dirs) {
+    const owner = lost.includes(dir) ? await metaIn(disks, dir).catch(unusable) : { broker, clusterId }
+    if (owner?.broker === broker && (owner.clusterId ?? clusterId) === clusterId) mounts.push(dir)
+  }
+  return { broker, mounts, disks, lost }
 }
 
 /** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and checks its start. */
 export async function examine(
   assessment: Assessment,
-  { broker, mounts, disks }: BrokerPlace,
+  { broker, mounts, disks, lost = [] }: BrokerPlace,
   ports: ExaminePorts,
 ): Promise<Examined> {
   const { view, incident } = assessment
@@ -98,11 +119,13 @@ export async function examine(
   const expected = expectedBy(assessment, broker, layout?.role ?? null)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
   const findings = await diagnose(disks, inspection, { ...expected, spare: names }, stop)
+  // A lost directory that still has records may be about to go, and its faults with it.
+  const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(hasRecords))
   return {
     dirs,
     inspection,
     joined,
-    findings,
+    findings: findings.filter(({ directory }) => !going.some(({ path }) => path === directory)),
     isComplete: layout?.isComplete === true || joined.event.isPartial !== true,
   }
 }

@@ -118,11 +118,11 @@ export async function diskReadOf(
   const own = replicasIn(inspection, states).filter(
     (replica) => hasFolder(replica) || replica.state.replicas.includes(broker),
   )
-  // A look at a stopped broker's host reads every directory but the emptied ones, so those held what it does not find.
+  // A look at a stopped broker's host reads all that is left of it, so the emptied disks held what it does not find.
   const isRestEmptied =
     !isUp &&
     mounts.some((path) => parseHostPath(path) !== null) &&
-    disksIn(assessment.incident)(broker).pending.some(({ logDir, disks }) => logDir !== null && disks === 'emptied')
+    disksIn(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
   const replicas = isRestEmptied ? own.filter(hasFolder) : own
   const loaded = loadedLogs(assessment, inspection, replicas)
   const led = loaded
@@ -133,11 +133,15 @@ export async function diskReadOf(
   const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs(led, options)) ?? [])
   const leaders = new Map(evidences.map((read) => [partitionName(read.state), leaderLog(read.state, read)]))
   const notes = [...directories, ...replicas.flatMap(({ current }) => current)].flatMap(({ warnings }) => warnings)
-  const logs = loaded.flatMap(({ problems, ...read }): DiskLog[] => {
+  const logs = loaded.flatMap(({ problems, ...read }, index): DiskLog[] => {
     const { state, log, salvageable } = read
     const name = partitionName(state)
     notes.push(...problems.map((problem) => `${name}: ${problem}`))
-    const unknown = problems.length === 0 ? [] : [{ state, log: null, matters: true }]
+    const isAbsent = read.isRecreated === true && replicas[index] !== undefined && !hasFolder(replicas[index])
+    const unknown =
+      problems.length === 0
+        ? []
+        : [{ state, log: null, matters: true, ...(isAbsent && { isRecreated: true as const }) }]
     if (log === null) return unknown
     const leader = leaders.get(name) ?? null
     const matters = leader === null || missingFrom(leader, rangesOf(salvageable ?? log)).length > 0

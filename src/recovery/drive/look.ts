@@ -5,15 +5,14 @@ import { disksIn } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
 import { causesText, faultText, hidesLog, isHarmful, type StartFault } from '../../incident/start-faults.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { hostPath } from '../../lib/files/host-path.js'
+import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import { faultOf, isForeign } from '../../salvage/inspection/diagnose.js'
 import { type InspectedLog, logsOf } from '../../salvage/inspection/inspection.js'
 import { readLastStart } from '../../salvage/inspection/server-log.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
-import { type BrokerPlace, type Examined, examine, placeOnHost } from './examine.js'
+import { type BrokerPlace, type Examined, examine, hasRecords, placeOnHost } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type LocalPerformer } from './performing.js'
 
@@ -34,18 +33,15 @@ export async function look(
   performer: LocalPerformer,
 ): Promise<Looked> {
   const disks = disksOf(performer.hosts, assessment)
-  const read = async (): Promise<Examined & BrokerPlace> => {
-    const place =
-      logDir === null
-        ? await placeOnHost(assessment, broker, disks)
-        : { broker, mounts: [hostPath(broker, logDir)], disks }
-    return { ...place, ...(await examine(assessment, place, performer)) }
+  const read = async (): Promise<(Examined & BrokerPlace) | null> => {
+    const place = await placeOnHost(assessment, broker, disks, logDir)
+    return place.mounts.length === 0 ? null : { ...place, ...(await examine(assessment, place, performer)) }
   }
   const examined = await read().catch((error: unknown) => {
     if (error instanceof InputFileError) return error
     throw error
   })
-  const faults = examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
+  const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
   const via = performer.hosts?.key ?? null
   const looked: IncidentEvent = { type: 'hostRead', broker, logDir, faults, via, at: performer.clock.now() }
   if (examined instanceof Error) {
@@ -58,57 +54,54 @@ export async function look(
       faults,
     }
   }
+  const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
+  if (examined === null)
+    return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
   const pending = disksIn(assessment.incident)(broker).pending.filter(
     (fact) => logDir === null || fact.logDir === logDir,
   )
-  if (logDir !== null && pending.length > 0) return beforeEmptying(examined, pending, looked)
   // A directory that has failed for no reason that shows may be dying, and only the operator knows what becomes of it.
-  const isUnexplained = logDir !== null && faults.length === 0
+  const isUnexplained = logDir !== null && faults.length + pending.length === 0
   const state = isUnexplained || faults.some(isForeign) ? null : stateOf(assessment, examined, pending)
   const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
   // Before its remedy, a log that Kafka would not load reads as an empty one.
   const isRead =
     state === 'intact' && (logDir !== null || !faults.some((fault) => fault.isAutomatic || hidesLog(fault)))
   const { joined } = examined
-  const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
   const verdict = { intact: 'hold its data', emptied: 'are emptied', unsure: 'do not show what became of its data' }
-  const text =
-    isRead && faults.length === 0 ? joined.text : `${subject} ${verdict[state ?? 'unsure']}. ${causesText(faults)}`
+  const hasLogs = isRead && faults.length === 0 && joined.event.logs.length > 0
+  // No step restores a stray, which may be of a deleted topic. Yet the start must not pass it over in silence.
+  const strays = examined.findings.filter(({ code }) => code === 'otherStray')
+  const named = [...(state === null && pending.length === 0 ? faults : []), ...strays]
+  const text = hasLogs ? joined.text : `${subject} ${verdict[state ?? 'unsure']}. ${causesText(faults)}`
   return {
     isDone: true,
     text: text.trim(),
-    notes: [...(state === null && pending.length === 0 ? faults.map(faultText) : []), ...(isRead ? joined.notes : [])],
+    notes: [...named.map(faultText), ...(isRead ? joined.notes : [])],
     events: [...declared, ...(isRead ? [joined.event] : []), looked],
     faults,
   }
 }
 
-/** A failed directory that is declared emptied, and still shows records, is readable: they are saved first. */
-function beforeEmptying(
-  { inspection, findings, mounts }: Examined & BrokerPlace,
-  pending: readonly Declaration[],
-  looked: IncidentEvent & { readonly type: 'hostRead' },
-): Looked {
-  const hasRecords =
-    !findings.some(isForeign) && logsOf(inspection).some(({ offsets }) => (offsets?.logEndOffset ?? 0) > 0)
-  const declarations = pending.map((fact): Declaration => ({ ...fact, disks: 'readable', mounts }))
-  const declared: IncidentEvent = { type: 'declared', declarations, isOldDiskBack: false, at: looked.at }
-  const holds = hasRecords ? 'still holds records, which are read before it is emptied' : 'holds no record to save'
-  const text = `${looked.logDir} on broker ${looked.broker} ${holds}.`
-  return { isDone: true, text, notes: [], events: hasRecords ? [declared, looked] : [looked], faults: looked.faults }
-}
-
-/** Whether a directory has an empty log of an offline partition, and no record that is older than a new disk's could be. */
+/** Whether a directory has an empty log of an offline partition, and may be a new disk on which the broker has run. */
 function mayBeReplaced({ view }: Assessment, { inspection }: Examined): boolean {
-  const offline = new Set(view.snapshot.partitions.filter(({ leader }) => leader === null).map(partitionName))
+  const offline = new Map(
+    view.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
+  )
   const isOld = ({ offsets }: InspectedLog): boolean =>
     offsets === null ||
     offsets.logStartOffset > 0 ||
     (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < LEAST_EPOCH)
-  return inspection.directories.some(
-    ({ logs }) =>
-      logs.some((log) => log.offsets?.logEndOffset === 0 && offline.has(partitionName(log))) && !logs.some(isOld),
-  )
+  const ledLast = (log: InspectedLog): boolean => {
+    const state = offline.get(partitionName(log))
+    return state !== undefined && lastLeader(state) === inspection.broker
+  }
+  return inspection.directories.some(({ logs }) => {
+    const empty = logs.filter((log) => !hasRecords(log) && offline.has(partitionName(log)))
+    // A leader notes its epoch even in an empty log. Without it, old records that a follower can copy prove nothing.
+    const lacksEpoch = empty.some((log) => ledLast(log) && log.offsets?.latestEpoch === null)
+    return empty.length > 0 && !logs.some((log) => isOld(log) && (!lacksEpoch || ledLast(log)))
+  })
 }
 
 /**
@@ -117,12 +110,13 @@ function mayBeReplaced({ view }: Assessment, { inspection }: Examined): boolean 
  */
 function stateOf(
   assessment: Assessment,
-  examined: Examined,
+  examined: Examined & BrokerPlace,
   pending: readonly Declaration[],
 ): 'intact' | 'emptied' | null {
   if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
   const logs = logsOf(examined.inspection)
-  if (logs.some(({ offsets }) => offsets?.logEndOffset !== 0)) return 'intact'
+  if (logs.some(hasRecords)) return 'intact'
+  if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
   // The disk that was declared readable is not in this host.
   if (pending.length > 0) return pending.some(({ disks }) => disks === 'readable') ? null : 'intact'
   return logs.length === 0 && examined.isComplete ? 'emptied' : null
