@@ -85,14 +85,13 @@ function isUnreadHolder(replica: Replica): boolean {
 }
 
 /** Running brokers about which the operator has to say whether they came back with their data. */
-export function doubtedBrokers({ declared, view }: World, { state, replicas, isDoubtful }: Partition): number[] {
+export function doubtedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
   if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
-  // A look comes before the questions, and records that it finds on a stopped broker leave the doubt standing.
+  // Records that were read on a stopped broker's disk leave the doubt standing.
   const holdsMore = (holder: Replica): boolean =>
     holder.source === 'disk' && mayHold(holder) && suspects.some(({ log }) => log !== null && lacks(log, holder))
-  if (!replicas.some((replica) => isUnreadHolder(replica) || (view.hostsVia !== undefined && holdsMore(replica))))
-    return []
+  if (!replicas.some((replica) => isUnreadHolder(replica) || holdsMore(replica))) return []
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 
