@@ -11,6 +11,7 @@ import { nodesAfter, nodesOf, safeDrafts, unheldFor, unheldIn } from './safeguar
 import {
   type Action,
   type Advice,
+  brokerOf,
   type ChangedDisk,
   type Draft,
   isPartOfCopy,
@@ -135,11 +136,6 @@ export function checkStart(
     ...blockers,
     ...onlyCopies.map(({ state }): Blocker => ({ code: 'onlyCopy', holder: broker, partition: state })),
   ]
-}
-
-function brokerOf(action: Action): number | null {
-  if (action.kind === 'save') return action.disk?.broker ?? null
-  return 'broker' in action ? action.broker : null
 }
 
 /** `elect`, `elect.2`, `start-3`: a step keeps its id while those before it are done. */

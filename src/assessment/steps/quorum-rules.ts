@@ -1,6 +1,6 @@
 import type { Voter } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Action, type Draft, stepKey } from './step.js'
+import { type Action, brokerOf, type Draft, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** How each voter runs. combined: with its broker. alone: as a controller only, or as a node that is no broker. */
@@ -94,8 +94,7 @@ export function nodeAtWork({ view, incident }: Pick<World, 'view' | 'incident'>,
 
 /** Whether a step on that node needs no controller. */
 export function isWorkOn(node: number | null, action: Action): boolean {
-  if (action.kind === 'save') return action.disk !== null && action.disk.broker === node
-  return (action.kind === 'inspect' || action.kind === 'copy' || action.kind === 'start') && action.broker === node
+  return ['save', 'inspect', 'remedy', 'fix', 'copy', 'start'].includes(action.kind) && brokerOf(action) === node
 }
 
 /** A stop or a start with what it takes to keep a majority of the voters running. */
@@ -103,6 +102,8 @@ export function keepingQuorum(world: World, voters: Voters, draft: Draft): Draft
   const { action, accept = [] } = draft
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return draft
   const { broker } = action
+  // The quorum of the only node serves no other broker.
+  if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return draft
   const acknowledged: Draft = { ...draft, accept: [...accept, 'endQuorum'] }
   if (action.kind === 'stop')
     return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : draft

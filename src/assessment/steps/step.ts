@@ -225,6 +225,12 @@ export function stepKey(action: Action): string {
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
 }
 
+/** The broker whose process or disk the step is about. */
+export function brokerOf(action: Action): number | null {
+  if (action.kind === 'save') return action.disk?.broker ?? null
+  return 'broker' in action ? action.broker : null
+}
+
 /** Whether the step stops a broker whose early return does harm: it would lead with a short log, or end a copy. */
 export function mustHold(
   action: Action,

@@ -63,6 +63,24 @@ describe('a stop', () => {
     expect(ending(await walkWithQuorum(night))).toEqual(['stop-1', 'start-1'])
   })
 
+  test('of the only node asks for no controller', async () => {
+    const night = await played({
+      clusterId: 'SIMULATED-one',
+      ...quorumOf([1]),
+      brokers: [{ id: 1, logDirs: ['/data', '/more'] }],
+      topics: [
+        { name: 't', partitions: [{ partition: 0, assignment: [1], leader: 1, isr: [1], logs: { 1: log(9) } }] },
+      ],
+    })
+    await night.simulator.apply({ failLogDir: { broker: 1, path: '/more' } })
+    await night.run('declare', '--broker', '1', '--disks', 'intact')
+    const { steps } = JSON.parse((await night.run('status', '--json')).stdout)
+    expect(steps.slice(-2)).toMatchObject([
+      { title: 'Stop broker 1 for the repair of its disk.', accept: ['repairDisk'] },
+      { title: 'Start broker 1 with /more repaired, not formatted.', reason: 'Its partitions return with it.' },
+    ])
+  })
+
   const readable = () =>
     withPartition(
       { leader: -1, isr: [], elr: [3], lastKnownElr: [3], logs: { 1: log(400), 2: log(390), 3: log(RECORDS) } },
