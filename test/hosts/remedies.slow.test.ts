@@ -397,7 +397,10 @@ test('with the only node down, the steps go on from its disks', async () => {
   await expect(recover()).rejects.toThrow(/no broker could be reached/i)
   appendFileSync(properties, 'process.roles=broker,controller\ncontroller.quorum.voters=1@localhost:9093\n')
   const { exit, stdout } = await recover()
-  expect([exit, unwrapped(stdout)]).toEqual([3, expect.stringMatching(/lost\+found.*Made 1 change.*Start broker 1\./)])
+  expect([exit, unwrapped(stdout)]).toEqual([
+    3,
+    expect.stringMatching(/lost\+found.*Made 1 change.*Start broker 1\. Its partitions return/),
+  ])
 })
 
 test.each([

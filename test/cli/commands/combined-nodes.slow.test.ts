@@ -77,7 +77,7 @@ describe('a stop', () => {
     const { steps } = JSON.parse((await night.run('status', '--json')).stdout)
     expect(steps.slice(-2)).toMatchObject([
       { title: 'Stop broker 1 for the repair of its disk.', accept: ['repairDisk'] },
-      { title: 'Start broker 1 with /more repaired, not formatted.', reason: 'Its partitions return with it.' },
+      { title: 'Start broker 1 with /more repaired, not formatted.', reason: 'This can bring 1 partition online.' },
     ])
   })
 
