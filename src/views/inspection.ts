@@ -60,8 +60,11 @@ export function inspectionHeadline(inspection: Inspection): string {
   const served = logs.filter((log) => log.served).length
   const some = `${worst === undefined ? '' : 'ONLY '}${count(served)}`
   const share = served === logs.length ? 'all' : served === 0 ? 'NONE' : some
+  // The cause of a failed start may lie outside the disks, as with controllers of another cluster.
+  const will =
+    worst === undefined && inspection.lastStart !== undefined ? 'By these files alone, Kafka will' : 'Kafka will'
   const start =
-    worst === 'exits' ? 'Kafka will NOT START on these directories.' : `Kafka will start, and serve ${share} of them.`
+    worst === 'exits' ? 'Kafka will NOT START on these directories.' : `${will} start, and serve ${share} of them.`
   return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${start}`
 }
 

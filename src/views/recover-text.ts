@@ -10,6 +10,7 @@ import type { Account } from './account.js'
 import { accountSummary, totalLossLine } from './account-parts.js'
 import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
+import { NO_TOPICS } from './new-cluster.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 
 export function offlineIn({ view }: Assessment): number {
@@ -27,10 +28,11 @@ export function endLines(assessment: Assessment, account: Account, width: number
   const offline = offlineIn(assessment)
   const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
+  const led = `${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
   const state =
     offline > 0
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
-      : `No step is left. ${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
+      : `No step is left. ${partitions.length === 0 ? NO_TOPICS : led}`
   const cost = assessment.incident.progress.id === null ? [] : accountSummary(account)
   const reachability = reachabilityOf(assessment.view.snapshot)
   const unanswered = reachability.ledByUnreachable

@@ -193,12 +193,17 @@ export function withOwnUnclean(
   return replaced.length === 0 ? configs : new Map<string, TopicConfig>([...configs, ...replaced])
 }
 
+/** A broker whose disks are of another cluster never registers, so no step can name it. */
+const NO_BROKER =
+  'The controllers know no broker. If they were formatted anew, bring the old controllers back before any broker starts. Do not edit a cluster id or format a disk; inspect --broker ID compares the ids.'
+
 /** The cluster as the metadata log describes it. */
 export async function snapshotOf(
   { clusterId, read, image, brokers, isConfirmed }: Outage,
   { logDirs, previous }: Pick<SnapshotOptions, 'logDirs' | 'previous'>,
 ): Promise<ClusterSnapshot> {
   const what = brokers.every(({ state }) => state === 'down') ? 'Every broker is down' : 'No broker answers'
+  const text = brokers.length === 0 ? NO_BROKER : `${what}. This state comes from the controllers.`
   const doubt = `no broker of cluster ${clusterId} has registered the bootstrap servers' addresses, so no other is tried: check the cluster id, or name only the controllers`
   const readAt = new Date()
   return {
@@ -215,7 +220,7 @@ export async function snapshotOf(
     controllerHeardAt: readAt,
     controllers: read.facts,
     problems: [
-      { code: 'fromControllers', broker: null, text: `${what}. This state comes from the controllers.` },
+      { code: 'fromControllers', broker: null, text },
       ...problemsOf(troubleOf(read)),
       ...problemsOf(isConfirmed ? null : doubt),
     ],
