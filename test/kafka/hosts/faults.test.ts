@@ -1,8 +1,9 @@
-import { execFileSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { DescribeLogDirs } from '../../../src/kafka/protocol/rpc/describe-log-dirs.js'
+import { unwrapped } from '../../cli/played.js'
 import { type Fault, makeHarmless, makeOtherCluster, REMEDIED } from '../../hosts/faults.js'
 import type { Robot } from '../guided/robot.js'
 import { type Stage, sharedCluster } from '../guided/stage.js'
@@ -12,15 +13,32 @@ import { stoppedWithRecords } from './stopped.js'
 
 // Each fault is diagnosed, Kafka is started on it to see that it reacts as predicted, and the recovery keeps every record.
 
-const DENIED: Fault = {
-  code: 'denied',
-  reaction: 'offline',
-  make: ({ b }) => void execFileSync('chown', ['-R', '0:0', b]),
+const toRoot = (dir: string): void => void execFileSync('chown', ['-R', '0:0', dir])
+
+const FAULTS = Object.entries<Fault>({
+  ...REMEDIED,
+  'a checkpoint that is cut short': {
+    code: 'checkpoint',
+    reaction: 'offline',
+    make: ({ b }) => truncateSync(join(b, 'recovery-point-offset-checkpoint'), 7),
+  },
+  'an epoch checkpoint that is cut short': {
+    code: 'epochCheckpoint',
+    reaction: 'offline',
+    make: ({ b, log }) => truncateSync(join(b, log, 'leader-epoch-checkpoint'), 5),
+  },
+  'a directory of root': { code: 'denied', reaction: 'offline', make: ({ b }) => toRoot(b) },
+  'a metadata directory of root': { code: 'denied', reaction: 'exits', make: ({ a }) => toRoot(a) },
+})
+
+async function hasOfflineDir({ kafka }: Stage): Promise<boolean> {
+  const { results } = await kafka.broker(1).ask(DescribeLogDirs, { topics: null })
+  return results.some(({ errorCode }) => errorCode !== 0)
 }
-const FAULTS = Object.entries({ ...REMEDIED, 'a directory of root': DENIED })
 
 /** Starts the broker on its faults, and stops it again. */
-async function reactionOf({ kafka }: Stage, log: string): Promise<Fault['reaction'] | 'starts'> {
+async function reactionOf(stage: Stage, log: string): Promise<Fault['reaction'] | 'starts'> {
+  const { kafka } = stage
   const broker = kafka.broker(1)
   await broker.launch()
   const isUp = await until('the broker to start or to exit', async () => {
@@ -28,9 +46,8 @@ async function reactionOf({ kafka }: Stage, log: string): Promise<Fault['reactio
     return (await broker.aliveBrokers()).includes(1) ? { done: true } : { seen: 'fenced' }
   })
   if (!isUp) return 'exits'
-  const { results } = await broker.ask(DescribeLogDirs, { topics: null })
   const [, topic, partition] = /(.*)-(\d+)/.exec(log)!
-  const isOffline = results.some(({ errorCode }) => errorCode !== 0)
+  const isOffline = await hasOfflineDir(stage)
   const isEmpty = !isOffline && (await kafka.consume(topic!, Number(partition))).length === 0
   await broker.stop()
   return isOffline ? 'offline' : isEmpty ? 'empty' : 'starts'
@@ -49,7 +66,7 @@ describe('a broker that does not start', () => {
     const { disk, expectRecords } = await stoppedWithRecords(stage, `fault${index}`)
     const robot = await operator(stage, true)
     fault.make(disk)
-    execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.a, ...(fault === DENIED ? [] : [disk.b])])
+    if (fault.code !== 'denied') execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.a, disk.b])
     expect((await inspected(robot)).faults).toMatchObject([{ code: fault.code, reaction: fault.reaction }])
     // Once Kafka has set a log with another id aside, it cannot be told from that of a deleted topic.
     if (fault.code !== 'otherTopicId') expect(await reactionOf(stage, disk.log)).toBe(fault.reaction)
@@ -66,6 +83,55 @@ describe('a broker that does not start', () => {
     execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.a, disk.b])
     expect((await inspected(robot)).faults).toMatchObject([{ code: 'setAside' }, { code: 'setAside' }])
     expect(await robot.succeed('recover', '--yes')).not.toContain('Remedy')
+    await expectRecords()
+  })
+
+  test('is told from one whose checkpoints are empty', async () => {
+    const stage = current()
+    const { disk, expectRecords } = await stoppedWithRecords(stage, 'truncated')
+    const robot = await operator(stage, true)
+    for (const kind of ['replication', 'recovery-point', 'log-start', 'cleaner']) {
+      truncateSync(join(disk.b, `${kind}-offset-checkpoint`))
+    }
+    truncateSync(join(disk.b, disk.log, 'leader-epoch-checkpoint'))
+    expect((await inspected(robot)).faults).toMatchObject([{ code: 'noEpochs', reaction: 'starts' }])
+    expect(await robot.succeed('recover', '--yes')).not.toContain('Remedy')
+    await expectRecords()
+  })
+
+  test('whose controllers are another cluster waits for the old ones', async () => {
+    const stage = current()
+    const { kafka } = stage
+    const { disk, expectRecords } = await stoppedWithRecords(stage, 'orphaned')
+    const [robot, withoutControllers] = [await operator(stage, true), await operator(stage)]
+    await robot.run('recover')
+    const metadata = join(kafka.folder, 'controller', 'metadata')
+    await kafka.controller.end('SIGTERM')
+    renameSync(metadata, `${metadata}.old`)
+    await kafka.controller.launch('format-and-start', ['--cluster-id', 'AAAAAAAAQACAAAAAAAAAqg'])
+    await kafka.controller.untilAnswering()
+    const log = await kafka.broker(1).log()
+
+    const held = await robot.run('recover', '--yes')
+    expect(held.exit).toBe(3)
+    expect(unwrapped(held.stdout)).toMatch(/bring the old controllers back .* Do not edit a cluster id/)
+    expect(held.stdout).not.toContain('have a leader')
+    expect(await kafka.broker(1).log()).toBe(log)
+    const remedy = expect.stringMatching(/old controllers\. Do not edit the id/)
+    const fault = { code: 'otherCluster', reaction: 'exits', isAutomatic: false, remedy }
+    expect((await inspected(robot)).faults).toMatchObject([fault, fault])
+
+    expect(await reactionOf(stage, disk.log)).toBe('exits')
+    expect(unwrapped(await withoutControllers.succeed('inspect', '--broker', '1'))).toMatch(
+      /By these files alone, .*INCONSISTENT_CLUSTER_ID.*old controllers\. Do not edit the id/,
+    )
+
+    await kafka.controller.end('SIGTERM')
+    rmSync(metadata, { recursive: true })
+    renameSync(`${metadata}.old`, metadata)
+    await kafka.controller.launch('start')
+    await kafka.controller.untilAnswering()
+    await robot.succeed('recover', '--yes')
     await expectRecords()
   })
 
@@ -97,11 +163,22 @@ describe('a broker that does not start', () => {
     try {
       execFileSync('sh', [
         '-c',
-        `cp -a --sparse=always ${kept}/. ${disk.b}; chown -R ${BROKER_USER}:${BROKER_USER} ${disk.b}; cat /dev/zero >${disk.b}/ballast 2>/dev/null; true`,
+        `cp -a --sparse=always ${kept}/. ${disk.b}; chown -R ${BROKER_USER}:${BROKER_USER} ${disk.b}`,
       ])
+      const fill = () => spawnSync('sh', ['-c', `cat /dev/zero >>${disk.b}/ballast`])
+      // It fills up under the running broker. After a clean stop, Kafka can start in the room that its own files free.
+      await stage.kafka.start(1)
+      await until('the full directory to go offline', async () => {
+        fill()
+        return (await hasOfflineDir(stage)) ? { done: undefined } : { seen: 'online' }
+      })
+      await stage.kafka.broker(1).stop()
+      fill()
       expect((await inspected(robot)).faults).toMatchObject([
         { code: 'full', remedy: expect.stringContaining('Delete no segment') },
       ])
+      expect(await reactionOf(stage, disk.log)).toBe('exits')
+      expect((await inspected(robot)).lastStart).toMatch(/No space left on device|InternalError/)
       expect(JSON.parse((await robot.run('recover', '--yes', '--json')).stdout).stopped).toBe('byHand')
       execFileSync('mount', ['-o', 'remount,size=200m', disk.b])
       await robot.succeed('recover', '--yes')

@@ -19,11 +19,14 @@ export function operatorsOverSsh(): (stage: Stage, withControllers?: boolean) =>
     const { kafka } = stage
     const robot = await stage.robot(['--profile', 'site'])
     const handlers = { stop: (id: number) => kafka.broker(id).stop(), start: (id: number) => kafka.broker(id).launch() }
+    // Nothing tells the id of an only node that is down, so its paths have no placeholder.
+    const isOnlyNode = kafka.controllers.length === 0 && kafka.brokers.length === 1
+    const home = join(kafka.folder, isOnlyNode ? 'broker1' : 'broker{broker}')
     await saveProfile(robot.home, 'site', kafka.bootstrapServers, handlers, {
       ...(withControllers && { bootstrapControllers: kafka.bootstrapControllers }),
       hostPrefix: ssh.prefix,
-      serverProperties: join(kafka.folder, 'broker{broker}', 'server.properties'),
-      serverLog: join(kafka.folder, 'broker{broker}', 'server.log'),
+      serverProperties: join(home, 'server.properties'),
+      serverLog: join(home, 'server.log'),
     })
     return robot
   }

@@ -22,6 +22,7 @@ export async function stoppedWithRecords(
     async expectRecords() {
       for (const one of [0, 1])
         expect((await kafka.consume(topic, one)).map(({ value }) => String(value))).toEqual(VALUES)
+      expect(await stage.auditor.faults([0, 1].map((one) => ({ topic, partition: one, values: VALUES })))).toEqual([])
     },
   }
 }

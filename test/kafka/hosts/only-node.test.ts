@@ -1,0 +1,81 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { unwrapped } from '../../cli/played.js'
+import { type Disk, REMEDIED } from '../../hosts/faults.js'
+import { sharedCluster } from '../guided/stage.js'
+import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
+import { stoppedWithRecords } from './stopped.js'
+
+function damage(disk: Disk, ...faults: readonly string[]): void {
+  for (const name of faults) REMEDIED[name]!.make(disk)
+  execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.a, disk.b])
+}
+
+describe('the only node is down, and the steps go on from its disks', () => {
+  const current = sharedCluster({ brokers: 1, combined: true, uid: BROKER_USER })
+  const operator = operatorsOverSsh()
+
+  test.each([
+    ['lost+found', 'is not the folder of a partition'],
+    ['a zeroed topic id', 'partition.metadata is damaged'],
+    ['no partition.metadata', 'partition.metadata is missing'],
+  ])('with a fresh state folder and %s', async (fault, cause) => {
+    const stage = current()
+    const { disk, expectRecords } = await stoppedWithRecords(stage, fault.replace(/\W/g, '_'))
+    damage(disk, fault)
+    const robot = await operator(stage)
+    expect(unwrapped(await robot.succeed('recover', '--yes'))).toContain(cause)
+    await expectRecords()
+    expect(await kindsDone(robot)).toEqual(['inspect', 'remedy', 'start'])
+  })
+
+  test('with a fresh state folder and no meta.properties, whose directory id nothing gives', async () => {
+    const stage = current()
+    const { disk, expectRecords } = await stoppedWithRecords(stage, 'no-meta')
+    damage(disk, 'no meta.properties')
+    const robot = await operator(stage)
+    expect(unwrapped(await robot.succeed('recover', '--yes'))).toContain('Kafka assigns a new directory id')
+    await expectRecords()
+  })
+
+  test('with the record of a finished incident', async () => {
+    const stage = current()
+    const robot = await operator(stage)
+    const first = await stoppedWithRecords(stage, 'first')
+    await robot.succeed('recover', '--yes')
+    const second = await stoppedWithRecords(stage, 'second')
+    damage(second.disk, 'lost+found', 'a zeroed topic id')
+    await robot.succeed('recover', '--yes')
+    await first.expectRecords()
+    await second.expectRecords()
+    expect((await kindsDone(robot)).slice(-3)).toEqual(['inspect', 'remedy', 'start'])
+  })
+
+  test('with the record of an incident that began while it ran', async () => {
+    const stage = current()
+    const broker = stage.kafka.broker(1)
+    const robot = await operator(stage)
+    const { disk, expectRecords } = await stoppedWithRecords(stage, 'offline')
+    damage(disk, 'a zeroed topic id')
+    await broker.start()
+    await robot.run('status')
+    await broker.kill()
+    mkdirSync(join(disk.a, 'lost+found'))
+    await robot.succeed('recover', '--yes', '--accept', 'repairDisk')
+    await expectRecords()
+    expect(await kindsDone(robot)).toEqual(['inspect', 'remedy', 'start'])
+  })
+
+  test('after a step has stopped it for the repair of an offline directory', async () => {
+    const stage = current()
+    const robot = await operator(stage)
+    const { disk, expectRecords } = await stoppedWithRecords(stage, 'repaired')
+    damage(disk, 'a zeroed recovery-point checkpoint')
+    await stage.kafka.start(1)
+    await robot.follow()
+    await expectRecords()
+    expect(robot.did).toEqual(['inspect 1', 'stop 1', 'inspect 1', 'remedy 1', 'start 1'])
+  })
+})
