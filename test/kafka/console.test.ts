@@ -77,7 +77,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
     ['lags-too-0', 'no reordering needed [2, 3, 1]'],
   ]) {
     await moveTo(opened, new RegExp(`^> +${name} +2 `))
-    await opened.waitFor(`broker 2 leads, ${method}`)
+    await opened.waitFor(`Broker 2 leads, ${method}`)
   }
   opened.send('a')
   await acknowledge(opened, `elect 3 partitions`)
