@@ -78,6 +78,13 @@ export class ModelHosts extends Hosts {
       const { broker, path: own } = parseHostPath(path)!
       return join(this.#root(broker), own)
     }
+    const shellOf = (path: string): Shell => {
+      const [shell, root] = [local.shellOf(this.folder), this.#root(parseHostPath(path)!.broker)]
+      // Every path in a script is absolute and quoted.
+      const run: Shell['run'] = (script, options) => shell.run(script.replace(/(?<=[ <>=])'\//g, `'${root}/`), options)
+      const append: Shell['append'] = (own, data) => shell.append(join(root, own), data)
+      return { run, append } as Shell
+    }
     return {
       stat: async (path) => localFiles.stat(real(path)),
       list: async (path) => localFiles.list(real(path)),
@@ -91,18 +98,8 @@ export class ModelHosts extends Hosts {
         isComplete: true,
         serverLog: null,
       }),
-      shellOf: () => local.shellOf(this.folder),
-      writerOf: (path) => {
-        const { broker, path: own } = parseHostPath(path)!
-        const { shell } = local.writerOf(this.folder)
-        // Every path in a remedy's script is absolute and quoted.
-        const run: Shell['run'] = (script, options) =>
-          shell.run(
-            script.replaceAll(" '/", ` '${this.#root(broker)}/`).replaceAll(">'/", `>'${this.#root(broker)}/`),
-            options,
-          )
-        return { shell: { run } as Shell, path: own }
-      },
+      shellOf,
+      writerOf: shellOf,
     }
   }
 

@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   truncateSync,
@@ -19,6 +20,7 @@ import type { Operator } from '../../src/recovery/drive/operator.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
 import { PREFIXES } from '../salvage/files/prefixes.js'
+import { salvageFolder } from '../salvage/take/salvage-bench.js'
 import { type Disk, makeHarmless, makeOtherCluster, REMEDIED, setProperty } from './faults.js'
 
 const logOn = (logDir: string, logEndOffset: number) => ({ logDir, logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
@@ -198,6 +200,48 @@ test('a disk that changes after the preview is previewed again', async () => {
   }
   const { said } = await night.auto({ confirm }, 'site')
   expect(unwrapped(said)).toMatch(/The disks have changed since the preview.*move out \S+late.*Made 2 changes/)
+})
+
+describe('a broker that a supervisor starts again and again', () => {
+  /** Runs a command of its own on the host before each `mv` of a damaged file. */
+  async function withEachMove(command: string) {
+    const bin = `${salvageFolder()}-bin`
+    const staged = await onHosts(OUTAGE, ['env', `PATH=${bin}:${process.env.PATH}`])
+    const { a, b } = staged.disk
+    mkdirSync(bin, { recursive: true })
+    const script = `#!/bin/sh\na=${a} b=${b}\ncase "$*" in *checkpoint*) ${command};; esac\nexec /bin/mv "$@"\n`
+    writeFileSync(join(bin, 'mv'), script, { mode: 0o755 })
+    for (const kind of ['cleaner', 'log-start']) REMEDIED[`a zeroed ${kind} checkpoint`]!.make(staged.disk)
+    return staged
+  }
+
+  test('finds no meta.properties during a remedy and its undo, and finds it afterwards', async () => {
+    const { host, run, dirs, remedyFolder } = await withEachMove('echo $a/meta.* $b/meta.* >>$a/../seen')
+    const damaged = dirs()
+    await run('recover', '--yes')
+    expect(dirs().map((dir) => dir['meta.properties'])).toEqual(damaged.map((dir) => dir['meta.properties']))
+    await run('undo-remedy', remedyFolder(), '--yes')
+    expect(dirs()).toEqual(damaged)
+    const seen = readFileSync(join(host, 'seen'), 'utf8').match(/meta\.\S+/g)
+    expect(seen).toEqual(Array(8).fill('meta.properties.held'))
+  })
+
+  test('ends the remedy if its start script formats the directory', async () => {
+    const { disk, run } = await withEachMove('echo formatted >$b/meta.properties')
+    await expect(run('recover', '--yes')).rejects.toThrow(/has both meta.properties and .*: keep one/)
+    const isZeroed = (name: string) => name.endsWith('-checkpoint') && readFileSync(join(disk.b, name)).includes(0)
+    expect(readdirSync(disk.b).filter(isZeroed)).toHaveLength(1)
+  })
+})
+
+test('undo-remedy takes over the hold of a remedy whose shell was killed', async () => {
+  const { disk, run, dirs, remedyFolder } = await onHosts()
+  REMEDIED['another node id']!.make(disk)
+  const damaged = dirs()
+  await run('recover', '--yes')
+  for (const dir of [disk.a, disk.b]) renameSync(join(dir, 'meta.properties'), join(dir, 'meta.properties.held'))
+  expect((await run('undo-remedy', remedyFolder(), '--yes')).exit).toBe(0)
+  expect(dirs()).toEqual(damaged)
 })
 
 describe('the state of the disks', () => {

@@ -25,16 +25,18 @@ export interface Looked extends StepOutcome {
  * Reads a broker's disks on its host, and answers the question about them where they leave no doubt. Where the host
  * cannot be read, the question is asked.
  * @param logDir one failed directory of a broker that runs. Null: all directories of a stopped one.
+ * @param held the place as a remedy that holds it sees it
  */
 export async function look(
   assessment: Assessment,
   broker: number,
   logDir: string | null,
   performer: LocalPerformer,
+  held?: BrokerPlace,
 ): Promise<Looked> {
   const disks = disksOf(performer.hosts, assessment)
   const read = async (): Promise<(Examined & BrokerPlace) | null> => {
-    const place = await placeOnHost(assessment, broker, disks, logDir)
+    const place = held ?? (await placeOnHost(assessment, broker, disks, logDir))
     return place.mounts.length === 0 ? null : { ...place, ...(await examine(assessment, place, performer)) }
   }
   const examined = await read().catch((error: unknown) => {

@@ -4,9 +4,10 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
+import { throughHold, withHold } from '../../salvage/copy/held-dirs.js'
 import { changesOf, faultOf } from '../../salvage/inspection/diagnose.js'
 import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
-import { type ExaminePorts, examine, placeOnHost } from './examine.js'
+import { type Examined, type ExaminePorts, examine, placeOnHost } from './examine.js'
 import { look } from './look.js'
 import type { RemedyPlan, StepOutcome } from './operator.js'
 import { newFolder } from './perform-save.js'
@@ -19,9 +20,11 @@ export async function planRemedy(
   ports: ExaminePorts & Pick<LocalPerformer, 'hosts'>,
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
-  const { broker } = action
-  const place = await placeOnHost(assessment, broker, disksOf(ports.hosts, assessment))
-  const examined = await examine(assessment, place, ports)
+  const place = await placeOnHost(assessment, action.broker, disksOf(ports.hosts, assessment))
+  return planOf(await examine(assessment, place, ports))
+}
+
+function planOf(examined: Examined): RemedyPlan {
   const findings = examined.findings.filter(({ isAutomatic }) => isAutomatic)
   const moving = findings.filter(({ changes }) => changes.some(({ kind }) => kind === 'aside'))
   return {
@@ -32,28 +35,31 @@ export async function planRemedy(
   }
 }
 
-/** Makes the previewed changes if the disks still call for exactly these, and looks at the disks again. */
-export async function remedy(
-  { assessment, step, action }: Job<'remedy'>,
-  performer: LocalPerformer,
-): Promise<StepOutcome> {
+/** Holds the broker down, makes the previewed changes if the disks still call for exactly these, and looks again. */
+export async function remedy({ assessment, action }: Job<'remedy'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { broker } = action
-  const { dirs = [], changes = [], findings = [] } = (await planRemedy(assessment, step, performer)) ?? {}
-  if (!isDeepStrictEqual(changes, performer.remedy?.changes)) {
-    return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
-  }
+  const { dirs = [], changes = [] } = performer.remedy ?? {}
   if (changes.length === 0) return look(assessment, broker, null, performer)
-  const folder = newFolder(performer.folders.salvages, 'remedy', performer.clock.now())
-  const { clusterId } = assessment.view.snapshot
-  const onProgress = (done: number): void =>
-    performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
-  const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(faultOf) }
-  const problem = await applyRemedy(disksOf(performer.hosts, assessment), plan, folder, onProgress)
-  const after = await look(assessment, broker, null, performer)
-  const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
-  const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
-  const undo = `To undo it before the broker starts, run: ${commandFor(performer, 'undo-remedy', folder)}`
-  return { ...after, isDone: problem === null && after.isDone && !isLeft, text: `${made}. ${after.text} ${undo}` }
+  const disks = disksOf(performer.hosts, assessment)
+  return withHold(disks, { broker, dirs }, async (held) => {
+    const place = await placeOnHost(assessment, broker, throughHold(disks))
+    const examined = await examine(assessment, place, performer)
+    const { findings, ...now } = planOf(examined)
+    if (!isDeepStrictEqual([now.dirs, now.changes], [dirs, changes])) {
+      return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
+    }
+    const folder = newFolder(performer.folders.salvages, 'remedy', performer.clock.now())
+    const { clusterId } = assessment.view.snapshot
+    const onProgress = (done: number): void =>
+      performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
+    const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(faultOf) }
+    const problem = await applyRemedy(held, plan, folder, onProgress)
+    const after = await look(assessment, broker, null, performer, place)
+    const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
+    const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
+    const undo = `To undo it before the broker starts, run: ${commandFor(performer, 'undo-remedy', folder)}`
+    return { ...after, isDone: problem === null && after.isDone && !isLeft, text: `${made}. ${after.text} ${undo}` }
+  })
 }
 
 /** Looks whether the operator has remedied what only a person can. */

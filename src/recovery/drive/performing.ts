@@ -9,9 +9,8 @@ import { commandText } from '../../lib/text/command-text.js'
 import { type Disks, type Hosts, localDisks } from '../../salvage/files/hosts.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
-import type { Change } from '../../salvage/remedy/changes.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
-import type { DriveEvent } from './operator.js'
+import type { DriveEvent, RemedyPlan } from './operator.js'
 
 /** The cluster and this machine, as steps and elections use them. */
 export interface DrivePorts extends IncidentStores {
@@ -51,7 +50,7 @@ export interface Performer extends DrivePorts {
   /** What the operator was shown of a replay: no partition gets more records. Absent: nothing was shown. */
   readonly previewed?: ProducePlan | undefined
   /** What the operator was shown of a remedy: nothing else is changed. */
-  readonly remedy?: { readonly changes: readonly Change[] } | undefined
+  readonly remedy?: RemedyPlan | undefined
   readonly stop: AbortSignal
   readonly onEvent: (event: DriveEvent) => void
 }

@@ -1,25 +1,17 @@
 import { readdir } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { refuseInLogDir } from '../../lib/files/log-directories.js'
 import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { errorCode, HostError, unusable } from '../files/files.js'
+import { errorCode, HostError } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
+import { ownershipIn } from '../inspection/start-facts.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
-import {
-  HELD_META,
-  identityOf,
-  META_PROPERTIES,
-  type MountedLogDir,
-  NO_CHECKPOINTS,
-  openLogDirs,
-  pathsOf,
-} from '../log-dir/mounted-log-dir.js'
+import { identityOf, type MountedLogDir, NO_CHECKPOINTS, openLogDirs, pathsOf } from '../log-dir/mounted-log-dir.js'
+import { throughHold } from './held-dirs.js'
 import { HEADER_NAME, readHeader } from './journal.js'
-import { ownershipIn } from './machine.js'
 import { machineOf } from './owned-files.js'
 import { type BrokerDirs, type CopyRequest, runningRefusal } from './request.js'
 
@@ -58,24 +50,6 @@ export async function openBrokerDirs(
     }
   }
   return opened
-}
-
-/** Shows a log directory that a copy holds as it is without that hold. */
-function throughHold(disks: Disks): Disks {
-  const open: Disks['open'] = (path) =>
-    disks.open(path).catch((error: unknown) => {
-      if (basename(path) !== META_PROPERTIES || errorCode(error) !== 'ENOENT') throw error
-      return disks.open(join(dirname(path), HELD_META))
-    })
-  const list: Disks['list'] = async (path) =>
-    (await disks.list(path)).map((name) => (name === HELD_META ? META_PROPERTIES : name))
-  return { ...disks, open, list }
-}
-
-/** Whether a copy holds one of these directories on its host. */
-export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boolean> {
-  const found = await Promise.all(dirs.map((dir) => disks.stat(join(dir, HELD_META)).catch(unusable)))
-  return found.some((file) => file !== null)
 }
 
 /** A running broker's checkpoints lag behind its logs, so they are left out. */

@@ -1,11 +1,13 @@
 import { randomBytes } from 'node:crypto'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { errorCode, HostError } from '../files/files.js'
+import { errorCode, HostError, unusable } from '../files/files.js'
 import { type Disks, localDisks } from '../files/hosts.js'
-import { ASIDE, type Hold, ownershipIn, SCRATCH, stagingName } from './machine.js'
+import { ownershipIn } from '../inspection/start-facts.js'
+import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { ASIDE, type Hold, SCRATCH, stagingName } from './machine.js'
 import { machineOf } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
 
@@ -13,42 +15,69 @@ const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
 const newStagingName = (): string => stagingName(randomBytes(16).toString('hex'))
 
 /** The log directories of a broker that cannot start. */
-export interface HeldDirs extends Pick<Hold, 'confirm'> {
+export interface Held extends Pick<Hold, 'confirm'> {
   readonly disks: Disks
+}
+
+export interface HeldDirs extends Held {
   /** The scratch directory inside one of them. */
   readonly scratchOf: (dir: string) => string
 }
 
-/**
- * Runs `work` while the broker cannot start. It also removes the staging folders that a killed run left: they never
- * hold the only copy of a log.
- * @throws RefusedError if a directory is in use, cannot be written, or cannot exchange folders
- */
-export async function withHeldDirs<T>(
-  disks: Disks,
-  target: BrokerDirs,
-  work: (held: HeldDirs) => Promise<T>,
-): Promise<T> {
-  const [staging, machine] = [newStagingName(), machineOf(disks, target.dirs[0] ?? '')]
-  const refusing = (dir: string) => (error: unknown) => {
-    if (error instanceof RefusedError || error instanceof HostError) throw error
-    throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
-  }
-  const removeStaging = async (dir: string): Promise<void> => {
-    for (const path of await stagingIn(disks, dir)) await machine.remove(path)
-  }
+const refusing = (dir: string) => (error: unknown) => {
+  if (error instanceof RefusedError || error instanceof HostError) throw error
+  throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
+}
+
+/** Runs `work` while the broker cannot start. @throws RefusedError if a directory is in use, or cannot be written */
+export async function withHold<T>(disks: Disks, target: BrokerDirs, work: (held: Held) => Promise<T>): Promise<T> {
+  const machine = machineOf(disks, target.dirs[0] ?? '')
   const { confirm, release } = await machine.hold(target).catch(refusing(target.dirs.join(', ')))
-  try {
-    for (const dir of target.dirs) {
-      await removeStaging(dir).catch(refusing(dir))
-      await stage(disks, dir, staging).catch(refusing(dir))
-    }
-    return await work({ disks, confirm, scratchOf: (dir) => join(dir, staging, SCRATCH) })
-  } finally {
-    // What cannot be removed is harmless, and must not hide the result. A hold that stays is not.
-    for (const dir of target.dirs) await removeStaging(dir).catch(() => {})
-    await release()
+  return work({ disks, confirm }).finally(release)
+}
+
+/**
+ * The same with a scratch directory in each. It also removes the staging folders that a killed run left: they never
+ * hold the only copy of a log.
+ * @throws RefusedError also if a directory cannot exchange folders
+ */
+export function withHeldDirs<T>(disks: Disks, target: BrokerDirs, work: (held: HeldDirs) => Promise<T>): Promise<T> {
+  const staging = newStagingName()
+  const removeStaging = async (dir: string): Promise<void> => {
+    for (const path of await stagingIn(disks, dir)) await machineOf(disks, dir).remove(path)
   }
+  return withHold(disks, target, async (held) => {
+    try {
+      for (const dir of target.dirs) {
+        await removeStaging(dir).catch(refusing(dir))
+        await stage(disks, dir, staging).catch(refusing(dir))
+      }
+      return await work({ ...held, scratchOf: (dir) => join(dir, staging, SCRATCH) })
+    } finally {
+      // What cannot be removed is harmless, and must not hide the result. A hold that stays is not.
+      for (const dir of target.dirs) await removeStaging(dir).catch(() => {})
+    }
+  })
+}
+
+/** Shows a log directory that is held on its host as it is without that hold. */
+export function throughHold(disks: Disks): Disks {
+  const through =
+    <Result>(read: (path: string) => Promise<Result>) =>
+    (path: string): Promise<Result> =>
+      read(path).catch((error: unknown) => {
+        if (basename(path) !== META_PROPERTIES || errorCode(error) !== 'ENOENT') throw error
+        return read(join(dirname(path), HELD_META))
+      })
+  const list: Disks['list'] = async (path) =>
+    (await disks.list(path)).map((name) => (name === HELD_META ? META_PROPERTIES : name))
+  return { ...disks, open: through(disks.open), stat: through(disks.stat), list }
+}
+
+/** Whether one of these directories is held on its host. */
+export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boolean> {
+  const found = await Promise.all(dirs.map((dir) => disks.stat(join(dir, HELD_META)).catch(unusable)))
+  return found.some((file) => file !== null)
 }
 
 /**

@@ -18,8 +18,9 @@ const STEP_MIB = 16
 const MIB = 1024 * 1024
 
 const inFolder = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
-const owned = (path: string, { uid, gid, mode }: Ownership, bits: number): string =>
-  `chown ${uid}:${gid} ${pathWord(path)} && chmod ${(mode & bits).toString(8)} ${pathWord(path)}`
+/** Only with five digits does chmod clear the setgid bit of a directory. */
+const owned = (path: string, { uid, gid, mode }: Ownership, bits = 0o7777): string =>
+  `chown ${uid}:${gid} ${pathWord(path)} && chmod ${(mode & bits).toString(8).padStart(5, '0')} ${pathWord(path)}`
 
 /** @returns its output. @throws its last line as the system's error if it fails */
 async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
@@ -29,10 +30,16 @@ async function run(shell: Shell, script: string, options?: ScriptOptions): Promi
   throw Object.assign(new Error(text.split('\n').at(-1) || `a command ended with ${status}`), { code: 'EIO' })
 }
 
+export interface HostMachine extends Machine {
+  /** Fails where the target exists. Between two file systems it copies. */
+  move(from: string, to: string): Promise<void>
+  own(path: string, owner: Ownership): Promise<void>
+}
+
 /** The host that has this path. It needs only `sh`, and coreutils or busybox. */
-export function hostMachine(disks: Disks, place: string): Machine {
+export function hostMachine(disks: Disks, place: string): HostMachine {
   const read = (script: string, options?: ScriptOptions) => run(disks.shellOf(place), script, options)
-  const change = async (script: string) => void (await run(disks.writerOf(place).shell, script))
+  const change = async (script: string) => void (await run(disks.writerOf(place), script))
   return {
     async access(dir) {
       const checks = `[ -w ${pathWord(dir)} ] || echo EACCES; md5sum >/dev/null; dd iflag=fullblock status=none`
@@ -70,13 +77,13 @@ export function hostMachine(disks: Disks, place: string): Machine {
       change(
         owner === null
           ? `(umask 77 && mkdir -p ${pathWord(path)})`
-          : `mkdir -m 777 ${pathWord(path)} && ${owned(path, owner, 0o7777)}`,
+          : `mkdir -m 777 ${pathWord(path)} && ${owned(path, owner)}`,
       ),
     async create(path) {
       const file = pathWord(path)
       await change(`(umask 77 && set -C && : >${file})`)
       return {
-        write: (piece) => disks.writerOf(place).shell.append(pathOnHost(path), piece),
+        write: (piece) => disks.writerOf(place).append(pathOnHost(path), piece),
         extend: (end) => change(`dd of=${file} bs=1 seek=${end} status=none`),
         finish: (owner, modifiedAt) =>
           change(
@@ -92,6 +99,12 @@ export function hostMachine(disks: Disks, place: string): Machine {
     },
     link: (from, names, to) => change(`(cd ${pathWord(from)} && ln ${inFolder(names)} ${pathWord(to)})`),
     rename: (from, to) => change(`mv -f ${pathWord(from)} ${pathWord(to)}`),
+    move(from, to) {
+      const target = pathWord(to)
+      const isFree = `[ ! -e ${target} ] && [ ! -L ${target} ] || ! echo ${target} exists`
+      return change(`{ ${isFree}; } && mv ${pathWord(from)} ${target}`)
+    },
+    own: (path, owner) => change(owned(path, owner)),
     remove: (path) => change(`rm -rf ${pathWord(path)}`),
     sync: (folder) => change(`sync ${pathWord(folder)}`),
     exchange(current, staged) {
@@ -102,7 +115,7 @@ export function hostMachine(disks: Disks, place: string): Machine {
         `[ -d ${next} ] && [ ! -e ${aside} ] && mv ${here} ${aside} && { ${second}; } && mv ${aside} ${next}`,
       )
     },
-    hold: (target) => hold(disks, disks.writerOf(place).shell, target),
+    hold: (target) => hold(disks, disks.writerOf(place), target),
   }
 }
 
@@ -120,7 +133,7 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   const functions = [
     `rivals() { ${each(rivals)}; }`,
     `repair() { ${each(`${rollBack}; sync "$d"`)}; ${each(single)}; }`,
-    `hold() { repair && ${each(`{ [ -e ${held} ] || mv ${meta} ${held}; } && sync "$d"`)}; }`,
+    `hold() { repair && ${each(`{ [ ! -e ${meta} ] || mv ${meta} ${held}; } && sync "$d"`)}; }`,
     `unhold() { repair && ${each(`{ [ ! -e ${held} ] || mv ${held} ${meta}; } && sync "$d"`)}; }`,
   ]
   const signals = 'HUP INT PIPE TERM'
@@ -131,7 +144,10 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   )?.[0]
   if (rival !== undefined) {
     await run(shell, end)
-    throw new RefusedError('running', `Another copy uses ${first}. Wait for it, or stop process ${rival} on that host.`)
+    throw new RefusedError(
+      'running',
+      `Another copy or remedy uses ${first}. Wait for it, or stop process ${rival} on that host.`,
+    )
   }
   const release = () => run(shell, `unhold; s=$?; ${end}; [ $s = 0 ]`)
   try {
@@ -144,7 +160,7 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   return {
     async confirm(dir) {
       // A start script that formats the directory writes a new meta.properties.
-      const isHeld = (await shell.run(`d=${pathWord(dir)}; [ -e ${held} ] && [ ! -e ${meta} ]`)).status === 0
+      const isHeld = (await shell.run(`[ ! -e ${pathWord(join(dir, META_PROPERTIES))} ]`)).status === 0
       if (!isHeld || (await isInUse(disks, dir))) throw new PartitionRefusal(`broker ${broker} was started meanwhile`)
     },
     release: () =>

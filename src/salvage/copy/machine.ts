@@ -1,16 +1,5 @@
-import { join } from 'node:path'
-import { type Files, type Ownership, unusable } from '../files/files.js'
+import type { Ownership } from '../files/files.js'
 import type { BrokerDirs } from './request.js'
-
-/**
- * For new entries of a log directory. The directory itself may belong to root and be writable by the broker's group,
- * so the owner is that of a checkpoint, which the broker replaces all the time.
- */
-export async function ownershipIn(files: Files, logDir: string): Promise<Ownership> {
-  const dir = await files.stat(logDir)
-  const { uid, gid } = (await files.stat(join(logDir, 'replication-offset-checkpoint')).catch(unusable)) ?? dir
-  return { uid, gid, mode: dir.mode }
-}
 
 /** An entry of a directory. A link is not followed. */
 interface Entry {
@@ -65,7 +54,7 @@ export interface Machine {
   sync(folder: string): Promise<void>
   /** Swaps a folder with one in the scratch directory. A broker never starts with neither in place. */
   exchange(current: string, staged: string): Promise<void>
-  /** @throws RefusedError if the broker runs, or another copy holds it */
+  /** @throws RefusedError if the broker runs, or another copy or remedy holds it */
   hold(target: BrokerDirs): Promise<Hold>
 }
 

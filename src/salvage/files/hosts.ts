@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
 import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
-import { hostPath, parseHostPath, pathOnHost } from '../../lib/files/host-path.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
@@ -32,8 +32,8 @@ export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
   /** The shell that reaches a path, for scripts that only read. */
   shellOf(path: string): Shell
-  /** The shell that changes a file, and the file's path in it. @throws RefusedError if nothing may be changed */
-  writerOf(path: string): { readonly shell: Shell; readonly path: string }
+  /** The shell that changes a file. @throws RefusedError if nothing may be changed */
+  writerOf(path: string): Shell
 }
 
 interface Connection {
@@ -95,7 +95,7 @@ export class Hosts {
       shellOf: (path) => connectionTo(parseHostPath(path)?.broker ?? null).shell,
       writerOf: (path) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
-        return { shell: disks.shellOf(path), path: pathOnHost(path) }
+        return disks.shellOf(path)
       },
     }
     return disks

@@ -106,9 +106,9 @@ export const START_CHECKS = {
   },
   held: {
     reaction: 'exits',
-    is: 'is the meta.properties that an interrupted copy has moved',
+    is: 'is the meta.properties that an interrupted copy or remedy has moved',
     phrase: null,
-    byHand: 'Run the copy step again, or undo-copy.',
+    byHand: 'After a copy, run its step again, or undo-copy. After a remedy, rename it back.',
     find: ({ path, meta, names }) => when(meta === null && names.includes(HELD_META), join(path, HELD_META), null),
   },
   unformatted: {

@@ -68,6 +68,13 @@ export async function readStartFacts(files: Files, inspection: Inspection, stop?
   return { dirs, owner }
 }
 
+/** For new entries of a log directory. The directory itself may belong to root, and be writable by the broker's group. */
+export async function ownershipIn(files: Files, logDir: string): Promise<Ownership> {
+  const dir = await files.stat(logDir)
+  const { uid, gid } = mostCommonOwner(await entriesIn(files, logDir)) ?? dir
+  return { uid, gid, mode: dir.mode }
+}
+
 /** An entry that cannot be examined is left out: the inspection of its log reports it. */
 async function entriesIn(files: Files, dir: string): Promise<Entry[]> {
   const names = (await files.list(dir).catch(unusable)) ?? []

@@ -218,5 +218,5 @@ async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<str
   }
 }
 
-/** What meta.properties is called while a copy holds a broker on its host. Kafka then exits before it registers. */
+/** What meta.properties is called while a copy or a remedy holds a broker on its host. Kafka then exits before it registers. */
 export const HELD_META = 'meta.properties.held'

@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { z } from 'zod'
 import { pathOnHost } from '../../lib/files/host-path.js'
 
-const path = z.string().regex(/^(broker-\d+:)?\//, 'is not an absolute path')
+const path = z.string().regex(/^broker-\d+:\//, "is not a path on a broker's host")
 const id = z.int().min(0)
 const owner = z.strictObject({ uid: id, gid: id, mode: id.max(0o7777) })
 

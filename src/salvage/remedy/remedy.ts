@@ -12,15 +12,17 @@ import { RefusedError } from '../../lib/refused.js'
 import { firstIssue } from '../../lib/schema-issue.js'
 import { readStrictJson } from '../../lib/strict-json.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { readEnd, unusable } from '../files/files.js'
+import { type Held, throughHold, withHold } from '../copy/held-dirs.js'
+import { type HostMachine, hostMachine } from '../copy/host-machine.js'
+import { writeText } from '../copy/owned-files.js'
+import { runningRefusal } from '../copy/request.js'
+import { HostError, readEnd, unusable } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
-import { pathWord, quoted } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
+import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { type Change, changeSchema, changeWords } from './changes.js'
 
 const JOURNAL = 'remedy.json'
-/** A move to another file system copies, and prints nothing meanwhile. ms */
-const MOVE_MS = 600_000
 
 const journalSchema = z
   .strictObject({
@@ -70,27 +72,18 @@ async function lastRunOf(disks: Disks, dir: string): Promise<number | null> {
   return (await disks.stat(join(dir, 'replication-offset-checkpoint')).catch(unusable))?.modifiedAt ?? null
 }
 
-async function refuseRunning(disks: Disks, broker: number, dirs: readonly string[]): Promise<void> {
-  for (const dir of dirs) {
-    if (await isInUse(disks, dir))
-      throw new RefusedError('running', `Broker ${broker} is running on ${dir}. Stop it first.`)
-  }
-}
-
 /**
  * Journals the changes in a new folder of this machine, and makes them in order.
  * @returns one line about the change that failed, after which none was tried. Null: all were made.
  * @throws RefusedError, with nothing changed; HostError
  */
 export async function applyRemedy(
-  disks: Disks,
+  held: Held,
   { dirs, changes, ...rest }: Remedy,
   folder: string,
-  onProgress: (done: number) => void = () => {},
+  onProgress: (done: number) => void,
 ): Promise<string | null> {
-  for (const dir of dirs) disks.writerOf(dir)
-  await refuseRunning(disks, rest.broker, dirs)
-  const runs = await Promise.all(dirs.map(async (dir) => [dir, await lastRunOf(disks, dir)] as const))
+  const runs = await Promise.all(dirs.map(async (dir) => [dir, await lastRunOf(held.disks, dir)] as const))
   const journal: RemedyJournal = { format: 1, ...rest, dirs: Object.fromEntries(runs), changes: [...changes] }
   try {
     makeFolder(folder)
@@ -99,53 +92,43 @@ export async function applyRemedy(
   } catch (error) {
     throw new RefusedError('journalUnavailable', `The journal cannot be written to ${folder}: ${errorText(error)}`)
   }
-  return runAll(
-    disks,
-    changes.map((change) => [change, scriptOf(journal, change)]),
-    onProgress,
-  )
-}
-
-/** Fails where the target exists, since mv would replace a file, or move into a folder. */
-function moveScript(from: string, to: string): string {
-  const isFree = `{ [ ! -e ${pathWord(to)} ] && [ ! -L ${pathWord(to)} ] || ! echo ${pathWord(to)} exists; }`
-  return `${isFree} && mkdir -p ${pathWord(dirname(to))} && mv ${pathWord(from)} ${pathWord(to)}`
-}
-
-function ownScript(path: string, { uid, gid, mode }: (Change & { readonly kind: 'own' })['owner']): string {
-  return `chown ${uid}:${gid} ${pathWord(path)} && chmod ${mode.toString(8).padStart(5, '0')} ${pathWord(path)}`
-}
-
-function scriptOf(journal: RemedyJournal, change: Change): string {
-  const { path } = change
-  switch (change.kind) {
-    case 'aside':
-      return moveScript(path, asidePath(journal, path))
-    case 'rename':
-      return moveScript(path, change.to)
-    case 'own':
-      return ownScript(path, change.owner)
-    case 'write': {
+  return eachChange(held, journal, changes, async (change, path, machine, index) => {
+    if (change.kind === 'aside') await moveOut(machine, path, asidePath(journal, change.path))
+    else if (change.kind === 'rename') await machine.move(path, change.to)
+    else if (change.kind === 'own') await machine.own(path, change.owner)
+    else {
       // Kafka ignores a plain file, so one that a kill leaves does no harm.
-      const draft = `${path}.${journal.name}`
-      const write = `printf %s ${quoted(change.text)} >${pathWord(draft)} && ${ownScript(draft, change.owner)}`
-      return `${write} && sync ${pathWord(draft)} && ${moveScript(draft, path)}`
+      const draft = `${change.path}.${journal.name}`
+      await writeText({ disks: held.disks, owner: change.owner }, draft, change.text)
+      await machine.move(draft, path)
     }
-  }
+    onProgress(index + 1)
+  })
 }
 
-async function runAll(
-  disks: Disks,
-  scripts: readonly (readonly [Change, string])[],
-  onProgress: (done: number) => void,
+async function moveOut(machine: HostMachine, path: string, to: string): Promise<void> {
+  await machine.makeDir(dirname(to), null)
+  await machine.move(path, to)
+}
+
+/** `make` gets the path that the file has during the hold. */
+async function eachChange(
+  { disks, confirm }: Held,
+  { dirs }: RemedyJournal,
+  changes: readonly Change[],
+  make: (change: Change, path: string, machine: HostMachine, index: number) => Promise<void>,
 ): Promise<string | null> {
-  for (const [index, [change, script]] of scripts.entries()) {
-    const { status, output } = await disks
-      .writerOf(change.path)
-      .shell.run(`{ ${script}; } 2>&1`, { silenceMs: MOVE_MS })
-    const said = String(output).trim().split('\n').at(-1) || `exit ${status}`
-    if (status !== 0) return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${said}`
-    onProgress(index + 1)
+  for (const [index, change] of changes.entries()) {
+    const dir = dirOf(Object.keys(dirs), change.path) ?? ''
+    const path = change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path
+    try {
+      // A chown does a running broker no harm, and there may be one for each file.
+      if (change.kind !== 'own') await confirm(dir)
+      await make(change, path, hostMachine(disks, dir), index)
+    } catch (error) {
+      if (error instanceof HostError) throw error
+      return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${errorText(error)}`
+    }
   }
   return null
 }
@@ -165,10 +148,11 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
  * The changes that the disk still shows, last first. It only reads.
  * @throws RefusedError if the broker runs, or has run since: its logs may have grown
  */
-export async function changesToUndo(disks: Disks, journal: RemedyJournal): Promise<Change[]> {
+export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Promise<Change[]> {
+  const disks = throughHold(onHost)
   const { broker, dirs, changes } = journal
-  await refuseRunning(disks, broker, Object.keys(dirs))
   for (const [dir, before] of Object.entries(dirs)) {
+    if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
     const now = await lastRunOf(disks, dir)
     if (now === null || now === before) continue
     throw new RefusedError(
@@ -190,17 +174,12 @@ export async function changesToUndo(disks: Disks, journal: RemedyJournal): Promi
 }
 
 /** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
-export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
-  const reverse = (change: Change): string => {
-    const { path } = change
-    if (change.kind === 'own') return ownScript(path, change.before)
-    if (change.kind === 'write') return moveScript(path, asidePath(journal, path, 'written'))
-    return moveScript(change.kind === 'rename' ? change.to : asidePath(journal, path), path)
-  }
-  const changes = await changesToUndo(disks, journal)
-  return runAll(
-    disks,
-    changes.map((change) => [change, reverse(change)]),
-    () => {},
+export function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
+  return withHold(disks, { broker: journal.broker, dirs: Object.keys(journal.dirs) }, async (held) =>
+    eachChange(held, journal, await changesToUndo(disks, journal), (change, path, machine) => {
+      if (change.kind === 'own') return machine.own(path, change.before)
+      if (change.kind === 'write') return moveOut(machine, path, asidePath(journal, change.path, 'written'))
+      return machine.move(change.kind === 'rename' ? change.to : asidePath(journal, change.path), path)
+    }),
   )
 }

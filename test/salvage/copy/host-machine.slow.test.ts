@@ -35,7 +35,9 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
     const { target, request } = await writeDisks()
     await withHeldDirs(host.connect(), { broker: 2, dirs: [`broker-2:${target}`] }, async () => {
       const before = tree(target)
-      await expect(host.copyLogs(request)).rejects.toThrow(/^Another copy uses .* stop process \d+ on that host/)
+      await expect(host.copyLogs(request)).rejects.toThrow(
+        /^Another copy or remedy uses .* stop process \d+ on that host/,
+      )
       expect(tree(target)).toEqual(before)
     })
   })

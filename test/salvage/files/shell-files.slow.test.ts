@@ -127,9 +127,7 @@ test('a lost shell is replaced for the next piece of work only', async () => {
   const disk = madeDisk({})
   const hosts = hostsBehind(['env'])
   const [first, path] = [hosts.disks(), hostPath(1, disk)]
-  await expect(first.writerOf(path).shell.run('exit')).rejects.toThrow(
-    'The connection to the host of broker 1 was lost',
-  )
+  await expect(first.writerOf(path).run('exit')).rejects.toThrow('The connection to the host of broker 1 was lost')
   await expect(first.list(path)).rejects.toBeInstanceOf(HostError)
   expect(await hosts.disks().list(path)).toEqual(['meta.properties'])
 })
