@@ -202,6 +202,18 @@ test('a disk that changes after the preview is previewed again', async () => {
   expect(unwrapped(said)).toMatch(/The disks have changed since the preview.*move out \S+late.*Made 2 changes/)
 })
 
+test('the result of a remedy is read only from the logs that it has changed', async () => {
+  const sent = `${salvageFolder()}-sent`
+  mkdirSync(join(sent, '..'), { recursive: true })
+  const { disk, run, open } = await onHosts(OUTAGE, ['sh', '-c', `tee ${sent} | "$0"`])
+  REMEDIED['no partition.metadata']!.make(disk)
+  await run('recover')
+  await run('recover', '--step', 'remedy-1', '--yes')
+  const opens = (name: string) => readFileSync(sent, 'utf8').match(new RegExp(`-r \\S+/${name}'`, 'g'))?.length
+  expect([0, 1].map((partition) => opens(`orders-${partition}/0+.log`))).toEqual([3, 2])
+  expect([opens('server.properties'), await open()]).toEqual([2, ['start-1']])
+})
+
 describe('a broker that a supervisor starts again and again', () => {
   /** Runs a command of its own on the host before each `mv` of a damaged file. */
   async function withEachMove(command: string) {

@@ -7,7 +7,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { unusable } from '../../salvage/files/files.js'
 import type { Disks, Layout } from '../../salvage/files/hosts.js'
 import { diagnose, type Finding, faultOf } from '../../salvage/inspection/diagnose.js'
-import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
+import { type InspectOptions, inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
 import type { Expected } from '../../salvage/inspection/start-checks.js'
 import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
@@ -17,7 +17,7 @@ import type { StepOutcome } from './operator.js'
 import { disksOf, type Job, type LocalPerformer } from './performing.js'
 
 /** A broker's log directories, on this machine or on its host. */
-export interface BrokerPlace {
+export interface BrokerPlace extends Pick<InspectOptions, 'unchanged'> {
   readonly broker: number
   readonly mounts: readonly string[]
   readonly disks: Disks
@@ -91,7 +91,7 @@ export async function placeOnHost(
 /** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and checks its start. */
 export async function examine(
   assessment: Assessment,
-  { broker, mounts, disks, lost = [] }: BrokerPlace,
+  { broker, mounts, disks, lost = [], unchanged }: BrokerPlace,
   ports: ExaminePorts,
 ): Promise<Examined> {
   const { view, incident } = assessment
@@ -111,6 +111,7 @@ export async function examine(
     now: clock.now(),
     broker,
     isCompacted: (topic) => isCompacted(view.snapshot.topicConfigs.get(topic)),
+    unchanged,
     stop,
   })
   const joined = await diskReadOf(assessment, inspection, mounts, ports)

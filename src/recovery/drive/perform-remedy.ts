@@ -1,4 +1,4 @@
-import { basename } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
@@ -7,7 +7,7 @@ import { counted } from '../../lib/text/wording.js'
 import { throughHold, withHold } from '../../salvage/copy/held-dirs.js'
 import { changesOf, faultOf } from '../../salvage/inspection/diagnose.js'
 import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
-import { type Examined, type ExaminePorts, examine, placeOnHost } from './examine.js'
+import { type BrokerPlace, type Examined, type ExaminePorts, examine, placeOnHost } from './examine.js'
 import { look } from './look.js'
 import type { RemedyPlan, StepOutcome } from './operator.js'
 import { newFolder } from './perform-save.js'
@@ -54,12 +54,23 @@ export async function remedy({ assessment, action }: Job<'remedy'>, performer: L
       performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
     const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(faultOf) }
     const problem = await applyRemedy(held, plan, folder, onProgress)
-    const after = await look(assessment, broker, null, performer, place)
+    const unchanged = problem === null ? unchangedBy(changes, examined) : undefined
+    const after = await look(assessment, broker, null, performer, { ...place, unchanged })
     const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
     const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
     const undo = `To undo it before the broker starts, run: ${commandFor(performer, 'undo-remedy', folder)}`
     return { ...after, isDone: problem === null && after.isDone && !isLeft, text: `${made}. ${after.text} ${undo}` }
   })
+}
+
+/** A damaged checkpoint counts for as little as a missing one, but a chown can make one readable, which affects every log. */
+function unchangedBy(changes: RemedyPlan['changes'], { inspection }: Examined): BrokerPlace['unchanged'] {
+  if (changes.some(({ kind }) => kind === 'own')) return undefined
+  const changed = new Set(changes.flatMap(({ path }) => [path, dirname(path)]))
+  const all = inspection.directories.flatMap(({ path, logs }) =>
+    logs.map((log) => [join(path, log.folder), log] as const),
+  )
+  return new Map(all.filter(([path]) => !changed.has(path)))
 }
 
 /** Looks whether the operator has remedied what only a person can. */

@@ -23,6 +23,8 @@ export interface InspectOptions {
   readonly broker?: number
   /** What the cluster knows of a topic. Without it, only the cleaner's checkpoint and the batches show compaction. */
   readonly isCompacted?: (topic: string) => boolean
+  /** By path: logs that were read while the broker was held down, as it still is. They are not read again. */
+  readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
   readonly stop?: AbortSignal
 }
 
@@ -106,6 +108,8 @@ async function inspectLog(
   options: InspectOptions,
 ): Promise<InspectedLog | null> {
   const path = join(dir.path, name.folder)
+  const known = options.unchanged?.get(path)
+  if (known !== undefined) return known
   const context = contextOf(dir, name, options)
   const warnings: string[] = []
   const identity = { ...name, topicId: await topicIdIn(dir.files, path) }
