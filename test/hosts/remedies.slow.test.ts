@@ -5,6 +5,7 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -14,8 +15,9 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
@@ -343,6 +345,36 @@ describe('the state of the disks', () => {
     expect(await open()).toEqual(['start-1'])
   })
 })
+
+test.each([
+  ['a fault that a step remedies', 'a zeroed cleaner checkpoint', []],
+  ['no fault that shows', null, ['repairDisk']],
+])(
+  'after a directory has failed by %s, the start asks for its repair only if that is left',
+  async (_, fault, accept) => {
+    // The broker reports a failed directory by its path on the host.
+    const host = mkdtempSync(join(tmpdir(), 'host-'))
+    onTestFinished(() => rmSync(host, { recursive: true }))
+    const disk: Disk = { a: join(host, 'a'), b: join(host, 'b'), log: 'orders-0' }
+    const healthy: typeof OUTAGE = JSON.parse(JSON.stringify(OUTAGE).replaceAll('"/', `"${host}/`))
+    healthy.brokers[0]!.state = 'up'
+    for (const partition of healthy.topics[0]!.partitions) {
+      Object.assign(partition, { leader: 1, isr: [1, 2] })
+      partition.logs[2].logEndOffset = 90
+    }
+    const night = await played(healthy, '--host-prefix', 'env', '--host-log-dirs', `${disk.a},${disk.b}`)
+    const { run } = night
+    for (const dir of [disk.a, disk.b]) await night.simulator.writeDisk(1, dir, dir)
+    await night.simulator.apply({ failLogDir: { broker: 1, path: disk.b } })
+    if (fault !== null) REMEDIED[fault]!.make(disk)
+    await run('recover', '--yes')
+    if (fault === null) await run('declare', '--broker', '1', '--disks', 'intact')
+    await run('recover', '--yes', '--accept', 'repairDisk')
+    await night.simulator.apply({ brokerDown: 1 })
+    const { steps } = JSON.parse((await run('recover', '--yes', '--json')).stdout)
+    expect(steps.find(({ state }: { state: string }) => state === 'ready')).toMatchObject({ id: 'start-1', accept })
+  },
+)
 
 test('what only a person can remedy holds the start until the disks show it', async () => {
   const { disk, run, json, open } = await onHosts()

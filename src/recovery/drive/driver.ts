@@ -280,7 +280,7 @@ export class Driver<R extends Read> {
     const isApproved = this.#isApproved(preview)
     // An approval accepts the risks, but cannot say that the work on a host is finished.
     const followsWork =
-      step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || this.#followsRepair(step)))
+      step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || followsRepair(step)))
     const answer =
       isApproved && !followsWork
         ? 'yes'
@@ -309,13 +309,6 @@ export class Driver<R extends Read> {
     operator.progress({ type: 'result', isDone: false, text })
     this.#shown = null
     return 'next'
-  }
-
-  /** Between the stop and the start of a repair, someone has to work on the disk. */
-  #followsRepair({ kind, broker, accept }: Step): boolean {
-    return (
-      kind === 'start' && (accept.includes('repairDisk') || this.performed.some(({ step }) => isRepairOf(broker, step)))
-    )
   }
 
   /** Null: the step is no start, or no host can be reached. */
@@ -369,7 +362,7 @@ export class Driver<R extends Read> {
     if (step.action.kind === 'stop' && step.action.goOffline > 0) {
       this.#note(`${counted(step.action.goOffline, 'more partition')} will be offline until it returns.`)
     }
-    const awaitsRepair = step.kind === 'start' && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
+    const awaitsRepair = followsRepair(step) && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
     if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
     const changes = command !== null || (play !== undefined && operator.deliberates)
     let reading = first
@@ -435,6 +428,11 @@ export class Driver<R extends Read> {
     this.#shown = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
   }
+}
+
+/** Between the stop and the start of a repair, someone has to work on the disk. */
+function followsRepair({ kind, accept }: Step): boolean {
+  return kind === 'start' && accept.includes('repairDisk')
 }
 
 function isRepairOf(broker: number | null, { action }: Step): boolean {
