@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readFile, rm, rmdir, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ import { execa } from 'execa'
 import { type ProgramOptions, type ScreenProgram, startProgram } from '../terminal/harness/screen-program.js'
 
 const SSHD = '/usr/sbin/sshd'
-/** Where sshd looks for its separated process; Debian makes it when the service starts, which it does not here. */
+/** For each login of any sshd, so it is never removed. Debian makes it when the service starts, which it does not here. */
 const PRIVILEGES = '/run/sshd'
 
 /** An sshd of this test's own: keys, configuration and port belong to it, and nothing of ~/.ssh or /etc/ssh is read. */
@@ -27,7 +27,7 @@ export interface SshServer {
 export async function startSshServer(): Promise<SshServer> {
   if (!existsSync(SSHD)) throw new Error(`${SSHD} is missing: apt-get install openssh-server tmux`)
   const folder = await mkdtemp(join(tmpdir(), 'ssh-test-'))
-  const madePrivileges = (await mkdir(PRIVILEGES, { recursive: true, mode: 0o755 })) !== undefined
+  await mkdir(PRIVILEGES, { recursive: true, mode: 0o755 })
   const port = await freePort()
   const file = (name: string) => join(folder, name)
   for (const key of ['host', 'user']) {
@@ -90,7 +90,6 @@ export async function startSshServer(): Promise<SshServer> {
       for (const login of logins) await login.dispose()
       server.kill('SIGTERM')
       await ended
-      if (madePrivileges) await rmdir(PRIVILEGES)
       await rm(folder, { recursive: true, force: true })
     },
   }

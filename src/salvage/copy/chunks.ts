@@ -1,4 +1,4 @@
-import type { OpenFile } from '../files/files.js'
+import { bytesAt, type OpenFile } from '../files/files.js'
 import { PartitionRefusal } from './request.js'
 
 export const CHUNK_BYTES = 2 * 1024 * 1024
@@ -25,19 +25,14 @@ export class Chunks {
   }
 
   #chunk(index: number): Promise<Buffer> {
-    const chunk = this.#kept.get(index) ?? bytesAt(this.file, index * CHUNK_BYTES, CHUNK_BYTES)
+    const chunk = this.#kept.get(index) ?? this.#read(index * CHUNK_BYTES)
     this.#kept.set(index, chunk)
     return chunk
   }
-}
 
-/** Fewer than `length` bytes only at the end of the file. */
-export async function bytesAt(file: OpenFile, at: number, length: number): Promise<Buffer> {
-  const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, file.size - at)))
-  for (let done = 0; done < buffer.length; ) {
-    const read = await file.read(buffer.subarray(done), at + done)
-    if (read === 0) throw new PartitionRefusal('a file became shorter while it was read')
-    done += read
+  async #read(at: number): Promise<Buffer> {
+    const chunk = await bytesAt(this.file, at, CHUNK_BYTES)
+    if (chunk.length >= Math.min(CHUNK_BYTES, this.file.size - at)) return chunk
+    throw new PartitionRefusal('a file became shorter while it was read')
   }
-  return buffer
 }

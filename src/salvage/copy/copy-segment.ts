@@ -26,8 +26,8 @@ export async function copySegment(
       const file = await name.files.open(source)
       const kept = new Chunks(file)
       chunks = kept
-      const read = async (buffer: Buffer, at: number): Promise<number> =>
-        at < taken || at >= taken + KEPT_BYTES ? file.read(buffer, at) : (await kept.from(at)).copy(buffer)
+      const read = async (at: number, length: number): Promise<Buffer> =>
+        at < taken || at >= taken + KEPT_BYTES ? file.read(at, length) : (await kept.from(at)).subarray(0, length)
       return { ...file, read }
     },
   }

@@ -8,6 +8,7 @@ import type { Disks } from '../files/hosts.js'
 import { pathWord, quoted, type ScriptOptions, type Shell } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { posixCrc } from './checksums.js'
 import { ASIDE, type Hold, type Machine, SCRATCH, stagingName } from './machine.js'
 import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
 
@@ -16,6 +17,8 @@ const SILENCE_MS = 900_000
 /** A file is hashed in steps of this size, and each step prints one byte. */
 const STEP_MIB = 16
 const MIB = 1024 * 1024
+/** That of coreutils 9 is thirty times as fast as md5sum. Some builds of busybox have none. */
+const HAS_CKSUM = 'command -v cksum >/dev/null'
 
 const inFolder = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
 /** Only with five digits does chmod clear the setgid bit of a directory. */
@@ -42,7 +45,7 @@ export function hostMachine(disks: Disks, place: string): HostMachine {
   const change = async (script: string) => void (await run(disks.writerOf(place), script))
   return {
     async access(dir) {
-      const checks = `[ -w ${pathWord(dir)} ] || echo EACCES; md5sum >/dev/null; dd iflag=fullblock status=none`
+      const checks = `[ -w ${pathWord(dir)} ] || echo EACCES; ${HAS_CKSUM} || md5sum >/dev/null; dd iflag=fullblock status=none`
       const [user, problem = null] = (await read(`id -u; ${checks}; :`)).split('\n')
       return { user: Number(user), problem }
     },
@@ -56,23 +59,6 @@ export function hostMachine(disks: Disks, place: string): HostMachine {
     },
     allocatedIn: async (folder) =>
       1024 * Number.parseInt(await read(`du -sk ${pathWord(folder)} 2>/dev/null || echo 0`), 10),
-    // sha256sum takes four times as long.
-    newChecksum: () => createHash('md5'),
-    async checksumOf(path, onBytes) {
-      let left = (await disks.stat(path)).size
-      const step = `dd bs=${MIB} count=${STEP_MIB} iflag=fullblock status=none && printf . >&3`
-      const steps = `n=${Math.ceil(left / (STEP_MIB * MIB))}; while [ $n -gt 0 ] && ${step}; do n=$((n - 1)); done`
-      const onOutput = (count: number): void => {
-        const bytes = Math.min(left, count * STEP_MIB * MIB)
-        left -= bytes
-        // A running script cannot be stopped. The caller's next report of progress throws again.
-        try {
-          onBytes(bytes)
-        } catch {}
-      }
-      const text = await read(`{ { ${steps}; } <${pathWord(path)} | md5sum; } 3>&1`, { onOutput })
-      return /[0-9a-f]{32}/.exec(text)?.[0] ?? ''
-    },
     makeDir: (path, owner) =>
       change(
         owner === null
@@ -81,8 +67,10 @@ export function hostMachine(disks: Disks, place: string): HostMachine {
       ),
     async create(path) {
       const file = pathWord(path)
-      await change(`(umask 77 && set -C && : >${file})`)
+      const create = `(umask 77 && set -C && : >${file}) && { ${HAS_CKSUM} && echo cksum || echo md5sum; }`
+      const program = await run(disks.writerOf(place), create)
       return {
+        checksum: program === 'cksum' ? posixCrc() : createHash('md5'),
         write: (piece) => disks.writerOf(place).append(pathOnHost(path), piece),
         extend: (end) => change(`dd of=${file} bs=1 seek=${end} status=none`),
         finish: (owner, modifiedAt) =>
@@ -94,6 +82,21 @@ export function hostMachine(disks: Disks, place: string): HostMachine {
               `sync ${file} && { dd if=${file} iflag=nocache count=0 || :; }`,
             ].join(' && '),
           ),
+        async readBack(onBytes) {
+          let left = (await disks.stat(path)).size
+          const step = `dd bs=${MIB} count=${STEP_MIB} iflag=fullblock status=none && printf . >&3`
+          const steps = `n=${Math.ceil(left / (STEP_MIB * MIB))}; while [ $n -gt 0 ] && ${step}; do n=$((n - 1)); done`
+          const onOutput = (count: number): void => {
+            const bytes = Math.min(left, count * STEP_MIB * MIB)
+            left -= bytes
+            // A running script cannot be stopped. The caller's next report of progress throws again.
+            try {
+              onBytes(bytes)
+            } catch {}
+          }
+          const text = await read(`{ { ${steps}; } <${file} | ${program}; } 3>&1`, { onOutput })
+          return /^\.*([0-9a-f]+) /.exec(text)?.[1] ?? ''
+        },
         close: async () => {},
       }
     },

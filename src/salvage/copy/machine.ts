@@ -1,4 +1,5 @@
 import type { Ownership } from '../files/files.js'
+import type { Checksum } from './checksums.js'
 import type { BrokerDirs } from './request.js'
 
 /** An entry of a directory. A link is not followed. */
@@ -14,11 +15,15 @@ export const BLOCK_BYTES = 512
 
 /** A new file, for this user alone until it is finished. Calls may overlap. */
 export interface NewFile {
+  /** The fastest that its machine has. It detects a failing disk or link, and is never stored. */
+  readonly checksum: Checksum
   write(piece: Buffer, at: number): Promise<void>
   /** Leaves a hole up to this byte. */
   extend(end: number): Promise<void>
   /** Syncs it, so that the next read comes from the disk. @param modifiedAt seconds since 1970 */
   finish(owner: Ownership | null, modifiedAt: number | null): Promise<void>
+  /** The digest of the finished file. @param onBytes may throw to stop the reading */
+  readBack(onBytes: (bytes: number) => void): Promise<string>
   close(): Promise<void>
 }
 
@@ -36,10 +41,6 @@ export interface Machine {
   entries(folder: string, names: readonly string[]): Promise<Entry[]>
   /** The disk space of all that is below a folder; 0 if there is none. Bytes. */
   allocatedIn(folder: string): Promise<number>
-  /** The fastest that it has. It detects a failing disk or link, and is never stored. */
-  newChecksum(): { update(piece: Buffer): unknown; digest(encoding: 'hex'): string }
-  /** @param onBytes may throw to stop the reading */
-  checksumOf(path: string, onBytes: (bytes: number) => void): Promise<string>
   /**
    * With an owner, it is open to all until it has that owner: Kafka takes a log directory offline for an entry that it
    * may not write, and a kill can come between the two steps. Null: for this user alone, with those above it.

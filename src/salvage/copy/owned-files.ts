@@ -37,19 +37,17 @@ export async function writeVerified<T>(
   modifiedAt: number | null,
   fill: (append: (piece: Buffer) => Promise<void>) => Promise<T>,
 ): Promise<T> {
-  const machine = machineOf(disks, path)
-  const [checksum, file] = [machine.newChecksum(), await machine.create(path)]
+  const file = await machineOf(disks, path).create(path)
   const writes: Promise<void>[] = []
   let bytes = 0
-  let filled: T
   try {
-    filled = await fill(async (piece) => {
+    const filled = await fill(async (piece) => {
       // The indexes of a killed broker are 10 MB of holes each.
       const isHole = piece.equals(ZEROS.subarray(0, piece.length))
       const write = isHole ? file.extend(bytes + piece.length) : file.write(piece, bytes)
       write.catch(() => {})
       writes.push(write)
-      checksum.update(piece)
+      file.checksum.update(piece)
       bytes += piece.length
       // A truncation that a later write overtakes would remove that write.
       await Promise.all(writes.splice(0, isHole ? writes.length : writes.length - BEHIND))
@@ -57,14 +55,12 @@ export async function writeVerified<T>(
     })
     await Promise.all(writes)
     await file.finish(owner, modifiedAt)
+    if ((await file.readBack((read) => advance?.(read * READ_BACK))) === file.checksum.digest('hex')) return filled
+    throw new PartitionRefusal(`${path} does not read back as it was written: check that disk`)
   } finally {
     await Promise.allSettled(writes)
     await file.close()
   }
-  if ((await machine.checksumOf(path, (read) => advance?.(read * READ_BACK))) !== checksum.digest('hex')) {
-    throw new PartitionRefusal(`${path} does not read back as it was written: check that disk`)
-  }
-  return filled
 }
 
 export function writeText(writing: Writing, path: string, text: string): Promise<void> {

@@ -1,12 +1,12 @@
 import { constants, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { access, chmod, chown, link, lstat, open, readdir, rename, rm, utimes } from 'node:fs/promises'
 import { join } from 'node:path'
-import { crc32 } from 'node:zlib'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { syncFolder } from '../../lib/files/sync-folder.js'
 import { errorCode, type Ownership } from '../files/files.js'
 import { localFiles } from '../files/local-files.js'
 import { ownershipIn } from '../inspection/start-facts.js'
+import { zlibCrc } from './checksums.js'
 import { CHUNK_BYTES } from './chunks.js'
 import { BLOCK_BYTES, type Machine, type NewFile } from './machine.js'
 import { runningRefusal } from './request.js'
@@ -26,22 +26,6 @@ export const thisMachine: Machine = {
     const names = await readdir(folder, { recursive: true }).catch(() => [])
     const found = await Promise.all(names.map((name) => lstat(join(folder, name)).catch(() => null)))
     return found.reduce((sum, entry) => sum + (entry?.blocks ?? 0) * BLOCK_BYTES, 0)
-  },
-  newChecksum() {
-    let crc = 0
-    return { update: (piece) => (crc = crc32(piece, crc)), digest: () => crc.toString(16) }
-  },
-  async checksumOf(path, onBytes) {
-    const [checksum, buffer, file] = [this.newChecksum(), Buffer.allocUnsafe(CHUNK_BYTES), await open(path)]
-    try {
-      for (let read = await file.read(buffer); read.bytesRead > 0; read = await file.read(buffer)) {
-        checksum.update(buffer.subarray(0, read.bytesRead))
-        onBytes(read.bytesRead)
-      }
-      return checksum.digest('hex')
-    } finally {
-      await file.close()
-    }
   },
   makeDir: async (path, owner) => (owner === null ? makeFolder(path) : createFor(owner, 'directory', path)),
   create,
@@ -88,9 +72,10 @@ async function createFor(owner: Ownership, kind: 'directory' | 'file', path: str
 }
 
 async function create(path: string): Promise<NewFile> {
-  const handle = await open(path, 'wx', 0o600)
+  const handle = await open(path, 'wx+', 0o600)
   let synced = Promise.resolve()
   return {
+    checksum: zlibCrc(),
     async write(piece, at) {
       for (let done = 0; done < piece.length; ) {
         done += (await handle.write(piece, done, piece.length - done, at + done)).bytesWritten
@@ -108,6 +93,16 @@ async function create(path: string): Promise<NewFile> {
       await synced
       await handle.sync()
       dropCache(handle.fd)
+    },
+    async readBack(onBytes) {
+      const [checksum, buffer] = [zlibCrc(), Buffer.allocUnsafe(CHUNK_BYTES)]
+      for (let at = 0; ; ) {
+        const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, at)
+        if (bytesRead === 0) return checksum.digest('hex')
+        checksum.update(buffer.subarray(0, bytesRead))
+        onBytes(bytesRead)
+        at += bytesRead
+      }
     },
     close: () => handle.close(),
   }

@@ -18,8 +18,8 @@ export interface FileInfo {
 export interface OpenFile {
   /** Bytes. */
   readonly size: number
-  /** Returns the number of bytes, which is less than the buffer holds before an unreadable sector and at the end. */
-  read(buffer: Buffer, at: number): Promise<number>
+  /** Fewer than `length` bytes at the end, and before an unreadable sector. They may be shared, so no one changes them. */
+  read(at: number, length: number): Promise<Buffer>
   close(): Promise<void>
 }
 
@@ -61,6 +61,14 @@ export function unusable(error: unknown): null {
   return null
 }
 
+/** Up to `length` bytes, and fewer than `least` only at the end of the file. */
+export async function bytesAt(file: OpenFile, at: number, length: number, least = length): Promise<Buffer> {
+  if (at >= file.size) return Buffer.alloc(0)
+  const first = await file.read(at, Math.min(length, file.size - at))
+  if (first.length === 0 || first.length >= Math.min(least, file.size - at)) return first
+  return Buffer.concat([first, await bytesAt(file, at + first.length, least - first.length)])
+}
+
 /** At most the last `most` bytes of a file. Null: there is no such file. */
 export async function readEnd(files: Files, path: string, most = Number.POSITIVE_INFINITY): Promise<Buffer | null> {
   const file = await files.open(path).catch((error: unknown) => {
@@ -68,17 +76,7 @@ export async function readEnd(files: Files, path: string, most = Number.POSITIVE
     throw error
   })
   if (file === null) return null
-  try {
-    const buffer = Buffer.allocUnsafe(Math.min(file.size, most))
-    for (let done = 0; done < buffer.length; ) {
-      const read = await file.read(buffer.subarray(done), file.size - buffer.length + done)
-      if (read === 0) return buffer.subarray(0, done)
-      done += read
-    }
-    return buffer
-  } finally {
-    await file.close()
-  }
+  return bytesAt(file, Math.max(0, file.size - most), most).finally(() => file.close())
 }
 
 /**

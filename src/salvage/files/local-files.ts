@@ -1,10 +1,16 @@
 import { spawnSync } from 'node:child_process'
-import { open, readdir, readFile, stat, statfs } from 'node:fs/promises'
+import fs from 'node:fs'
+import { readFile, statfs } from 'node:fs/promises'
+import { promisify } from 'node:util'
 import { realPathOf } from '../../lib/files/log-directories.js'
 import { type Files, isListedAsLocked } from './files.js'
 
 /** Linux opens a file with this flag without reading it, and without the permission to. */
 const O_PATH = 0o10000000
+
+// An inspection makes some forty calls for each log. Those of fs/promises take longer, and each goes through the thread
+// pool, which only a call that may wait for the disk needs.
+const [open, readdir, stat] = [promisify(fs.open), promisify(fs.readdir), promisify(fs.stat)]
 
 export const localFiles: Files = {
   async stat(path) {
@@ -15,15 +21,15 @@ export const localFiles: Files = {
   },
   list: (path) => readdir(path),
   async open(path) {
-    const handle = await open(path, 'r')
+    const descriptor = await open(path, 'r')
     try {
       return {
-        size: (await handle.stat()).size,
-        read: async (buffer, at) => (await handle.read(buffer, 0, buffer.length, at)).bytesRead,
-        close: () => handle.close(),
+        size: fs.fstatSync(descriptor).size,
+        read: (at, length) => read(descriptor, at, length),
+        close: async () => fs.closeSync(descriptor),
       }
     } catch (error) {
-      await handle.close()
+      fs.closeSync(descriptor)
       throw error
     }
   },
@@ -42,8 +48,16 @@ export const localFiles: Files = {
   },
 }
 
+function read(descriptor: number, at: number, length: number): Promise<Buffer> {
+  return new Promise((resolve, reject) =>
+    fs.read(descriptor, Buffer.allocUnsafe(length), 0, length, at, (error, count, buffer) =>
+      error === null ? resolve(buffer.subarray(0, count)) : reject(error),
+    ),
+  )
+}
+
 async function mountOf(path: string): Promise<string> {
-  const handle = await open(path, O_PATH)
-  const info = await readFile(`/proc/self/fdinfo/${handle.fd}`, 'utf8').finally(() => handle.close())
+  const descriptor = await open(path, O_PATH)
+  const info = await readFile(`/proc/self/fdinfo/${descriptor}`, 'utf8').finally(() => fs.closeSync(descriptor))
   return info + (await readFile('/proc/self/mountinfo', 'utf8'))
 }

@@ -69,7 +69,7 @@ export function shellFiles(shell: Shell): Files {
       }),
     }))
   const [heads, tails] = [endsBy('head'), endsBy('tail')]
-  const bytesAt = async (file: Span, at: number, length: number): Promise<Buffer> => {
+  const readAt = async (file: Span, at: number, length: number): Promise<Buffer> => {
     const head = heads.find(({ most }) => at + length <= most)
     const tail = head === undefined ? tails.find(({ most }) => file.size - at <= most) : undefined
     const end = await (head ?? tail)?.read(file)
@@ -91,7 +91,7 @@ export function shellFiles(shell: Shell): Files {
       if (mayRead === null || kind !== 'file') return failure(path)
       return {
         size,
-        read: async (buffer, at) => (at >= size ? 0 : (await bytesAt({ path, size }, at, buffer.length)).copy(buffer)),
+        read: async (at, length) => (await readAt({ path, size }, at, length)).subarray(0, length),
         close: async () => {},
       }
     },

@@ -23,6 +23,8 @@ const GREETING_MS = 20_000
 const SILENCE_MS = 120_000
 /** Of what the prefix prints, for the message if it fails. Characters. */
 const SAID_LENGTH = 2_000
+/** Rare in text, so that most output need not be joined to what follows it. */
+const MARKER_START = '%'
 /** The marker is followed by a status of three digits. */
 const STATUS_BYTES = 3
 const BLOCK_BYTES = 64 * 1024
@@ -51,7 +53,7 @@ interface Pending extends ScriptOptions {
  */
 export class Shell {
   readonly #child: ChildProcessWithoutNullStreams
-  readonly #marker = randomBytes(16).toString('hex')
+  readonly #marker = `${MARKER_START}${randomBytes(16).toString('hex')}`
   readonly #pending: Pending[] = []
   readonly #greeted: Promise<unknown>
   /** The end of the output, which may be the beginning of a marker. */
@@ -125,7 +127,7 @@ export class Shell {
   #receive(chunk: Buffer): void {
     if (!this.#isGreeted) this.#hear(chunk)
     this.#pending[0]?.onOutput?.(chunk.length)
-    let data = Buffer.concat([this.#rest, chunk])
+    let data = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
     const trailer = this.#marker.length + STATUS_BYTES
     for (let at = data.indexOf(this.#marker); at >= 0 && at + trailer <= data.length; at = data.indexOf(this.#marker)) {
       const done = this.#pending.shift()
@@ -135,7 +137,8 @@ export class Shell {
       this.#isGreeted = true
       this.#said = ''
     }
-    const certain = Math.max(0, data.length - trailer)
+    const doubtful = data.indexOf(MARKER_START, -trailer)
+    const certain = doubtful < 0 ? data.length : doubtful
     if (this.#isGreeted) this.#pending[0]?.chunks.push(data.subarray(0, certain))
     this.#rest = data.subarray(certain)
     this.#watch()

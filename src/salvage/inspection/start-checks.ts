@@ -80,7 +80,7 @@ export const START_CHECKS = {
     is: 'names another cluster',
     phrase: /Invalid cluster\.id|INCONSISTENT_CLUSTER_ID/,
     byHand:
-      'Mount the right disk, restore this file from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
+      'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
     find: ({ path, meta }, scene) =>
       when(meta?.clusterId != null && meta.clusterId !== clusterOf(scene), join(path, META_PROPERTIES), null),
   },

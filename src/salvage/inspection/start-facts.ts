@@ -5,7 +5,7 @@ import { type FileInfo, type Files, type Ownership, readEnd, type Space, unusabl
 import { EPOCH_ENTRY, entriesOf, OFFSET_ENTRY } from '../log-dir/checkpoints.js'
 import { DiskFile, PAGE_BYTES } from '../log-dir/disk-file.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
-import { TOPIC_ID_FILE } from '../log-dir/log-copies.js'
+import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, metaIn } from '../log-dir/mounted-log-dir.js'
 import { forEachIn } from './inspect-dirs.js'
@@ -136,10 +136,12 @@ async function readDir(
   }
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
     const found = await inside(log.folder)
-    const [idText, epochs] = await Promise.all(
-      [TOPIC_ID_FILE, EPOCH_CHECKPOINT].map((name) => textIn(files, found, name)),
-    )
-    const epochsFile = epochs === '' ? 'empty' : entriesOf(epochs ?? '', EPOCH_ENTRY) === null ? 'damaged' : 'other'
+    // The inspection has read both files, and only one that it found fault with is read again.
+    const idText = log.topicId?.length === 22 ? topicIdText(log.topicId) : await textIn(files, found, TOPIC_ID_FILE)
+    const isSound = log.offsets !== null && log.warnings.length === 0
+    const isDamaged = !isSound && entriesOf((await textIn(files, found, EPOCH_CHECKPOINT)) ?? '', EPOCH_ENTRY) === null
+    const isEmpty = found.some(({ name, info }) => name === EPOCH_CHECKPOINT && info.size === 0)
+    const epochsFile = isEmpty ? 'empty' : isDamaged ? 'damaged' : 'other'
     const hasSegment = found.some(({ name }) => name.endsWith('.log'))
     return { ...log, path: join(path, log.folder), idText, epochsFile, hasSegment }
   }

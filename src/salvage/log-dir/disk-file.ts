@@ -1,4 +1,4 @@
-import { errorCode, type Files, type OpenFile } from '../files/files.js'
+import { bytesAt, errorCode, type Files, type OpenFile } from '../files/files.js'
 
 /** Bytes read at once. */
 export const WINDOW_BYTES = 1024 * 1024
@@ -49,7 +49,7 @@ export class DiskFile {
     const end = Math.min(at + length, this.size)
     if (end <= at) return Buffer.alloc(0)
     if (at < this.windowAt || end > this.windowAt + this.window.length) {
-      this.window = await this.load(at, Math.min(Math.max(end, at + this.windowBytes), this.size))
+      this.window = await this.load(at, end, Math.min(Math.max(end, at + this.windowBytes), this.size))
       this.windowAt = at
     }
     return this.window.subarray(at - this.windowAt, end - this.windowAt)
@@ -59,43 +59,29 @@ export class DiskFile {
     for (let at = from; at < end; at += WINDOW_BYTES) yield await this.bytes(at, Math.min(WINDOW_BYTES, end - at))
   }
 
-  private async load(from: number, end: number): Promise<Buffer> {
-    const buffer = Buffer.allocUnsafe(end - from)
+  /** At least up to `needed`. */
+  private async load(from: number, needed: number, end: number): Promise<Buffer> {
     // Known bad pages are not read again: each attempt can take seconds.
-    if (errorWithin(this.errors, from, end) === undefined && (await this.fill(buffer, from)) === null) return buffer
+    const whole = errorWithin(this.errors, from, end) === undefined ? await this.read(from, needed, end) : null
+    if (whole instanceof Buffer) return whole
+    const buffer = Buffer.alloc(end - from, FILLER)
     for (let at = from; at < end; ) {
       const pageEnd = Math.min(end, at - (at % PAGE_BYTES) + PAGE_BYTES)
-      await this.loadPage(buffer.subarray(at - from, pageEnd - from), at)
+      if (errorWithin(this.errors, at, pageEnd) === undefined) {
+        const [page, last] = [await this.read(at, pageEnd, pageEnd), this.errors.at(-1)]
+        if (typeof page !== 'string') page.copy(buffer, at - from)
+        else if (last?.end === at) last.end = pageEnd
+        else this.errors.push({ at, end: pageEnd, code: page })
+      }
       at = pageEnd
     }
     return buffer
   }
 
-  private async loadPage(page: Buffer, at: number): Promise<void> {
-    const end = at + page.length
-    if (errorWithin(this.errors, at, end) === undefined) {
-      const code = await this.fill(page, at)
-      if (code === null) return
-      const last = this.errors.at(-1)
-      if (last?.end === at) last.end = end
-      else this.errors.push({ at, end, code })
-    }
-    page.fill(FILLER)
-  }
-
-  /** @returns the error code, or null once the buffer is full */
-  private async fill(buffer: Buffer, at: number): Promise<string | null> {
-    try {
-      // A read that reaches a bad sector returns the bytes before it. Only the next read fails.
-      for (let done = 0; done < buffer.length; ) {
-        const bytesRead = await this.handle.read(buffer.subarray(done), at + done)
-        if (bytesRead === 0) return 'unexpected end of file'
-        done += bytesRead
-      }
-      return null
-    } catch (error) {
-      return errorCode(error)
-    }
+  /** @returns the error code if it fails */
+  private async read(at: number, needed: number, end: number): Promise<Buffer | string> {
+    const bytes = await bytesAt(this.handle, at, end - at, needed - at).catch(errorCode)
+    return typeof bytes === 'string' || bytes.length >= needed - at ? bytes : 'unexpected end of file'
   }
 }
 

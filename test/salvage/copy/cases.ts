@@ -330,11 +330,11 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
     const open: Files['open'] = async (path) => {
       const file = await real.open(path)
       if (!path.endsWith(`source/t-0/${B}`)) return file
-      const failing = async (buffer: Buffer, at: number) => {
-        const bytes = await file.read(buffer, at)
-        if ([...read].some((start) => start >= at && start < at + bytes)) buffer.fill(7)
-        read.add(at).add(at + bytes - 1)
-        return bytes
+      const failing = async (at: number, length: number) => {
+        const bytes = await file.read(at, length)
+        const isAgain = [...read].some((start) => start >= at && start < at + bytes.length)
+        read.add(at).add(at + bytes.length - 1)
+        return isAgain ? Buffer.alloc(bytes.length, 7) : bytes
       }
       return { ...file, read: failing }
     }

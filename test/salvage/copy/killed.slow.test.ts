@@ -28,7 +28,7 @@ const hook = vi.hoisted(() => {
 vi.mock('node:fs/promises', async (original) => {
   const real = await original<typeof import('node:fs/promises')>()
   const open: typeof real.open = async (path, flags, mode) => {
-    if (flags === 'wx') hook.before('create')
+    if (flags === 'wx+') hook.before('create')
     return hook.watched(await real.open(path, flags, mode), ['write', 'truncate', 'chown', 'chmod', 'sync'])
   }
   return hook.watched({ ...real, open }, ['writeFile', 'rename', 'link', 'rm', 'chown', 'chmod', 'utimes'])

@@ -37,10 +37,7 @@ describe.each(PREFIXES)('a shell with %s', (_, prefix) => {
     const paths = [...NAMES.flatMap((name) => [name, `${name}/${name}`]), 'empty', 'link', 'none', 'a b/a b/below', '']
     const spans = async (files: Files, path: string) => {
       const file = await files.open(path)
-      const read = async (at: number, length: number) => {
-        const buffer = Buffer.alloc(length)
-        return buffer.toString('hex', 0, await file.read(buffer, at))
-      }
+      const read = async (at: number, length: number) => (await file.read(at, length)).toString('hex')
       const starts = [0, 7, 4096, 70_001, Math.max(0, file.size - 9)]
       return Promise.all(starts.flatMap((at) => [read(at, 9), read(at, 100_000)])).finally(() => file.close())
     }

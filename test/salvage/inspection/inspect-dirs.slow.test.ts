@@ -1,4 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises'
+import fs from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import fc from 'fast-check'
@@ -70,12 +70,10 @@ const changed = (change: (bytes: Buffer) => unknown) => {
 }
 
 /** Counts the bytes that are read from segments and indexes from now on. */
-async function countingReads(): Promise<() => number> {
-  const handle = await open(process.execPath)
-  const read = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'read')
-  await handle.close()
+function countingReads(): () => number {
+  const read = vi.spyOn(fs, 'read')
   onTestFinished(() => read.mockRestore())
-  return () => (read.mock.calls as unknown as [Buffer][]).reduce((sum, [buffer]) => sum + buffer.length, 0)
+  return () => (read.mock.calls as unknown as [number, Buffer][]).reduce((sum, [, buffer]) => sum + buffer.length, 0)
 }
 
 describe('the end of a log', () => {
@@ -90,7 +88,7 @@ describe('the end of a log', () => {
       { [INDEX]: index([...everyFourth(980), ...offsets(0, 3).map((n) => [990 + n, 985 * SIZE + n + 1] as const)]) },
     ],
   ])('is found in the tail alone after %s', async (_, change) => {
-    const bytesRead = await countingReads()
+    const bytesRead = countingReads()
     const log = await logWith(change)
     expect(log).toMatchObject({ offsets: { ...WHOLE, highWatermark: 900, latestEpoch: 8 }, damage: [] })
     // Only for a tail that is not intact, the padded index is searched for entries in it.

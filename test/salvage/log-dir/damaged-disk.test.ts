@@ -1,7 +1,6 @@
-import { type FileHandle, open } from 'node:fs/promises'
-import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { AT } from '../../../src/kafka/records/layout.js'
+import { localDisks } from '../../../src/salvage/files/hosts.js'
 import { batch, record } from '../made-salvage.js'
 import { salvageFolder } from '../take/salvage-bench.js'
 import { checkpoint, type DiskFiles, electedAt, fileAt, madeDisk, offsets, takeDisks } from './made-disk.js'
@@ -112,21 +111,15 @@ describe('damage inside a log', () => {
     const large = (offset: number) =>
       batch([offset], { records: [record(offset, { value: Buffer.from(`value-${offset}-`.padEnd(1_200_000)) })] })
     const path = disk({ [fileAt(30)]: Buffer.concat([segment(30, 32), large(32), large(33), segment(34, 40)]) })
-    const handle = await open(join(path, fileAt(30)))
-    await handle.close()
     // A bad sector needs a block device. As in the kernel, a read that runs into one is cut short first.
-    type Read = (this: FileHandle, buffer: Buffer, from: number, length: number, at: number) => Promise<unknown>
-    const prototype: { read: Read } = Object.getPrototypeOf(handle)
-    const { read } = prototype
-    const spy = vi.spyOn(prototype, 'read').mockImplementation(async function (
-      this: FileHandle,
-      buffer,
-      from,
-      length,
-      at,
-    ) {
-      if (at >= 8192 && at < 12_288) throw Object.assign(new Error('i/o error'), { code: 'EIO' })
-      return read.call(this, buffer, from, at < 8192 ? Math.min(length, 8192 - at) : length, at)
+    const { open } = localDisks
+    const spy = vi.spyOn(localDisks, 'open').mockImplementation(async (name) => {
+      const file = await open(name)
+      const read: typeof file.read = async (at, length) => {
+        if (at >= 8192 && at < 12_288) throw Object.assign(new Error('i/o error'), { code: 'EIO' })
+        return file.read(at, at < 8192 ? Math.min(length, 8192 - at) : length)
+      }
+      return { ...file, read }
     })
     onTestFinished(() => spy.mockRestore())
     expect((await takeDisks([path], [ELECTED]))()).toMatchObject(lacks([32], 'cannot be read at byte 8192 (EIO)'))
