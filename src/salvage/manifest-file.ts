@@ -6,10 +6,9 @@ import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { readRegularFile } from '../lib/files/input-file.js'
 import { syncFolder } from '../lib/files/sync-folder.js'
-import { InputFileError } from '../lib/input-file-error.js'
-import { firstIssue } from '../lib/schema-issue.js'
-import { isJsonObject, type JsonDocument, readStrictJson } from '../lib/strict-json.js'
+import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import type { SalvagedFile, SalvageManifest } from './manifest.js'
+import { unsealed } from './sealed-file.js'
 
 /**
  * manifest.json of a salvage folder. Its last key, `checksum`, is the SHA-256 of all that stands before it: what was edited or damaged is refused,
@@ -81,18 +80,9 @@ export function manifestText({ files, takenAt, ...head }: SalvageManifest): stri
 /** @throws InputFileError in one line: what is damaged, edited or of another format */
 export function manifestOf(bytes: Uint8Array, name: string): SalvageManifest {
   const document = readStrictJson(bytes, name)
-  if (!isJsonObject(document.value)) throw document.errorAt([], 'is not the manifest of a salvage')
-  const { checksum, ...rest } = document.value
-  const parsed = manifest.safeParse(rest)
-  if (!parsed.success) {
-    const { path, message } = firstIssue(parsed.error)
-    throw document.errorAt(path, message ?? 'does not fit')
-  }
-  if (checksum !== checksumOf(rest)) {
-    throw new InputFileError(`${name}: was changed after the salvage (its checksum does not match)`)
-  }
-  refuseStrangePaths(document, parsed.data.files)
-  return { ...parsed.data, takenAt: new Date(parsed.data.takenAt) }
+  const read = unsealed(document, manifest, 'salvage', checksumOf)
+  refuseStrangePaths(document, read.files)
+  return { ...read, takenAt: new Date(read.takenAt) }
 }
 
 /** @throws InputFileError */

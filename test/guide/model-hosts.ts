@@ -78,8 +78,8 @@ export class ModelHosts extends Hosts {
       const { broker, path: own } = parseHostPath(path)!
       return join(this.#root(broker), own)
     }
-    const shellOf = (path: string): Shell => {
-      const [shell, root] = [local.shellOf(this.folder), this.#root(parseHostPath(path)!.broker)]
+    const shellOf = (broker: number): Shell => {
+      const [shell, root] = [local.shellOf(0), this.#root(broker)]
       // Every path in a script is absolute and quoted.
       const run: Shell['run'] = (script, options) => shell.run(script.replace(/(?<=[ <>=])'\//g, `'${root}/`), options)
       const append: Shell['append'] = (own, data) => shell.append(join(root, own), data)

@@ -191,6 +191,21 @@ test('a remedy is not undone once the broker has run', async () => {
   expect(dirs()).toEqual(before)
 })
 
+test('a journal that was edited is refused, and one that was reformatted is undone', async () => {
+  const { disk, run, dirs, remedyFolder } = await onHosts()
+  REMEDIED['a stray']!.make(disk)
+  const damaged = dirs()
+  await run('recover', '--yes')
+  const [file, remedied] = [join(remedyFolder(), 'remedy.json'), dirs()]
+  const text = readFileSync(file, 'utf8')
+  writeFileSync(file, text.replace('/b/orders-0"', '/a/orders-1"'))
+  await expect(run('undo-remedy', remedyFolder(), '--yes')).rejects.toThrow('was changed after the remedy')
+  expect(dirs()).toEqual(remedied)
+  writeFileSync(file, JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(text)).reverse())))
+  await run('undo-remedy', remedyFolder(), '--yes')
+  expect(dirs()).toEqual(damaged)
+})
+
 test('a disk that changes after the preview is previewed again', async () => {
   const { night, disk, hosts } = await onHosts()
   REMEDIED['lost+found']!.make(disk)

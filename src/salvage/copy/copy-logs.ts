@@ -1,17 +1,15 @@
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { makeFolder } from '../../lib/files/make-folder.js'
-import { syncFolder } from '../../lib/files/sync-folder.js'
 import { RefusedError } from '../../lib/refused.js'
-import { errorText } from '../../lib/text/error-text.js'
 import { type Disks, localDisks } from '../files/hosts.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+import { StoredLog } from '../log-dir/stored-log.js'
+import { startJournal } from '../sealed-file.js'
 import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable, refuseUsedFolder } from './broker-dirs.js'
 import { exchange, settle, stage, type Workplace } from './exchange.js'
 import { isHeld, withHeldDirs } from './held-dirs.js'
-import { entryPath, type JournalEntry, readEntry, readHeader, writeHeader } from './journal.js'
+import { entryPath, HEADER_NAME, type JournalEntry, type JournalHeader, readEntry, readHeader } from './journal.js'
 import { folderBeside, keep } from './kept-log.js'
 import { readOffsets } from './offsets.js'
 import { findFolder, findTargetFolder, holds, type ReplicaFolder } from './replica-folder.js'
@@ -25,7 +23,7 @@ import {
   type PartitionToCopy,
 } from './request.js'
 import { checkJobs, type Job, type Keeping, keeping, planJobs, runJobs, type Work } from './run-jobs.js'
-import { changedRefusal, copySourceLog, endsAlike, openLog, openSource } from './source-log.js'
+import { changedRefusal, copySourceLog, endsAlike, openSource } from './source-log.js'
 
 /** Displaced logs stay on the broker's disk only if it has this many times the space that the copy then needs. */
 const HEADROOM = 2
@@ -64,7 +62,15 @@ export async function copyLogs(request: CopyRequest, options: CopyOptions = {}):
     const opened = found.isHeld ? await open(request, false) : found
     const { jobs, check } = await planWithRoom(request, opened, 'contents')
     await options.onChecked?.()
-    await startJournal(request, opened, options.now?.() ?? new Date())
+    const header: JournalHeader = {
+      format: 2,
+      clusterId,
+      id: opened.id,
+      startedAt: (options.now?.() ?? new Date()).toISOString(),
+      source: { broker: request.source.broker, dirs: opened.sourceDirs.map(({ path }) => path) },
+      target: { broker: opened.target.broker, dirs: [...opened.target.dirs] },
+    }
+    if ((await readHeader(folder)) === null) await startJournal(folder, HEADER_NAME, header)
     const partitions = await runJobs(jobs, 'copied', { ...held, folder }, options)
     return { clusterId, target: opened.target, keptIn: check.keptIn, partitions }
   })
@@ -86,24 +92,6 @@ async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened
   await refuseUsedFolder(request, real)
   const { id } = (await readHeader(folder)) ?? { id: randomBytes(6).toString('hex') }
   return { disks, id, isHeld: await isHeld(disks, real.dirs), sourceDirs, targetDirs, target: real }
-}
-
-async function startJournal({ clusterId, source, folder }: CopyRequest, opened: Opened, now: Date): Promise<void> {
-  if ((await readHeader(folder)) !== null) return
-  try {
-    makeFolder(folder)
-    await syncFolder(dirname(resolve(folder)))
-    await writeHeader(folder, {
-      format: 2,
-      clusterId,
-      id: opened.id,
-      startedAt: now.toISOString(),
-      source: { broker: source.broker, dirs: opened.sourceDirs.map(({ path }) => path) },
-      target: { broker: opened.target.broker, dirs: [...opened.target.dirs] },
-    })
-  } catch (error) {
-    throw new RefusedError('journalUnavailable', `The journal cannot be written to ${folder}: ${errorText(error)}`)
-  }
 }
 
 /** Keeps displaced logs beside their log directories where that spares copying them, and leaves the broker room. */
@@ -147,7 +135,7 @@ function plan(
       throw new PartitionRefusal(`${target.path} has changed since an earlier copy with ${folder}: name a new folder`)
     }
     const source = await findFolder(sourceDirs, { ...wanted, topicId: target.topicId })
-    const [from, to] = [await openSource(source, wanted, 'tail'), await openLog(target, wanted, 'tail')]
+    const [from, to] = [await openSource(source, wanted, 'tail'), await StoredLog.open(target, wanted, 'tail')]
     // A run with another folder may have been killed after its exchange. Retention may move the target's start.
     if (!endsAlike(to.intact, wanted.target) && !endsAlike(to.intact, from.intact)) {
       throw changedRefusal(target.path, to.intact, wanted.target)

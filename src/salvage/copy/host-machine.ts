@@ -39,10 +39,10 @@ export interface HostMachine extends Machine {
   own(path: string, owner: Ownership): Promise<void>
 }
 
-/** The host that has this path. It needs only `sh`, and coreutils or busybox. */
-export function hostMachine(disks: Disks, place: string): HostMachine {
-  const read = (script: string, options?: ScriptOptions) => run(disks.shellOf(place), script, options)
-  const change = async (script: string) => void (await run(disks.writerOf(place), script))
+/** The host of a broker. It needs only `sh`, and coreutils or busybox. */
+export function hostMachine(disks: Disks, broker: number): HostMachine {
+  const read = (script: string, options?: ScriptOptions) => run(disks.shellOf(broker), script, options)
+  const change = async (script: string) => void (await run(disks.writerOf(broker), script))
   return {
     async access(dir) {
       const checks = `[ -w ${pathWord(dir)} ] || echo EACCES; ${HAS_CKSUM} || md5sum >/dev/null; dd iflag=fullblock status=none`
@@ -68,10 +68,10 @@ export function hostMachine(disks: Disks, place: string): HostMachine {
     async create(path) {
       const file = pathWord(path)
       const create = `(umask 77 && set -C && : >${file}) && { ${HAS_CKSUM} && echo cksum || echo md5sum; }`
-      const program = await run(disks.writerOf(place), create)
+      const program = await run(disks.writerOf(broker), create)
       return {
         checksum: program === 'cksum' ? posixCrc() : createHash('md5'),
-        write: (piece) => disks.writerOf(place).append(pathOnHost(path), piece),
+        write: (piece) => disks.writerOf(broker).append(pathOnHost(path), piece),
         extend: (end) => change(`dd of=${file} bs=1 seek=${end} status=none`),
         finish: (owner, modifiedAt) =>
           change(
@@ -118,7 +118,7 @@ export function hostMachine(disks: Disks, place: string): HostMachine {
         `[ -d ${next} ] && [ ! -e ${aside} ] && mv ${here} ${aside} && { ${second}; } && mv ${aside} ${next}`,
       )
     },
-    hold: (target) => hold(disks, disks.writerOf(place), target),
+    hold: (target) => hold(disks, disks.writerOf(broker), target),
   }
 }
 

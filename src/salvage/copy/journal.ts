@@ -1,17 +1,11 @@
-import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
-import { dirname, isAbsolute, join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { z } from 'zod'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
-import { replaceFile } from '../../lib/files/cluster-file.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
-import { readRegularFile } from '../../lib/files/input-file.js'
-import { syncFolder } from '../../lib/files/sync-folder.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { firstIssue } from '../../lib/schema-issue.js'
-import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
+import { readJournal, writeJournal } from '../sealed-file.js'
 
 export const HEADER_NAME = 'copy.json'
 const ENTRY_NAME = 'journal.json'
@@ -87,11 +81,7 @@ export function keptPath(folder: string, partition: TopicPartition, which: 'disp
 
 /** Null: the folder has none. @throws InputFileError */
 export function readHeader(folder: string): Promise<JournalHeader | null> {
-  return read(join(folder, HEADER_NAME), header)
-}
-
-export function writeHeader(folder: string, written: JournalHeader): Promise<void> {
-  return write(join(folder, HEADER_NAME), written)
+  return readJournal(join(folder, HEADER_NAME), header, 'copy')
 }
 
 /** Null: this folder's copy has not changed the partition. @throws InputFileError */
@@ -111,38 +101,12 @@ export function entryPath(folder: string, partition: TopicPartition): string {
 }
 
 export function writeEntry(folder: string, written: JournalEntry): Promise<void> {
-  return write(entryPath(folder, written), written)
+  return writeJournal(entryPath(folder, written), written)
 }
 
 async function readEntryOf(folder: string, name: string): Promise<JournalEntry | null> {
   const file = join(folder, name, ENTRY_NAME)
-  const found = await read(file, entry)
+  const found = await readJournal(file, entry, 'copy')
   if (found === null || partitionName(found) === name) return found
   throw new InputFileError(`${file}: is the journal of ${partitionName(found)}, not of ${name}`)
-}
-
-async function read<T>(file: string, schema: z.ZodType<T>): Promise<T | null> {
-  if (!existsSync(file)) return null
-  const document = readStrictJson(await readRegularFile(file), file)
-  if (!isJsonObject(document.value)) throw document.errorAt([], 'is not the journal of a copy')
-  const { checksum, ...rest } = document.value
-  const parsed = schema.safeParse(rest)
-  if (!parsed.success) {
-    const issue = firstIssue(parsed.error)
-    throw document.errorAt(issue.path, issue.message ?? 'does not fit')
-  }
-  if (checksum === checksumOf(rest)) return parsed.data
-  throw new InputFileError(`${file}: was changed after the copy (its checksum does not match)`)
-}
-
-async function write(file: string, value: object): Promise<void> {
-  await replaceFile(file, `${JSON.stringify({ ...value, checksum: checksumOf(value) }, null, 2)}\n`)
-  await syncFolder(dirname(file))
-}
-
-/** Keys are sorted, so that a tool that reformats the JSON does not invalidate it. */
-function checksumOf(value: object): string {
-  const sorted = (_key: string, part: unknown): unknown =>
-    isJsonObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part
-  return createHash('sha256').update(JSON.stringify(value, sorted)).digest('hex')
 }

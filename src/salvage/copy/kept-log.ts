@@ -1,22 +1,20 @@
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import pLimit from 'p-limit'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { bytesAt, unusable } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
+import { forEachIn } from '../log-dir/entries.js'
 import { StoredSegment } from '../log-dir/stored-segment.js'
 import type { JournalledFile } from './journal.js'
 import { copyFile, machineOf, sha256Of, type Writing } from './owned-files.js'
 
 /** A segment's ends have its offsets, epochs and CRCs, so they tell one log from another. */
 const END_BYTES = 64 * 1024
-const OPEN_FILES = 32
 
 /** The file system that has a path, or will have it. `id` tells it from those of all machines. */
 export async function fileSystemOf(disks: Disks, path: string): Promise<{ id: string; existing: string }> {
   const remote = parseHostPath(path)
-  const isThere = remote === null ? existsSync(path) : (await disks.stat(path).catch(unusable)) !== null
+  const isThere = (await disks.stat(path).catch(unusable)) !== null
   if (!isThere && remote?.path !== '') return fileSystemOf(disks, dirname(remote === null ? resolve(path) : path))
   const existing = isThere ? path : `${path}/`
   return { id: `${remote?.broker}:${(await disks.stat(existing)).device}`, existing }
@@ -60,7 +58,7 @@ export async function keep(writing: Writing, log: string, path: string): Promise
 
 /** The files of a folder for the journal, without reading them whole. */
 export async function byTheirEnds(disks: Disks, folder: string): Promise<JournalledFile[]> {
-  return pLimit(OPEN_FILES).map((await disks.list(folder)).sort(), async (name) => {
+  return forEachIn(folder, (await disks.list(folder)).sort(), async (name) => {
     const { size, modifiedAt } = await disks.stat(join(folder, name))
     return { name, bytes: size, sha256: await sha256OfEnds(disks, join(folder, name)), ends: { modifiedAt } }
   })

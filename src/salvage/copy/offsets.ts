@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { type Files, unusable } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
-import { ownershipIn } from '../inspection/start-facts.js'
 import { checkpointText, readOffsetCheckpoint } from '../log-dir/checkpoints.js'
+import { ownershipIn } from '../log-dir/entries.js'
 import { machineOf, writeText } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
 

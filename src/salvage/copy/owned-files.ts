@@ -9,7 +9,8 @@ import { PartitionRefusal } from './request.js'
 import { thisMachine } from './this-machine.js'
 
 export function machineOf(disks: Disks, path: string): Machine {
-  return parseHostPath(path) === null ? thisMachine : hostMachine(disks, path)
+  const remote = parseHostPath(path)
+  return remote === null ? thisMachine : hostMachine(disks, remote.broker)
 }
 
 /** How files are written. */

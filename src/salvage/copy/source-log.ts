@@ -3,7 +3,7 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
 import { fitsEpochs } from '../log-dir/batch-runs.js'
-import { checkpointText } from '../log-dir/checkpoints.js'
+import { epochsText } from '../log-dir/checkpoints.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { StoredLog } from '../log-dir/stored-log.js'
@@ -21,29 +21,13 @@ interface IntactSegment {
   readonly scan: SegmentScan
 }
 
-export function openLog({ dir, path }: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
-  const checkpoints = dir.checkpointsOf(wanted)
-  const context = {
-    files: dir.files,
-    broker: dir.broker,
-    checkpoints,
-    isTiered: false,
-    leaderEnd: Number.POSITIVE_INFINITY,
-  }
-  return StoredLog.open(path, { ...context, isCompacted: isCompacted(dir, wanted) }, () => {}, depth)
-}
-
 /** The source counts up to its intact end. @throws PartitionRefusal if the end of the source is damaged, or it is not the log that the caller saw */
 export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
-  const stored = await openLog(source, wanted, depth)
+  const stored = await StoredLog.open(source, wanted, depth)
   if (stored.doubt !== null && stored.hasDamagedTail) throw damaged(stored.doubt)
   if (endsAlike(stored.intact, wanted.source) && stored.intact.logStartOffset === wanted.source.logStartOffset)
     return stored
   throw changedRefusal(source.path, stored.intact, wanted.source)
-}
-
-function isCompacted(dir: ReplicaFolder['dir'], wanted: PartitionToCopy): boolean {
-  return wanted.isCompacted === true || dir.checkpointsOf(wanted).cleanedTo !== null
 }
 
 /**
@@ -80,7 +64,7 @@ export async function copySourceLog(
   }
   for (const path of parts.values()) await machine.remove(path)
   if (segments.at(-1)?.scan.runs.at(-1)?.to !== logEndOffset - 1) await addEmpty(logEndOffset)
-  await add(EPOCH_CHECKPOINT, checkpointText(epochs.map((start) => `${start.epoch} ${start.startOffset}`)))
+  await add(EPOCH_CHECKPOINT, epochsText(epochs))
   if (source.topicId !== null) await add(TOPIC_ID_FILE, topicIdText(source.topicId))
 
   const { highWatermark, cleanedTo } = await readOffsets(source.dir.files, source.dir.path, partitionName(wanted))

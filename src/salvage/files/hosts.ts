@@ -30,10 +30,10 @@ export interface Layout {
  */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
-  /** The shell that reaches a path, for scripts that only read. */
-  shellOf(path: string): Shell
-  /** The shell that changes a file. @throws RefusedError if nothing may be changed */
-  writerOf(path: string): Shell
+  /** The shell on a broker's host, for scripts that only read. */
+  shellOf(broker: number): Shell
+  /** The same for those that write. @throws RefusedError if nothing may be changed */
+  writerOf(broker: number): Shell
 }
 
 interface Connection {
@@ -43,8 +43,8 @@ interface Connection {
 
 /** Keeps one shell for each broker's host, from its first use on. */
 export class Hosts {
-  /** By broker. Null: this machine. */
-  readonly #connections = new Map<number | null, Connection>()
+  /** By broker. */
+  readonly #connections = new Map<number, Connection>()
 
   /** @param settings null: only this machine is reached */
   constructor(
@@ -59,11 +59,11 @@ export class Hosts {
 
   /** @param addressOf the host name of a broker. Null: it is not known. */
   disks(addressOf: (broker: number) => string | null = () => null): Disks {
-    const used = new Map<number | null, Connection>()
+    const used = new Map<number, Connection>()
     const layouts = new Map<number, Promise<Layout>>()
     const settingsOf = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
-    const connectionTo = (broker: number | null): Connection => {
-      const connection = used.get(broker) ?? this.#connect(broker, broker === null ? null : addressOf(broker))
+    const connectionTo = (broker: number): Connection => {
+      const connection = used.get(broker) ?? this.#connect(broker, settingsOf(broker))
       used.set(broker, connection)
       return connection
     }
@@ -92,10 +92,10 @@ export class Hosts {
         layouts.set(broker, layout)
         return layout
       },
-      shellOf: (path) => connectionTo(parseHostPath(path)?.broker ?? null).shell,
-      writerOf: (path) => {
+      shellOf: (broker) => connectionTo(broker).shell,
+      writerOf: (broker) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
-        return disks.shellOf(path)
+        return disks.shellOf(broker)
       },
     }
     return disks
@@ -105,11 +105,10 @@ export class Hosts {
     for (const { shell } of this.#connections.values()) shell.close()
   }
 
-  #connect(broker: number | null, address: string | null): Connection {
+  #connect(broker: number, { hostPrefix }: HostSettings): Connection {
     const known = this.#connections.get(broker)
     if (known !== undefined && !known.shell.isLost) return known
-    const prefix = broker === null ? [] : this.#filled(broker, address).hostPrefix
-    const shell = new Shell(prefix, broker === null ? 'this machine' : `the host of broker ${broker}`, FILE_FUNCTIONS)
+    const shell = new Shell(hostPrefix, `the host of broker ${broker}`, FILE_FUNCTIONS)
     const connection = { shell, files: shellFiles(shell) }
     this.#connections.set(broker, connection)
     return connection
@@ -133,13 +132,7 @@ export class Hosts {
 }
 
 /** This machine alone. */
-export const localDisks: Disks = {
-  ...localFiles,
-  layoutOf: (broker) => new Hosts().disks().layoutOf(broker),
-  shellOf: (path) => LOCAL.disks().shellOf(path),
-  writerOf: (path) => LOCAL.disks().writerOf(path),
-}
-const LOCAL = new Hosts()
+export const localDisks: Disks = new Hosts().disks()
 
 /** Kafka's own default of log.dir. */
 const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
@@ -176,7 +169,7 @@ async function isControllerLock(disks: Disks, broker: number, settings: HostSett
   const config = await configIn(disks, hostPath(broker, settings.serverProperties)).catch(unusable)
   if (config?.get('process.roles')?.trim() !== 'controller') return false
   const holders = `for f in /proc/[0-9]*/fd/*; do [ ! $f -ef ${pathWord(lock)} ] || ls -l \${f%/*}; done`
-  const open = String((await disks.shellOf(lock).run(holders)).output)
+  const open = String((await disks.shellOf(broker).run(holders)).output)
   return open.includes('/.lock') && !/(?<!\/__cluster_metadata-0)\/\d{20}\.log/.test(open)
 }
 

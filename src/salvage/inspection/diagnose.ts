@@ -1,13 +1,13 @@
 import { dirname } from 'node:path'
 import { REACTIONS, type Reaction, type StartFault } from '../../incident/start-faults.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { Files } from '../files/files.js'
 import type { Change } from '../remedy/changes.js'
-import type { InspectedLog, Inspection } from './inspection.js'
-import { type Expected, type FaultCode, type Hit, type Scene, START_CHECKS, type StartCheck } from './start-checks.js'
-import { type DirFacts, readStartFacts, type StartFacts } from './start-facts.js'
+import type { Inspection } from './inspection.js'
+import { type Expected, type Scene, sceneOf } from './scene.js'
+import { type FaultCode, type Hit, START_CHECKS, type StartCheck } from './start-checks.js'
+import { type DirFacts, readStartFacts } from './start-facts.js'
 
 /** A fault with the files that have it, and the changes that remedy it. */
 export interface Finding extends StartFault {
@@ -30,16 +30,6 @@ export function expectedOf(broker: number, isVoter: boolean | null = null): Expe
   }
 }
 
-/** What Kafka will do with the inspected directories, worst first. It writes nothing. */
-export async function diagnose(
-  files: Files,
-  inspection: Inspection,
-  expected: Expected,
-  stop?: AbortSignal,
-): Promise<Finding[]> {
-  return findingsIn(await readStartFacts(files, inspection, stop), expected)
-}
-
 const CHECKS = Object.entries(START_CHECKS) as [FaultCode, StartCheck][]
 
 const EFFECTS: Readonly<Record<Reaction, string>> = {
@@ -49,40 +39,23 @@ const EFFECTS: Readonly<Record<Reaction, string>> = {
   starts: '',
 }
 
-function findingsIn(facts: StartFacts, expected: Expected): Finding[] {
-  const current = facts.dirs.flatMap(({ logs }) => logs).filter(({ role }) => role === 'current')
-  const idsOf = (logs: readonly InspectedLog[]): Set<string> =>
-    new Set(logs.flatMap(({ topicId }) => (topicId?.length === 22 ? topicId : [])))
-  const scene: Scene = {
-    ...facts,
-    ...expected,
-    current: groupBy(current, partitionName),
-    topicIds: new Map([...groupBy(current, ({ topic }) => topic)].map(([topic, logs]) => [topic, idsOf(logs)])),
-  }
-  const found = facts.dirs.flatMap((dir) => {
+/** What Kafka will do with the inspected directories, worst first. It writes nothing. */
+export async function diagnose(
+  files: Files,
+  inspection: Inspection,
+  expected: Expected,
+  stop?: AbortSignal,
+): Promise<Finding[]> {
+  const scene = sceneOf(await readStartFacts(files, inspection, stop), expected)
+  const found = scene.dirs.flatMap((dir) => {
     const all = CHECKS.flatMap(([code, check]) => {
       const alike = groupBy(check.find(dir, scene), (hit) => `${hit.reaction} ${hit.changes === null}`)
-      return [...alike.values()].map((hits) => ({
-        dir,
-        code,
-        check,
-        hits,
-        reaction: hits[0]?.reaction ?? check.reaction,
-      }))
+      return [...alike.values()].map((hits) => findingOf(code, hits, dir, scene))
     })
     // Nothing is changed on a disk that may belong elsewhere.
-    const foreign = all.filter(({ code, hits }) => isForeign({ code, isAutomatic: hits[0]?.changes !== null }))
-    return foreign.length > 0 ? foreign : all
+    return all.some(isForeign) ? all.filter(isForeign) : all
   })
-  // A broker halts without the directory of its metadata log.
-  return found
-    .map((one) =>
-      findingOf(
-        { ...one, reaction: one.reaction === 'offline' && one.dir.metadata !== null ? 'exits' : one.reaction },
-        scene,
-      ),
-    )
-    .sort((a, b) => REACTIONS.indexOf(a.reaction) - REACTIONS.indexOf(b.reaction))
+  return found.sort((a, b) => REACTIONS.indexOf(a.reaction) - REACTIONS.indexOf(b.reaction))
 }
 
 /** Whether the directory is not shown to be this broker's, so that its logs say nothing about the broker's replicas. */
@@ -90,15 +63,11 @@ export function isForeign({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAu
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held'].includes(code)
 }
 
-interface Found {
-  readonly dir: DirFacts
-  readonly code: FaultCode
-  readonly check: StartCheck
-  readonly hits: readonly Hit[]
-  readonly reaction: Reaction
-}
-
-function findingOf({ dir, code, check, hits, reaction }: Found, scene: Scene): Finding {
+function findingOf(code: FaultCode, hits: readonly Hit[], dir: DirFacts, scene: Scene): Finding {
+  const check: StartCheck = START_CHECKS[code]
+  const own = hits[0]?.reaction ?? check.reaction
+  // A broker halts without the directory of its metadata log.
+  const reaction = own === 'offline' && dir.metadata !== null ? 'exits' : own
   const paths = hits.map(({ path }) => path)
   const isAutomatic = hits.every(({ changes }) => changes !== null)
   const words = (text: StartCheck['cost']): string | null =>

@@ -1,21 +1,18 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { absolutePath, parseHostPath } from '../../lib/files/host-path.js'
+import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../lib/text/wording.js'
 import { errorCode } from '../files/files.js'
 import { isInUse } from '../log-dir/broker-lock.js'
+import { forEachIn } from '../log-dir/entries.js'
 import { parseFolder } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'
-import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from '../log-dir/mounted-log-dir.js'
-import { type LogContext, StoredLog } from '../log-dir/stored-log.js'
+import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+import { StoredLog } from '../log-dir/stored-log.js'
 import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS, offsetsSchema } from './inspection.js'
 
 const METADATA_TOPIC = '__cluster_metadata'
-/** Logs that are read at once: enough to keep a disk's queue busy, and far below any limit on open files. */
-const AT_ONCE = 16
-/** The same on a host, where what is read at once shares its commands. */
-const AT_ONCE_ON_HOST = 256
 
 export interface InspectOptions {
   readonly now: Date
@@ -82,25 +79,6 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<
   }
 }
 
-/** Reads something of each entry of a directory, as many at once as suits its place. */
-export async function forEachIn<Entry, Result>(
-  dir: string,
-  entries: readonly Entry[],
-  read: (entry: Entry) => Promise<Result>,
-  stop?: AbortSignal,
-): Promise<Result[]> {
-  const results: Result[] = []
-  const queue = entries.entries()
-  const work = async (): Promise<void> => {
-    for (const [index, entry] of queue) {
-      stop?.throwIfAborted()
-      results[index] = await read(entry)
-    }
-  }
-  await Promise.all(Array.from({ length: parseHostPath(dir) === null ? AT_ONCE : AT_ONCE_ON_HOST }, work))
-  return results
-}
-
 /** Null: it is a file with the name of a log, which Kafka ignores too. */
 async function inspectLog(
   dir: MountedLogDir,
@@ -110,17 +88,17 @@ async function inspectLog(
   const path = join(dir.path, name.folder)
   const known = options.unchanged?.get(path)
   if (known !== undefined) return known
-  const context = contextOf(dir, name, options)
   const warnings: string[] = []
   const identity = { ...name, topicId: await topicIdIn(dir.files, path) }
   try {
-    const stored = await StoredLog.open(path, context, (text) => warnings.push(text), 'tail')
+    const isCompacted = options.isCompacted?.(name.topic)
+    const stored = await StoredLog.open({ dir, path }, { ...name, isCompacted }, 'tail', (text) => warnings.push(text))
     // What this user may not read, the broker may.
     for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
       if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
     }
     const { damage: found, ...loaded } = await stored.loading()
-    const offsets = offsetsSchema.safeParse(offsetsOf(stored, context.checkpoints)).data ?? null
+    const offsets = offsetsSchema.safeParse(offsetsOf(stored)).data ?? null
     const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
     return { ...identity, offsets, damage, ...(offsets === null || damage.length === 0 ? {} : { loaded }), warnings }
   } catch (error) {
@@ -131,20 +109,8 @@ async function inspectLog(
   }
 }
 
-function contextOf(dir: MountedLogDir, name: NamedFolder, { isCompacted }: InspectOptions): LogContext {
-  const recorded = dir.checkpointsOf(name)
-  return {
-    files: dir.files,
-    broker: dir.broker,
-    checkpoints: name.role === 'current' ? recorded : NO_CHECKPOINTS,
-    isCompacted: recorded.cleanedTo !== null || isCompacted?.(name.topic) === true,
-    isTiered: false,
-    // No leader says where the log should begin, so without a checkpoint it begins with its first segment.
-    leaderEnd: Number.POSITIVE_INFINITY,
-  }
-}
-
-function offsetsOf({ intact, files }: StoredLog, { highWatermark }: LogCheckpoints): InspectedLog['offsets'] {
+function offsetsOf({ intact, files, context }: StoredLog): InspectedLog['offsets'] {
+  const { highWatermark } = context.checkpoints
   const { logStartOffset, logEndOffset, epochs } = intact
   return {
     logStartOffset,

@@ -1,41 +1,31 @@
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Reaction } from '../../incident/start-faults.js'
-import { hasRole, lastLeader, type PartitionState, partitionName, someNames } from '../../kafka/cluster/snapshot.js'
+import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
-import { checkpointText } from '../log-dir/checkpoints.js'
+import { epochsText } from '../log-dir/checkpoints.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
-import { type DirFacts, type LogFacts, METADATA_FOLDER, type StartFacts } from './start-facts.js'
-
-/** What is known of the broker from outside its disks. */
-export interface Expected {
-  readonly broker: number
-  /** Null: no cluster was read. */
-  readonly clusterId: string | null
-  /** By partitionName. Null: not all partitions are known. */
-  readonly partitions: ReadonlyMap<string, PartitionState> | null
-  /** By topic, also those that only the incident state has while no broker answers. */
-  readonly knownIds: ReadonlyMap<string, string | null>
-  /** The ids of all brokers. Null: unknown. */
-  readonly brokers: readonly number[] | null
-  /** The directory ids that the broker last registered. Empty: unknown. */
-  readonly directoryIds: readonly string[]
-  /** Whether the node is also a controller. Null: unknown. */
-  readonly isVoter: boolean | null
-  /** partitionName of the logs whose every record a running leader holds. */
-  readonly spare: ReadonlySet<string>
-}
-
-/** The facts of all directories, with what the checks look up in them. */
-export interface Scene extends StartFacts, Expected {
-  /** The current logs by partitionName. */
-  readonly current: ReadonlyMap<string, readonly LogFacts[]>
-  /** The ids that the logs of each topic have. */
-  readonly topicIds: ReadonlyMap<string, ReadonlySet<string>>
-}
+import {
+  clusterOf,
+  endOf,
+  hasOtherId,
+  hasWholeId,
+  historyOf,
+  holdsRecords,
+  isBlank,
+  isCountedOn,
+  isEmpty,
+  isSuperseded,
+  loadedOf,
+  mayBeAssigned,
+  type Scene,
+  stateOf,
+  unclaimedId,
+} from './scene.js'
+import { type DirFacts, type LogFacts, METADATA_FOLDER } from './start-facts.js'
 
 /** One file or folder with a fault. */
 export interface Hit {
@@ -50,8 +40,8 @@ export interface StartCheck {
   readonly reaction: Reaction
   /** Follows the path in a sentence. */
   readonly is: string
-  /** What Kafka writes to server.log. Null: nothing that sets it apart. */
-  readonly phrase: RegExp | null
+  /** What Kafka writes to server.log. Absent: nothing that sets it apart. */
+  readonly phrase?: RegExp
   /** What the changes do. Absent: there are never any. */
   readonly remedy?: string
   /** What a person does where there are no changes. */
@@ -63,11 +53,9 @@ export interface StartCheck {
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 const MOVE = 'Move it out of the log directory.'
-const CHECKPOINT_PHRASE = 'Error while reading checkpoint file'
 const REBUILD_EPOCHS =
   'Move it out, with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it.'
-const SECOND_RESTART =
-  'Kafka assigns a new directory id, and its partitions may stay without a leader until a second restart.'
+const REAPPEAR = 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.'
 const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID".`
 const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`
 
@@ -81,8 +69,7 @@ export const START_CHECKS = {
     phrase: /Invalid cluster\.id|INCONSISTENT_CLUSTER_ID/,
     byHand:
       'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
-    find: ({ path, meta }, scene) =>
-      when(meta?.clusterId != null && meta.clusterId !== clusterOf(scene), join(path, META_PROPERTIES), null),
+    find: (dir, scene) => inMeta(dir, (dir.meta?.clusterId ?? clusterOf(scene)) !== clusterOf(scene), null),
   },
   otherNode: {
     reaction: 'exits',
@@ -99,15 +86,12 @@ export const START_CHECKS = {
         scene.directoryIds.length > 0
           ? scene.directoryIds.includes(meta.directoryId ?? '')
           : scene.brokers?.includes(meta.broker) === false && dir.logs.some(isReplica)
-      return [
-        { path: join(dir.path, META_PROPERTIES), changes: isOwn ? writeMeta(dir, scene, meta.directoryId) : null },
-      ]
+      return inMeta(dir, true, isOwn ? writeMeta(dir, scene, meta.directoryId) : null)
     },
   },
   held: {
     reaction: 'exits',
     is: 'is the meta.properties that an interrupted copy or remedy has moved',
-    phrase: null,
     byHand: 'After a copy, run its step again, or undo-copy. After a remedy, rename it back.',
     find: ({ path, meta, names }) => when(meta === null && names.includes(HELD_META), join(path, HELD_META), null),
   },
@@ -125,7 +109,7 @@ export const START_CHECKS = {
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     byHand:
       'If these logs are of this cluster, restore the file from a backup. Formatting would change the directory id.',
-    cost: (_, scene) => (unclaimedId(scene) === null ? SECOND_RESTART : null),
+    cost: costOfNewId,
     find(dir, scene) {
       if (dir.meta !== null || isBlank(dir) || dir.names.includes(HELD_META)) return []
       // Giving another cluster's logs this cluster's id would turn them into strays.
@@ -134,9 +118,7 @@ export const START_CHECKS = {
         named.length > 0
           ? named.some((log) => log.topicId === stateOf(log, scene)?.topicId)
           : scene.dirs.some(({ meta }) => meta?.clusterId === clusterOf(scene))
-      return [
-        { path: join(dir.path, META_PROPERTIES), changes: isOwn ? writeMeta(dir, scene, unclaimedId(scene)) : null },
-      ]
+      return inMeta(dir, true, isOwn ? writeMeta(dir, scene, unclaimedId(scene)) : null)
     },
   },
   sameDirectoryId: {
@@ -144,12 +126,12 @@ export const START_CHECKS = {
     is: 'has the directory id of another directory',
     phrase: /Duplicate directory ID/,
     remedy: 'Write it again without that id.',
-    cost: (_, scene) => (unclaimedId(scene) === null ? SECOND_RESTART : null),
+    cost: costOfNewId,
     find(dir, scene) {
       const id = dir.meta?.directoryId ?? null
       const isSecond = id !== null && scene.dirs.find(({ meta }) => meta?.directoryId === id) !== dir
       const isOwn = dir.meta?.broker === scene.broker && dir.meta.clusterId === clusterOf(scene)
-      return when(isSecond && isOwn, join(dir.path, META_PROPERTIES), writeMeta(dir, scene, unclaimedId(scene)))
+      return inMeta(dir, isSecond && isOwn, writeMeta(dir, scene, unclaimedId(scene)))
     },
   },
   denied: {
@@ -169,12 +151,8 @@ export const START_CHECKS = {
     is: 'is on a full disk',
     phrase: /No space left on device|Disk quota exceeded|InternalError: a fault occurred/,
     byHand: waysToMakeRoom,
-    find: ({ path, space }) =>
-      when(
-        space.freeBytes < LEAST_FREE.bytes || (space.freeInodes ?? LEAST_FREE.inodes) < LEAST_FREE.inodes,
-        path,
-        null,
-      ),
+    find: ({ path, space: { freeBytes, freeInodes } }) =>
+      when(freeBytes < LEAST_FREE.bytes || (freeInodes !== null && freeInodes < LEAST_FREE.inodes), path, null),
   },
   foreignFolder: {
     reaction: 'exits',
@@ -203,32 +181,23 @@ export const START_CHECKS = {
   logStartCheckpoint: {
     reaction: 'offline',
     is: 'is damaged',
-    phrase: new RegExp(`${CHECKPOINT_PHRASE} .*log-start-offset-checkpoint`),
+    phrase: /Error while reading checkpoint file .*log-start-offset-checkpoint/,
     remedy: MOVE,
-    cost: 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.',
+    cost: REAPPEAR,
     find: (dir) => checkpointHits(dir, true),
   },
   epochCheckpoint: {
     reaction: 'offline',
     is: 'is damaged',
-    phrase: new RegExp(`${CHECKPOINT_PHRASE} .*${EPOCH_CHECKPOINT}`),
+    phrase: /Error while reading checkpoint file .*leader-epoch-checkpoint/,
     remedy: `Write it again from the leader epochs of the batches. By hand: ${REBUILD_EPOCHS}`,
     byHand: REBUILD_EPOCHS,
-    find: ({ logs }, { owner }) =>
-      logs
-        .filter(({ epochsFile }) => epochsFile === 'damaged')
-        .map(({ path: folder, offsets }) => {
-          const path = join(folder, EPOCH_CHECKPOINT)
-          const text = checkpointText(
-            (offsets?.epochs ?? []).map(({ epoch, startOffset }) => `${epoch} ${startOffset}`),
-          )
-          return { path, changes: offsets === null ? null : [aside(path), { kind: 'write', path, text, owner }] }
-        }),
+    find: eachLog(({ epochsFile }) => epochsFile === 'damaged', EPOCH_CHECKPOINT, writeEpochs),
   },
   checkpoint: {
     reaction: 'offline',
     is: 'is damaged',
-    phrase: new RegExp(CHECKPOINT_PHRASE),
+    phrase: /Error while reading checkpoint file/,
     remedy: MOVE,
     cost: 'Kafka writes it again; the start, replication or compaction may take longer once.',
     find: (dir) => checkpointHits(dir, false),
@@ -245,40 +214,31 @@ export const START_CHECKS = {
         .map((log) => ({
           path: join(log.path, TOPIC_ID_FILE),
           ...(log.idText?.includes('\0') && { reaction: 'offline' as const }),
-          changes: writeTopicId(log, log.path, scene),
+          changes: writeTopicId(log, scene),
         })),
   },
   noTopicId: {
     reaction: 'empty',
     is: 'is missing',
-    phrase: null,
     remedy: WRITE_TOPIC_ID,
     byHand: FIND_TOPIC_ID,
-    find: ({ logs, meta }, scene) =>
-      logs
-        // Brokers that note no directory id give such a log its topic id.
-        .filter(
-          (log) => log.idText === null && meta?.directoryId !== null && holdsRecords(log) && mayBeAssigned(log, scene),
-        )
-        .flatMap((log) => topicIdHits(log, scene)),
+    // Brokers that note no directory id give such a log its topic id.
+    find: eachTopicId(
+      (log, scene, { meta }) => log.idText === null && meta?.directoryId !== null && mayBeAssigned(log, scene),
+    ),
   },
   otherTopicId: {
     reaction: 'empty',
     is: 'has another topic id, though the cluster counts on this replica',
-    phrase: null,
     remedy: WRITE_TOPIC_ID,
     cost: 'If the topic was deleted and created again just as the broker stopped, its old records return.',
-    find: ({ logs }, scene) =>
-      logs
-        .filter((log) => holdsRecords(log) && hasOtherId(log, scene) && isCountedOn(log, scene))
-        .flatMap((log) => topicIdHits(log, scene)),
+    find: eachTopicId((log, scene) => hasOtherId(log, scene) && isCountedOn(log, scene)),
   },
   stray: {
     reaction: 'empty',
     is: 'holds the records of a replica that Kafka has set aside',
-    phrase: null,
     remedy: 'Move the new empty log out, rename the stray back, and write its topic id.',
-    cost: 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.',
+    cost: REAPPEAR,
     find: (dir, scene) =>
       dir.logs.flatMap((log) => {
         const [name, state] = [partitionName(log), stateOf(log, scene)]
@@ -289,13 +249,9 @@ export const START_CHECKS = {
         const strays = scene.dirs.flatMap(({ logs }) => logs.filter((one) => isOwn(one) && partitionName(one) === name))
         if (strays.sort((a, b) => endOf(b) - endOf(a))[0] !== log) return []
         const to = join(dir.path, name)
-        const id = log.topicId === null ? (writeTopicId(log, to, scene) ?? []) : []
-        return [
-          {
-            path: log.path,
-            changes: [...empty.map(({ path }) => aside(path)), { kind: 'rename', path: log.path, to }, ...id],
-          },
-        ]
+        const id = log.topicId === null ? (writeTopicId(log, scene, to) ?? []) : []
+        const back: Change = { kind: 'rename', path: log.path, to }
+        return [{ path: log.path, changes: [...empty.map(({ path }) => aside(path)), back, ...id] }]
       }),
   },
   quorumState: {
@@ -307,11 +263,8 @@ export const START_CHECKS = {
       'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
     find({ path: dir, metadata }, { isVoter }) {
       const path = join(dir, METADATA_FOLDER, 'quorum-state')
-      return when(
-        metadata?.isQuorumStateDamaged === true && metadata.damagedSnapshot === null,
-        path,
-        isVoter === false ? [aside(path)] : null,
-      )
+      const isDamaged = metadata?.isQuorumStateDamaged === true && metadata.damagedSnapshot === null
+      return when(isDamaged, path, isVoter === false ? [aside(path)] : null)
     },
   },
   metadataSnapshot: {
@@ -323,51 +276,33 @@ export const START_CHECKS = {
     find({ path, metadata, meta }, { isVoter, clusterId, partitions }) {
       // With the metadata of another cluster, every log becomes a stray.
       const isSafe = isVoter === false && partitions !== null && meta?.clusterId === clusterId
-      const snapshot = metadata?.damagedSnapshot ?? null
-      return snapshot === null
-        ? []
-        : [{ path: snapshot, changes: isSafe ? [aside(join(path, METADATA_FOLDER))] : null }]
+      const snapshot = metadata?.damagedSnapshot ?? ''
+      return when(snapshot !== '', snapshot, isSafe ? [aside(join(path, METADATA_FOLDER))] : null)
     },
   },
   otherStray: {
     reaction: 'starts',
     is: 'holds records that Kafka has set aside, and does not serve',
-    phrase: null,
     byHand:
       "If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id.",
-    find: ({ logs }, scene) =>
-      logs
-        .filter((log) => log.role === 'stray' && endOf(log) > 0 && mayBeAssigned(log, scene))
-        .filter(
-          (log) =>
-            (scene.partitions === null || hasOtherId(log, scene)) &&
-            !scene.current.get(partitionName(log))?.some(holdsRecords),
-        )
-        .map(({ path }) => ({ path, changes: null })),
+    find: eachLog((log, scene) => {
+      if (log.role !== 'stray' || endOf(log) === 0 || !mayBeAssigned(log, scene)) return false
+      const isReplaced = scene.current.get(partitionName(log))?.some(holdsRecords) === true
+      return !isReplaced && (scene.partitions === null || hasOtherId(log, scene))
+    }),
   },
   setAside: {
     reaction: 'starts',
     is: 'is no replica of this broker, and is renamed to a stray',
-    phrase: null,
-    find: ({ logs }, scene) =>
-      logs
-        .filter((log) => log.role === 'current')
-        .filter(
-          (log) =>
-            !mayBeAssigned(log, scene) ||
-            isSuperseded(log, scene) ||
-            (hasOtherId(log, scene) && !isCountedOn(log, scene)),
-        )
-        .map(({ path }) => ({ path, changes: null })),
+    find: eachLog((log, scene) => {
+      const isOfOtherTopic = hasOtherId(log, scene) && !isCountedOn(log, scene)
+      return log.role === 'current' && (!mayBeAssigned(log, scene) || isSuperseded(log, scene) || isOfOtherTopic)
+    }),
   },
   noEpochs: {
     reaction: 'starts',
     is: 'is empty, so the log has lost its leader epochs',
-    phrase: null,
-    find: ({ logs }) =>
-      logs
-        .filter((log) => log.epochsFile === 'empty' && holdsRecords(log))
-        .map(({ path }) => ({ path: join(path, EPOCH_CHECKPOINT), changes: null })),
+    find: eachLog((log) => log.epochsFile === 'empty' && holdsRecords(log), EPOCH_CHECKPOINT),
   },
 } as const satisfies Record<string, StartCheck>
 
@@ -377,21 +312,29 @@ function when(isFound: boolean, path: string, changes: Hit['changes']): Hit[] {
   return isFound ? [{ path, changes }] : []
 }
 
-/** Without a cluster, the directory of the metadata log decides, as it does for Kafka. */
-function clusterOf({ clusterId, dirs }: Scene): string | null {
-  const named = dirs.filter(({ meta }) => meta?.clusterId != null)
-  return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
+function inMeta({ path }: DirFacts, isFound: boolean, changes: Hit['changes']): Hit[] {
+  return when(isFound, join(path, META_PROPERTIES), changes)
 }
 
-function isBlank({ logs, metadata }: DirFacts): boolean {
-  return logs.length === 0 && metadata === null
+type OfLog<Result> = (log: LogFacts, scene: Scene, dir: DirFacts) => Result
+
+/** @param file the one in the log's folder that has the fault */
+function eachLog(isFound: OfLog<boolean>, file = '', changesOf?: OfLog<Hit['changes']>): StartCheck['find'] {
+  return (dir, scene) =>
+    dir.logs
+      .filter((log) => isFound(log, scene, dir))
+      .map((log) => ({ path: join(log.path, file), changes: changesOf?.(log, scene, dir) ?? null }))
 }
 
-/** The registered id that no directory has. Null: there is none, or it is unknown which directory had it. */
-function unclaimedId({ directoryIds, dirs }: Scene): string | null {
-  const claimed = new Set(dirs.flatMap(({ meta }) => meta?.directoryId ?? []))
-  const [only = null, ...others] = directoryIds.filter((id) => !claimed.has(id))
-  return others.length === 0 && dirs.length - claimed.size === 1 ? only : null
+function eachTopicId(isWrong: OfLog<boolean>): StartCheck['find'] {
+  const isFound: OfLog<boolean> = (log, scene, dir) =>
+    holdsRecords(log) && isWrong(log, scene, dir) && !isSuperseded(log, scene)
+  return eachLog(isFound, TOPIC_ID_FILE, (log, scene) => writeTopicId(log, scene))
+}
+
+function costOfNewId(_: DirFacts, scene: Scene): string | null {
+  const cost = 'Kafka assigns a new directory id, and its partitions may stay without a leader until a second restart.'
+  return unclaimedId(scene) === null ? cost : null
 }
 
 function writeMeta({ path: dir, names }: DirFacts, scene: Scene, directoryId: string | null): Change[] {
@@ -407,72 +350,19 @@ function checkpointHits({ damagedCheckpoints }: DirFacts, isOfLogStart: boolean)
     .map(({ path }) => ({ path, changes: [aside(path)] }))
 }
 
-function topicIdHits(log: LogFacts, scene: Scene): Hit[] {
-  return when(!isSuperseded(log, scene), join(log.path, TOPIC_ID_FILE), writeTopicId(log, log.path, scene))
-}
-
-function stateOf(log: LogFacts, { partitions }: Scene): PartitionState | undefined {
-  return partitions?.get(partitionName(log))
-}
-
-/** The current logs of that name which Kafka does not set aside for their topic id. */
-function loadedOf(log: LogFacts, scene: Scene): LogFacts[] {
-  const named = scene.current.get(partitionName(log)) ?? []
-  const setsAside = scene.dirs.some(({ meta }) => meta?.directoryId !== null)
-  return named.filter((one) => !(setsAside && one.idText === null) && !hasOtherId(one, scene))
-}
-
-/** Whether Kafka sets this log aside, and loads another of its name that has records. */
-function isSuperseded(log: LogFacts, scene: Scene): boolean {
-  const loaded = loadedOf(log, scene)
-  return !loaded.includes(log) && loaded.some(holdsRecords)
-}
-
-function endOf({ offsets }: LogFacts): number {
-  return offsets?.logEndOffset ?? 0
-}
-
-function historyOf({ offsets }: LogFacts): unknown {
-  return [offsets?.logStartOffset, offsets?.logEndOffset, offsets?.epochs]
-}
-
-function isEmpty({ offsets, damage, hasSegment }: LogFacts): boolean {
-  return offsets?.logEndOffset === 0 && offsets.sizeBytes === 0 && (damage.length === 0 || !hasSegment)
-}
-
-function holdsRecords(log: LogFacts): boolean {
-  return log.role === 'current' && endOf(log) > 0
-}
-
-function mayBeAssigned(log: LogFacts, scene: Scene): boolean {
-  return scene.partitions === null ? log.hasSegment : stateOf(log, scene)?.replicas.includes(scene.broker) === true
-}
-
-/** A broker that was in sync has had a log of the present topic, so a folder of that name is not of a deleted one. */
-function isCountedOn(log: LogFacts, scene: Scene): boolean {
-  const state = stateOf(log, scene)
-  return state !== undefined && (hasRole(scene.broker, state) || lastLeader(state) === scene.broker)
-}
-
-/** An id has 22 characters of base64url. */
-function hasWholeId(log: LogFacts, scene: Scene): boolean {
-  return log.topicId !== null && (log.topicId.length === 22 || log.topicId === stateOf(log, scene)?.topicId)
-}
-
-function hasOtherId(log: LogFacts, scene: Scene): boolean {
-  return hasWholeId(log, scene) && log.topicId !== (stateOf(log, scene)?.topicId ?? log.topicId)
+function writeEpochs({ path: folder, offsets }: LogFacts, { owner }: Scene): Change[] | null {
+  if (offsets === null) return null
+  const path = join(folder, EPOCH_CHECKPOINT)
+  return [aside(path), { kind: 'write', path, text: epochsText(offsets.epochs), owner }]
 }
 
 /** Without the cluster, the other logs of the topic give its id, if they agree. `folder`: where the log will be. */
-function writeTopicId(log: LogFacts, folder: string, scene: Scene): Change[] | null {
-  const [sibling = null, ...others] = scene.partitions === null ? (scene.topicIds.get(log.topic) ?? []) : []
-  const topicId = scene.knownIds.get(log.topic) ?? (others.length === 0 ? sibling : null)
-  if (topicId === null) return null
+function writeTopicId(log: LogFacts, scene: Scene, folder = log.path): Change[] | null {
+  const topicId = scene.knownIds.get(log.topic) ?? (scene.partitions === null ? scene.agreedIds.get(log.topic) : null)
+  if (topicId == null) return null
   const path = join(folder, TOPIC_ID_FILE)
-  return [
-    ...(log.idText === null ? [] : [aside(path)]),
-    { kind: 'write', path, text: topicIdText(topicId), owner: scene.owner },
-  ]
+  const write: Change = { kind: 'write', path, text: topicIdText(topicId), owner: scene.owner }
+  return log.idText === null ? [write] : [aside(path), write]
 }
 
 /** None of them removes the only copy of a record. */

@@ -1,26 +1,17 @@
 import { dirname, join } from 'node:path'
 import { AT } from '../../kafka/records/layout.js'
-import { groupBy } from '../../lib/groups.js'
-import { type FileInfo, type Files, type Ownership, readEnd, type Space, unusable } from '../files/files.js'
+import { type Files, type Ownership, readEnd, type Space, unusable } from '../files/files.js'
 import { EPOCH_ENTRY, entriesOf, OFFSET_ENTRY } from '../log-dir/checkpoints.js'
 import { DiskFile, PAGE_BYTES } from '../log-dir/disk-file.js'
-import { withoutSuffix } from '../log-dir/folder-names.js'
+import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder, mostCommonOwner } from '../log-dir/entries.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, metaIn } from '../log-dir/mounted-log-dir.js'
-import { forEachIn } from './inspect-dirs.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
 
 export const METADATA_FOLDER = '__cluster_metadata-0'
 /** The one folder of a log directory that Kafka does not take for a log. */
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
-const CHECKPOINT = /^(replication|recovery-point|cleaner|log-start)-offset-checkpoint$/
-
-interface Entry {
-  readonly path: string
-  readonly name: string
-  readonly info: FileInfo
-}
 
 export interface LogFacts extends InspectedLog {
   readonly path: string
@@ -66,33 +57,6 @@ export async function readStartFacts(files: Files, inspection: Inspection, stop?
     dirs.push(await readDir(files, dir, tops[index] ?? [], owner, stop))
   }
   return { dirs, owner }
-}
-
-/** For new entries of a log directory. The directory itself may belong to root, and be writable by the broker's group. */
-export async function ownershipIn(files: Files, logDir: string): Promise<Ownership> {
-  const dir = await files.stat(logDir)
-  const { uid, gid } = mostCommonOwner(await entriesIn(files, logDir)) ?? dir
-  return { uid, gid, mode: dir.mode }
-}
-
-/** An entry that cannot be examined is left out: the inspection of its log reports it. */
-async function entriesIn(files: Files, dir: string): Promise<Entry[]> {
-  const names = (await files.list(dir).catch(unusable)) ?? []
-  const entries = await forEachIn(dir, names.sort(), async (name) => {
-    const info = await files.stat(join(dir, name)).catch(unusable)
-    return info === null ? [] : [{ path: join(dir, name), name, info }]
-  })
-  return entries.flat()
-}
-
-function mostCommonOwner(entries: readonly Entry[]): FileInfo | undefined {
-  const own = entries.filter((entry) => isLogFolder(entry) || CHECKPOINT.test(entry.name))
-  return [...groupBy(own, ({ info }) => info.uid).values()].sort((a, b) => b.length - a.length)[0]?.[0]?.info
-}
-
-/** As UnifiedLog.parseTopicPartitionName decides it, which accepts any topic. */
-function isLogFolder({ name, info }: Entry): boolean {
-  return info.kind === 'directory' && /^.+-\d{1,9}$/s.test(withoutSuffix(name))
 }
 
 /** Kafka opens these files for writing. It only reads the others, and replaces them by a rename. */

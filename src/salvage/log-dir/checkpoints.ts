@@ -48,6 +48,10 @@ export function checkpointText(lines: readonly string[]): string {
   return `${[0, lines.length, ...lines].join('\n')}\n`
 }
 
+export function epochsText(epochs: readonly EpochStart[]): string {
+  return checkpointText(epochs.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`))
+}
+
 function ignored(path: string, problem: string, warn: Warn): never[] {
   warn(`${path} ${problem}: the segments are not checked against it`)
   return []

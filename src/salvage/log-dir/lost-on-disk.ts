@@ -17,7 +17,7 @@ import type { PartitionLoss } from '../take/partition-salvage.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
 import type { Warn } from './checkpoints.js'
 import { copiesOf, type LogCopy } from './log-copies.js'
-import { type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
+import type { MountedLogDir } from './mounted-log-dir.js'
 import { StoredLog } from './stored-log.js'
 
 /** What the directories of one broker hold of an elected partition. */
@@ -97,18 +97,8 @@ async function openReplica(
       unreadable.push(mismatch)
       continue
     }
-    const checkpoints = isCurrent ? dir.checkpointsOf(elected) : NO_CHECKPOINTS
-    const isCompacted = elected.isCompacted === true || dir.checkpointsOf(elected).cleanedTo !== null
-    const context = {
-      files: dir.files,
-      broker,
-      checkpoints,
-      isCompacted,
-      isTiered: elected.isTiered === true,
-      leaderEnd,
-    }
     try {
-      const stored = await StoredLog.open(path, context, warn)
+      const stored = await StoredLog.open({ dir, path }, { ...elected, leaderEnd }, 'whole', warn)
       if (!(isLeader && isCurrent && isElectedLog(elected, stored))) logs.push(stored)
     } catch (error) {
       unreadable.push(`${path} cannot be read (${errorCode(error)})`)

@@ -1,26 +1,27 @@
 import { basename } from 'node:path'
 import { type EpochStart, type ReplicaLog, writtenEpoch } from '../../kafka/cluster/replica-log.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
-import type { Files } from '../files/files.js'
 import type { Gap } from '../take/log-source.js'
 import { appendAscending, epochAt, fitsEpochs, type Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'
 import { NO_EPOCH } from './intact-batches.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
-import type { LogCheckpoints } from './mounted-log-dir.js'
+import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
 import type { SegmentScan } from './stored-segment.js'
 import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
 /** What is known about a log from outside its folder. */
-export interface LogContext {
-  readonly files: Files
-  readonly broker: number
+export interface KnownLog extends TopicPartition {
+  /** Whether the cluster shows that the topic is, or was, compacted. */
+  readonly isCompacted?: boolean | undefined
+  readonly isTiered?: boolean | undefined
+  /** The log end offset of the elected leader. Absent: without a checkpoint, the log begins with its first segment. */
+  readonly leaderEnd?: number
+}
+
+interface LogContext extends KnownLog {
   readonly checkpoints: LogCheckpoints
-  /** There is evidence that the topic is, or was, compacted. */
-  readonly isCompacted: boolean
-  readonly isTiered: boolean
-  /** The log end offset of the elected leader. */
-  readonly leaderEnd: number
 }
 
 /** What a log has at an offset. */
@@ -41,7 +42,7 @@ export class StoredLog {
     readonly files: LogFiles,
     private readonly segments: readonly StoredSegment[],
     private readonly swaps: readonly StoredSegment[],
-    private readonly context: LogContext,
+    readonly context: LogContext,
     readonly log: ReplicaLog,
     /** One line: why the log may have held offsets beyond those of `log`. */
     readonly doubt: string | null,
@@ -56,9 +57,17 @@ export class StoredLog {
    * @param depth how much of the newest segment is read
    * @throws the system's error if the folder cannot be listed
    */
-  static async open(folder: string, context: LogContext, warn: Warn, depth: Depth = 'whole'): Promise<StoredLog> {
-    const files = await listLogFiles(context.files, folder, warn)
-    const { broker, checkpoints, isCompacted } = context
+  static async open(
+    { dir, path: folder }: { readonly dir: MountedLogDir; readonly path: string },
+    known: KnownLog,
+    depth: Depth,
+    warn: Warn = () => {},
+  ): Promise<StoredLog> {
+    const [files, recorded] = [await listLogFiles(dir.files, folder, warn), dir.checkpointsOf(known)]
+    // The checkpoints are of the current log, and not of a stray or a future one.
+    const checkpoints = basename(folder) === partitionName(known) ? recorded : NO_CHECKPOINTS
+    const isCompacted = known.isCompacted === true || recorded.cleanedTo !== null
+    const context = { ...known, checkpoints, isCompacted }
     const stored = (names: LogFiles['segments'], epochs: readonly EpochStart[]) =>
       names.map((name) => new StoredSegment(name, { isCompacted: isCompacted || name.isSwap, epochs }, depth))
     const checked = stored(files.segments, files.epochs)
@@ -79,7 +88,7 @@ export class StoredLog {
       }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
       .filter(({ epoch }) => epoch !== NO_EPOCH)
-    const log = replicaLogOn(broker, folder, {
+    const log = replicaLogOn(dir.broker, folder, {
       logStartOffset,
       logEndOffset,
       epochs,
@@ -217,7 +226,7 @@ export function upTo(log: ReplicaLog, end: number): ReplicaLog {
 
 /** Below the first segment if segments are missing: retention would have moved the checkpoints too. */
 function logStartOf({ segments, epochs, isHeadDeleted }: LogFiles, context: LogContext): number {
-  const { checkpoints, isTiered, leaderEnd } = context
+  const { checkpoints, isTiered, leaderEnd = Number.POSITIVE_INFINITY } = context
   const recorded = epochs[0]?.startOffset ?? checkpoints.logStart ?? leaderEnd
   const first = segments[0]?.baseOffset ?? recorded
   // The oldest segments of a tiered log are remote. Their absence matters only where the leader does not reach.

@@ -1,16 +1,9 @@
-import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import { startFaultSchema } from '../../incident/start-faults.js'
-import { replaceFile } from '../../lib/files/cluster-file.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
-import { readRegularFile } from '../../lib/files/input-file.js'
-import { makeFolder } from '../../lib/files/make-folder.js'
-import { syncFolder } from '../../lib/files/sync-folder.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
-import { firstIssue } from '../../lib/schema-issue.js'
-import { readStrictJson } from '../../lib/strict-json.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, throughHold, withHold } from '../copy/held-dirs.js'
 import { type HostMachine, hostMachine } from '../copy/host-machine.js'
@@ -20,6 +13,7 @@ import { HostError, readEnd, unusable } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { readJournal, startJournal } from '../sealed-file.js'
 import { type Change, changeSchema, changeWords } from './changes.js'
 
 const JOURNAL = 'remedy.json'
@@ -85,13 +79,7 @@ export async function applyRemedy(
 ): Promise<string | null> {
   const runs = await Promise.all(dirs.map(async (dir) => [dir, await lastRunOf(held.disks, dir)] as const))
   const journal: RemedyJournal = { format: 1, ...rest, dirs: Object.fromEntries(runs), changes: [...changes] }
-  try {
-    makeFolder(folder)
-    await replaceFile(join(folder, JOURNAL), `${JSON.stringify(journal, null, 2)}\n`)
-    await syncFolder(folder)
-  } catch (error) {
-    throw new RefusedError('journalUnavailable', `The journal cannot be written to ${folder}: ${errorText(error)}`)
-  }
+  await startJournal(folder, JOURNAL, journal)
   return eachChange(held, journal, changes, async (change, path, machine, index) => {
     if (change.kind === 'aside') await moveOut(machine, path, asidePath(journal, change.path))
     else if (change.kind === 'rename') await machine.move(path, change.to)
@@ -114,7 +102,7 @@ async function moveOut(machine: HostMachine, path: string, to: string): Promise<
 /** `make` gets the path that the file has during the hold. */
 async function eachChange(
   { disks, confirm }: Held,
-  { dirs }: RemedyJournal,
+  { broker, dirs }: RemedyJournal,
   changes: readonly Change[],
   make: (change: Change, path: string, machine: HostMachine, index: number) => Promise<void>,
 ): Promise<string | null> {
@@ -124,7 +112,7 @@ async function eachChange(
     try {
       // A chown does a running broker no harm, and there may be one for each file.
       if (change.kind !== 'own') await confirm(dir)
-      await make(change, path, hostMachine(disks, dir), index)
+      await make(change, path, hostMachine(disks, broker), index)
     } catch (error) {
       if (error instanceof HostError) throw error
       return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${errorText(error)}`
@@ -135,13 +123,9 @@ async function eachChange(
 
 /** @throws InputFileError in one line */
 export async function readRemedy(folder: string): Promise<RemedyJournal> {
-  const file = join(folder, JOURNAL)
-  if (!existsSync(file)) throw new InputFileError(`${folder}: is not the folder of a remedy: it has no ${JOURNAL}`)
-  const document = readStrictJson(await readRegularFile(file), file)
-  const parsed = journalSchema.safeParse(document.value)
-  if (parsed.success) return parsed.data
-  const issue = firstIssue(parsed.error)
-  throw document.errorAt(issue.path, issue.message ?? 'does not fit')
+  const journal = await readJournal(join(folder, JOURNAL), journalSchema, 'remedy')
+  if (journal !== null) return journal
+  throw new InputFileError(`${folder}: is not the folder of a remedy: it has no ${JOURNAL}`)
 }
 
 /**

@@ -18,10 +18,11 @@ import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { AT } from '../../../src/kafka/records/layout.js'
-import { readEntry, readHeader, writeEntry, writeHeader } from '../../../src/salvage/copy/journal.js'
+import { readEntry, readHeader, writeEntry } from '../../../src/salvage/copy/journal.js'
 import type { CopyRequest } from '../../../src/salvage/copy/request.js'
 import { systemCalls } from '../../../src/salvage/copy/system-calls.js'
 import type { Disks as Files } from '../../../src/salvage/files/hosts.js'
+import { writeJournal } from '../../../src/salvage/sealed-file.js'
 import { canMount } from '../../crash/small-disk.js'
 import {
   batches,
@@ -564,7 +565,7 @@ export function undoCases({ isLocal, copyLogs, checkUndo, undoCopy }: Place): vo
         .update(readFileSync(join(displaced, name)))
         .digest('hex')
     const files = entry.displaced.files.map(({ name, bytes }) => ({ name, bytes, sha256: sha256Of(name) }))
-    await writeHeader(folder, { ...header, format: 1 })
+    await writeJournal(join(folder, 'copy.json'), { ...header, format: 1 })
     await writeEntry(folder, { ...entry, format: 1, state: 'copying', displaced: { ...entry.displaced, files } })
     expect(outcomes(await copyLogs(request))).toEqual(['copied', 'copied'])
     expect(outcomes(await undoCopy(folder))).toEqual(['restored', 'restored'])

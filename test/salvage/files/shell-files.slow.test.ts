@@ -124,13 +124,13 @@ test('a lost shell is replaced for the next piece of work only', async () => {
   const disk = madeDisk({})
   const hosts = hostsBehind(['env'])
   const [first, path] = [hosts.disks(), hostPath(1, disk)]
-  await expect(first.writerOf(path).run('exit')).rejects.toThrow('The connection to the host of broker 1 was lost')
+  await expect(first.writerOf(1).run('exit')).rejects.toThrow('The connection to the host of broker 1 was lost')
   await expect(first.list(path)).rejects.toBeInstanceOf(HostError)
   expect(await hosts.disks().list(path)).toEqual(['meta.properties'])
 })
 
 test('a read-only run gets no shell that writes', () => {
-  expect(() => hostsBehind(['env'], '/none', true).disks().writerOf(hostPath(1, '/data'))).toThrow(/read-only/)
+  expect(() => hostsBehind(['env'], '/none', true).disks().writerOf(1)).toThrow(/read-only/)
 })
 
 test('an advertised name that is no host name never reaches the prefix', async () => {

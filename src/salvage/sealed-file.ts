@@ -1,0 +1,54 @@
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import type { z } from 'zod'
+import { replaceFile } from '../lib/files/cluster-file.js'
+import { readRegularFile } from '../lib/files/input-file.js'
+import { makeFolder } from '../lib/files/make-folder.js'
+import { syncFolder } from '../lib/files/sync-folder.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import { RefusedError } from '../lib/refused.js'
+import { firstIssue } from '../lib/schema-issue.js'
+import { isJsonObject, type JsonDocument, readStrictJson } from '../lib/strict-json.js'
+import { errorText } from '../lib/text/error-text.js'
+
+/** The contents of a JSON file whose key `checksum` covers all others. @param of what wrote it. @throws InputFileError */
+export function unsealed<T>(document: JsonDocument, schema: z.ZodType<T>, of: string, sumOf = checksumOf): T {
+  if (!isJsonObject(document.value)) throw document.errorAt([], `is not a file of a ${of}`)
+  const { checksum, ...rest } = document.value
+  const parsed = schema.safeParse(rest)
+  if (!parsed.success) {
+    const { path, message } = firstIssue(parsed.error)
+    throw document.errorAt(path, message ?? 'does not fit')
+  }
+  if (checksum === sumOf(rest)) return parsed.data
+  throw new InputFileError(`${document.file}: was changed after the ${of} (its checksum does not match)`)
+}
+
+/** Null: there is no such file. @throws InputFileError */
+export async function readJournal<T>(file: string, schema: z.ZodType<T>, of: string): Promise<T | null> {
+  return existsSync(file) ? unsealed(readStrictJson(await readRegularFile(file), file), schema, of) : null
+}
+
+export async function writeJournal(file: string, value: object): Promise<void> {
+  await replaceFile(file, `${JSON.stringify({ ...value, checksum: checksumOf(value) }, null, 2)}\n`)
+  await syncFolder(dirname(file))
+}
+
+/** Writes the first journal of a folder that may be new. @throws RefusedError */
+export async function startJournal(folder: string, name: string, value: object): Promise<void> {
+  try {
+    makeFolder(folder)
+    await syncFolder(dirname(resolve(folder)))
+    await writeJournal(join(folder, name), value)
+  } catch (error) {
+    throw new RefusedError('journalUnavailable', `The journal cannot be written to ${folder}: ${errorText(error)}`)
+  }
+}
+
+/** Keys are sorted, so that a tool that reformats the JSON does not invalidate it. */
+function checksumOf(value: object): string {
+  const sorted = (_key: string, part: unknown): unknown =>
+    isJsonObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part
+  return createHash('sha256').update(JSON.stringify(value, sorted)).digest('hex')
+}
