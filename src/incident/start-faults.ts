@@ -38,11 +38,19 @@ export function hidesLog({ reaction, code }: StartFault): boolean {
   return reaction === 'empty' || code === 'twin' || code === 'damagedTopicId'
 }
 
-/** The first cause, and how many more there are. */
-export function causesText([first, ...others]: readonly StartFault[]): string {
-  const more =
-    others.length === 0 ? '' : ` There ${others.length === 1 ? 'is' : 'are'} ${counted(others.length, 'more fault')}.`
-  return `${first?.cause ?? ''}${more}`
+/** So many causes fit on the screen with a step. */
+export const MOST_CAUSES = 3
+
+/** A log that Kafka would not load comes first, since no error shows it. */
+export function causesOf(faults: readonly StartFault[]): string[] {
+  return faults.toSorted((a, b) => Number(hidesLog(b)) - Number(hidesLog(a))).map(({ cause }) => cause)
+}
+
+/** The first causes, and how many more there are. */
+export function causesText(faults: readonly StartFault[]): string {
+  const more = faults.length - MOST_CAUSES
+  const rest = more <= 0 ? [] : [`There ${more === 1 ? 'is' : 'are'} ${counted(more, 'more fault')}.`]
+  return [...causesOf(faults).slice(0, MOST_CAUSES), ...rest].join(' ')
 }
 
 /** Cause, remedy and cost. */

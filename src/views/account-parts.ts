@@ -166,11 +166,11 @@ function unknownTexts(totals: IncidentTotals): string[] {
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
     return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
-  const unread = `${brokerList(unreadBrokers)}, never read, may have held records that the leaders lack`
+  const unread = `what ${brokerList(unreadBrokers)} held before the outage was never read; after an earlier unclean election or a lost log end, the leaders may lack some of it`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
     ...mayHaveLost(unreadOn, ': the log on % was not read', ': the logs on % were not read'),
     ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
-    ...(unreadBrokers.length === 0 ? [] : [`${unread}, even acknowledged ones`]),
+    ...(unreadBrokers.length === 0 ? [] : [`${unread}, even acknowledged records`]),
   ]
 }

@@ -5,7 +5,7 @@ import { partitionsText } from '../assessment/steps/text.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { Stop } from '../recovery/drive/driver.js'
-import { copyAdvice } from '../recovery/drive/statement.js'
+import { copyAdvice, LOOK_INSTEAD } from '../recovery/drive/statement.js'
 import type { Account } from './account.js'
 import { accountSummary, totalLossLine } from './account-parts.js'
 import type { ConnectionOptions } from './command-line.js'
@@ -47,8 +47,6 @@ export function endLines(assessment: Assessment, account: Account, width: number
   ]
   return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
 }
-
-const LOOK_INSTEAD = "Or let recover look: add --host-prefix 'ssh {host}' and --server-properties PATH."
 
 /** How to run `recover` again. */
 export interface Rerun {

@@ -29,6 +29,7 @@ export interface ScreenOptions {
 const LABEL_WIDTH = 12
 /** The path keeps this many rows however long the rest is. */
 const LEAST_ROWS = 2
+const LOOK_HINT = "With --host-prefix 'ssh {host}', they look at the disks instead of asking."
 /** Beyond this many, brokers are counted and not named. */
 const NAMED_BROKERS = 6
 
@@ -45,9 +46,13 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const next = nextStepLines(assessment, options.connection, options.columns)
   const title = 'STEPS (recover --dry-run has every reason, leader and loss)'
   const head = [...top, '', title]
+  const mayLook =
+    assessment.view.hostsVia === undefined &&
+    assessment.steps.some(({ action }) => action.kind === 'declare' && action.question === 'down')
+  const foot = [...(mayLook ? labelled('', LOOK_HINT, 2, width) : []), '', ...next]
   // One row is left for the prompt.
-  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
-  return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows)), '', ...next]
+  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, ...foot], width)
+  return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows)), ...foot]
 }
 
 /** A terminal breaks a warning at its words, and a long path anywhere. */

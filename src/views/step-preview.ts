@@ -4,6 +4,7 @@ import type { CopiedLog, Move, Step } from '../assessment/steps/step.js'
 import { alternativeText } from '../assessment/steps/text.js'
 import { costOfStopping } from '../incident/detectors/stopping-cost.js'
 import { disksIn } from '../incident/disks.js'
+import { causesOf, MOST_CAUSES } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
@@ -55,9 +56,9 @@ function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
   ]
 }
 
-/** The step's reason has the first cause. */
+/** The step's reason has the first causes. */
 function remedyDetails({ findings, changes }: RemedyPlan): Document {
-  return [...sentences(findings.slice(1).map(({ cause }) => cause)), ...changesTable(changes)]
+  return [...sentences(causesOf(findings).slice(MOST_CAUSES)), ...changesTable(changes)]
 }
 
 /** A write that truncates records reads as their loss, unless the steps that save them are named. */

@@ -25,7 +25,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read.',
-    'Unknown: broker 3, never read, may have held records that the leaders lack, even acknowledged ones.',
+    'Unknown: what broker 3 held before the outage was never read; after an earlier unclean election or a lost log end, the leaders may lack some of it, even acknowledged records.',
     'Saved in /salvages/first',
   ])
   expect(accountSummary(accountOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])

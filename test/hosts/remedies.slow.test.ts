@@ -117,9 +117,12 @@ describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
 })
 
 test('all faults that do not exclude each other are remedied in one run', async () => {
-  const { disk, json, open } = await onHosts()
+  const { disk, run, json, open } = await onHosts()
   const names = ['lost+found', 'a zeroed cleaner checkpoint', 'a zeroed epoch checkpoint', 'no partition.metadata']
   for (const name of [...names, 'another node id', 'a zeroed quorum state', 'a stray']) REMEDIED[name]!.make(disk)
+  expect(unwrapped((await run('recover')).stdout)).toMatch(
+    /Remedy 7 faults on the disks of broker 1\. (\S+ [^/]+ serves an empty partition\. ){2}.*There are 4 more faults/,
+  )
   expect((await json('recover', '--yes')).stopped).toBe('byHand')
   expect([await open(), (await json('inspect', '--broker', '1')).faults]).toEqual([['start-1'], []])
 })
@@ -165,6 +168,15 @@ test('the start names the fault of a mounted disk until that is read without it'
   expect(await afterReading()).toMatch(/Start broker 1\. First remedy this/)
   rmSync(join(disk.b, 'lost+found'), { recursive: true })
   expect(await afterReading()).toMatch(/Start broker 1\. This can/)
+})
+
+test('status offers the look only where no host prefix is given', async () => {
+  const { night, run } = await onHosts()
+  const offer = 'look at the disks instead of asking'
+  expect([(await night.run('status')).stdout.includes(offer), (await run('status')).stdout.includes(offer)]).toEqual([
+    true,
+    false,
+  ])
 })
 
 test('a look that failed is repeated with corrected settings', async () => {

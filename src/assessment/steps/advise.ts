@@ -160,7 +160,7 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     id,
     kind,
     state,
-    ...stepWords(draft),
+    ...stepWords(draft, state),
     broker: kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : brokerOf(action),
     partitions: draft.partitions,
     action,

@@ -23,7 +23,7 @@ function topicsText(topics: readonly string[]): string {
 }
 
 /** An imperative title, and one sentence that says why. */
-export function stepWords({ action, partitions }: Draft): Words {
+export function stepWords({ action, partitions }: Draft, state: Step['state'] = 'ready'): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
     case 'restoreQuorum':
@@ -59,7 +59,7 @@ export function stepWords({ action, partitions }: Draft): Words {
     case 'stop':
       return withNodeWords(action, stopWords(action, names))
     case 'start':
-      return withNodeWords(action, startWords(action))
+      return withNodeWords(action, startWords(action, state))
     case 'remedy':
       return {
         title: `Remedy ${counted(action.faults.length, 'fault')} on the disks of broker ${action.broker}.`,
@@ -74,7 +74,7 @@ export function stepWords({ action, partitions }: Draft): Words {
       if (action.look !== undefined) {
         return {
           title: `Look at ${action.look.logDir ?? 'the disks'} on the host of broker ${action.broker}.`,
-          reason: 'This shows whether its data is there, and whether Kafka will start on it.',
+          reason: 'This shows what is there now, and whether Kafka will start on it.',
         }
       }
       return {
@@ -294,7 +294,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
   }
 }
 
-function startWords(action: ActionOf<'start'>): Words {
+function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
   const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, truncates, mayCutSaved } = action
   const change = ({ path, disks }: ChangedDisk): string => {
     if (path === null) return 'with its empty disks'
@@ -309,7 +309,8 @@ function startWords(action: ActionOf<'start'>): Words {
   const unread = followsUnread
     ? '; it truncates what its leaders lack, so after an unclean election declare its disk with --log-dir first'
     : ''
-  const follows = `${followsUnread ? 'It' : 'This is safe now: it'} returns as a follower and copies what it lacks${unread}.`
+  const safe = state === 'ready' ? 'This is safe now: it' : 'After the steps before it, it'
+  const follows = `${followsUnread ? 'It' : safe} returns as a follower and copies what it lacks${unread}.`
   return {
     title:
       isFenced && changed.length === 0
@@ -391,7 +392,7 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
 export const ANSWERS: Readonly<Record<StateQuestion, Partial<Record<DiskState, string>>>> = {
   down: {
     intact: 'it can start with its original data',
-    emptied: 'it can start, and the data is lost',
+    emptied: 'its disk was replaced or wiped, and it starts empty',
     readable: 'it cannot start, and its disk can be read',
     gone: 'neither broker nor data will return',
   },

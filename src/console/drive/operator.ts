@@ -159,6 +159,8 @@ class Dialogs {
         return
       case 'note':
         this.#notes.push(event.text)
+        // No confirmation follows that would show it, as of a broker that loads its logs.
+        if (this.#awaited !== null) this.#show(() => ({ lines: [event.text] }))
         return
       case 'alert':
       case 'warning':
@@ -175,6 +177,8 @@ class Dialogs {
         this.#work()
         return
       case 'running':
+        this.#work(`The profile's ${event.command.name} command is running.`)
+        return
       case 'saving':
         this.#work()
         return
@@ -268,7 +272,7 @@ class Dialogs {
     this.#step = step
     this.#notes = []
     this.#awaited = step.kind === 'wait' ? step.reason : null
-    if (this.shift.isHeld) this.#show(() => this.#run(this.#awaited ?? ''))
+    if (this.shift.isHeld) this.#show(() => this.#run(step.reason))
   }
 
   /** `phrase` null: there is no risk, and one key confirms. A command comes first, since it must be seen whole. */
@@ -304,10 +308,10 @@ class Dialogs {
     else if (this.driven.isAuto !== true) this.control.notice(byHand, 'warning')
   }
 
-  #work(): void {
+  #work(text = ''): void {
     this.#beganMs = performance.now()
     this.#meter = new Meter()
-    this.#begin('')
+    this.#begin(text)
   }
 
   /** Shows that work is in progress. From now on no key starts a step. */

@@ -74,8 +74,10 @@ export async function look(
   const hasLogs = isRead && faults.length === 0 && joined.event.logs.length > 0
   // No step restores a stray, which may be of a deleted topic. Yet the start must not pass it over in silence.
   const strays = examined.findings.filter(({ code }) => code === 'otherStray')
-  const named = [...(state === null && pending.length === 0 ? faults : []), ...strays]
-  const text = hasLogs ? joined.text : `${subject} ${verdict[state ?? 'unsure']}. ${causesText(faults)}`
+  // Before a question no step names the remedies, which may change the answer.
+  const isAsked = state === null && pending.length === 0
+  const named = [...(isAsked ? faults : []), ...strays]
+  const text = hasLogs ? joined.text : `${subject} ${verdict[state ?? 'unsure']}. ${isAsked ? '' : causesText(faults)}`
   return {
     isDone: true,
     text: text.trim(),

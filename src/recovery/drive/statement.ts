@@ -3,7 +3,9 @@ import type { StateQuestion, Step } from '../../assessment/steps/step.js'
 import { ANSWERS } from '../../assessment/steps/text.js'
 import { DISK_STATES, type DiskState } from '../../incident/detectors/declarations.js'
 import { disksIn } from '../../incident/disks.js'
+import { lookAt } from '../../incident/host-reads.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
+import { causesText } from '../../incident/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Question, Reply } from './operator.js'
 
@@ -34,11 +36,20 @@ const HOW_TO_CHECK =
 const HOW_TO_MOUNT =
   'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
 
-const ADVICE: Readonly<Record<StateQuestion, string>> = {
-  down: `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.`,
+export const LOOK_INSTEAD =
+  "To have the disks looked at instead, add --host-prefix 'ssh {host}' --server-properties PATH."
+
+const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
   directory:
     'Not sure? On the host, run "ls -l" and "df" on the directory, and read "dmesg". A full disk, a lost mount or wrong permissions leave the data intact. Mount or copy the directory here, read-only, and the restart truncates nothing unsaved.',
   returned: HOW_TO_CHECK,
+}
+
+function downAdvice(broker: number, { view, incident }: Assessment): string {
+  const { faults = [] } = lookAt(incident.progress, broker, null) ?? {}
+  if (faults.length > 0) return `Its disks show: ${causesText(faults)}`
+  const instead = view.hostsVia === undefined ? ` ${LOOK_INSTEAD}` : ''
+  return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
 }
 
 /** Null: the step is no question. */
@@ -63,7 +74,7 @@ export function questionOf(step: Step, assessment: Assessment): Question | null 
         subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,
         choices: ANSWERS[question],
         paths: paths[question],
-        advice: ADVICE[question],
+        advice: question === 'down' ? downAdvice(broker, assessment) : ADVICE[question],
       }
     }
   }

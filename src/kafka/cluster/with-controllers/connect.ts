@@ -195,7 +195,7 @@ export function withOwnUnclean(
 
 /** A broker whose disks are of another cluster never registers, so no step can name it. */
 const NO_BROKER =
-  'The controllers know no broker. If they were formatted anew, bring the old controllers back before any broker starts. Do not edit a cluster id or format a disk; inspect --broker ID compares the ids.'
+  'The controllers know no broker. If they were formatted again, bring the old controllers back before any broker starts. Do not edit a cluster id or format a disk; inspect --broker ID compares the ids.'
 
 /** The cluster as the metadata log describes it. */
 export async function snapshotOf(
