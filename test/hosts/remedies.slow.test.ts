@@ -120,9 +120,10 @@ test('all faults that do not exclude each other are remedied in one run', async 
   const { disk, run, json, open } = await onHosts()
   const names = ['lost+found', 'a zeroed cleaner checkpoint', 'a zeroed epoch checkpoint', 'no partition.metadata']
   for (const name of [...names, 'another node id', 'a zeroed quorum state', 'a stray']) REMEDIED[name]!.make(disk)
-  expect(unwrapped((await run('recover')).stdout)).toMatch(
-    /Remedy 7 faults on the disks of broker 1\. (\S+ [^/]+ serves an empty partition\. ){2}.*There are 4 more faults/,
-  )
+  await run('recover')
+  const { reason } = (await json('status')).steps.find(({ id }: { id: string }) => id === 'remedy-1')
+  expect(reason).toMatch(/^\S+-stray .*, so Kafka exits\. There are \d more faults\.$/)
+  expect(reason.match(/broker-1:/g)).toHaveLength(3)
   expect((await json('recover', '--yes')).stopped).toBe('byHand')
   expect([await open(), (await json('inspect', '--broker', '1')).faults]).toEqual([['start-1'], []])
 })
