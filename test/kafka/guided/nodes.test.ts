@@ -1,9 +1,8 @@
 import { describe, expect, test, vi } from 'vitest'
-import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
 import { until } from '../harness/until.js'
 import { saveProfile } from './host-commands.js'
-import type { Robot } from './robot.js'
+import { followUpTo, untilNext } from './robot.js'
 import { type Stage, sharedCluster } from './stage.js'
 
 // In both incidents broker 3 is down with all acknowledged records, and broker 1, the last leader, has lost its disks.
@@ -29,26 +28,6 @@ async function returnsEmptied({ kafka, site }: Stage, topic: string): Promise<vo
   await kafka.untilDescribed(topic, 'broker 1 to be the last known leader', (views) =>
     views.every(({ leader, elr, lastKnownElr }) => leader < 0 && elr?.join() === '3' && lastKnownElr?.join() === '1'),
   )
-}
-
-/** Reads the steps until the next one is as wanted, and does none. */
-function untilNext(robot: Robot, what: string, isWanted: (next: StepJson) => boolean): Promise<StepJson> {
-  return until(what, async () => {
-    const { steps }: { steps: StepJson[] } = JSON.parse((await robot.run('status', '--json')).stdout)
-    const next = steps.find(({ state }) => state === 'ready')
-    if (next === undefined) throw new Error(`no step is left, while waiting for ${what}`)
-    return isWanted(next) ? { done: next } : { seen: next }
-  })
-}
-
-/** Does the steps before the first one that is as wanted, and returns that. */
-async function followUpTo(robot: Robot, isWanted: (next: StepJson) => boolean): Promise<StepJson | undefined> {
-  let found: StepJson | undefined
-  await robot.follow((next) => {
-    if (isWanted(next)) found = next
-    return found !== undefined
-  })
-  return found
 }
 
 describe('three combined nodes', () => {

@@ -2,6 +2,7 @@ import { execa } from 'execa'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { bin, type Ran } from '../../cli/harness.js'
 import { stepName } from '../harness/open-steps.js'
+import { until } from '../harness/until.js'
 import type { Site } from './site.js'
 
 /** For a whole recovery. It is only reached when the steps go in circles. ms */
@@ -113,4 +114,24 @@ export class Robot {
     else if (!host.isRunning) await site.start(broker, disks)
     return true
   }
+}
+
+/** Reads the steps until the next one is as wanted, and does none. */
+export function untilNext(robot: Robot, what: string, isWanted: (next: StepJson) => boolean): Promise<StepJson> {
+  return until(what, async () => {
+    const { steps }: { steps: StepJson[] } = JSON.parse((await robot.run('status', '--json')).stdout)
+    const next = steps.find(({ state }) => state === 'ready')
+    if (next === undefined) throw new Error(`no step is left, while waiting for ${what}`)
+    return isWanted(next) ? { done: next } : { seen: next }
+  })
+}
+
+/** Does the steps before the first one that is as wanted, and returns that. */
+export async function followUpTo(robot: Robot, isWanted: (next: StepJson) => boolean): Promise<StepJson | undefined> {
+  let found: StepJson | undefined
+  await robot.follow((next) => {
+    if (isWanted(next)) found = next
+    return found !== undefined
+  })
+  return found
 }
