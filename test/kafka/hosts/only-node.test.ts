@@ -40,6 +40,15 @@ describe('the only node is down, and the steps go on from its disks', () => {
     await expectRecords()
   })
 
+  test('with a fresh state folder, a stray is named, since nothing shows whether its topic was deleted', async () => {
+    const stage = current()
+    const { disk } = await stoppedWithRecords(stage, 'strayed')
+    damage(disk, 'a stray')
+    const { stdout, stderr } = await (await operator(stage)).run('recover', '--yes')
+    expect(unwrapped(stdout + stderr)).toMatch(/-stray holds records that Kafka has set aside.*rename the stray back/)
+    expect(stdout).not.toMatch(/Read 0 logs|as a follower/)
+  })
+
   test('with the record of a finished incident', async () => {
     const stage = current()
     const robot = await operator(stage)
@@ -63,6 +72,7 @@ describe('the only node is down, and the steps go on from its disks', () => {
     await robot.run('status')
     await broker.kill()
     mkdirSync(join(disk.a, 'lost+found'))
+    // No look has shown why the directory failed while the node ran, so the disk may be dying.
     await robot.succeed('recover', '--yes', '--accept', 'repairDisk')
     await expectRecords()
     expect(await kindsDone(robot)).toEqual(['inspect', 'remedy', 'start'])
@@ -74,8 +84,11 @@ describe('the only node is down, and the steps go on from its disks', () => {
     const { disk, expectRecords } = await stoppedWithRecords(stage, 'repaired')
     damage(disk, 'a zeroed recovery-point checkpoint')
     await stage.kafka.start(1)
-    await robot.follow()
+    const { stdout } = await robot.run('recover', '--yes')
+    expect(unwrapped(stdout)).toContain('Stop broker 1 for the repair of its disk.')
+    await robot.run('recover', '--step', 'stop-1', '--yes', '--accept', 'repairDisk')
+    await robot.succeed('recover', '--yes')
     await expectRecords()
-    expect(robot.did).toEqual(['inspect 1', 'stop 1', 'inspect 1', 'remedy 1', 'start 1'])
+    expect(await kindsDone(robot)).toEqual(['inspect', 'stop', 'inspect', 'remedy', 'start'])
   })
 })
