@@ -13,7 +13,7 @@ test('the archive holds what users need, and nothing else', async () => {
   const rest = stdout.split('\n').filter((name) => !/^package\/dist\/bundle\/[\w-]+\.js$/.test(name))
   expect(rest.sort()).toEqual(
     [
-      ...['CHANGELOG.md', 'LICENSE', 'README.md'],
+      ...['CHANGELOG.md', 'LICENSE', 'README.md', 'docs/recipes.md'],
       ...['bin/kafka-recovery.js', 'bin/kafka-unclean-recovery.js', 'bin/start.js'],
       ...['dist/completions/_kafka-recovery', 'dist/completions/kafka-recovery.bash'],
       ...['dist/completions/kafka-recovery.fish', 'dist/licences.txt'],
