@@ -19,6 +19,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Operator } from '../../src/recovery/drive/operator.js'
+import { HOLDING_META } from '../../src/salvage/log-dir/mounted-log-dir.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
 import { PREFIXES } from '../salvage/files/prefixes.js'
@@ -257,18 +258,20 @@ describe('a broker that a supervisor starts again and again', () => {
     return staged
   }
 
-  test('finds no meta.properties during a remedy and its undo, and finds it afterwards', async () => {
-    const { host, run, dirs, remedyFolder } = await withEachMove('echo $a/meta.* $b/meta.* >>$a/../seen')
+  test('finds the id of no node during a remedy and its undo, and its own afterwards', async () => {
+    const { host, run, dirs, remedyFolder } = await withEachMove(
+      'cat $a/meta.properties $b/meta.properties >>$a/../seen',
+    )
     const damaged = dirs()
     await run('recover', '--yes')
     expect(dirs().map((dir) => dir['meta.properties'])).toEqual(damaged.map((dir) => dir['meta.properties']))
     await run('undo-remedy', remedyFolder(), '--yes')
     expect(dirs()).toEqual(damaged)
-    const seen = readFileSync(join(host, 'seen'), 'utf8').match(/meta\.\S+/g)
-    expect(seen).toEqual(Array(8).fill('meta.properties.held'))
+    const seen = readFileSync(join(host, 'seen'), 'utf8').match(/(broker|node)\.id=.*/g)
+    expect(seen).toEqual(Array(8).fill('broker.id=-2'))
   })
 
-  test('ends the remedy if its start script formats the directory', async () => {
+  test('ends the remedy if its start script writes a meta.properties', async () => {
     const { disk, run } = await withEachMove('echo formatted >$b/meta.properties')
     await expect(run('recover', '--yes')).rejects.toThrow(/has both meta.properties and .*: keep one/)
     const isZeroed = (name: string) => name.endsWith('-checkpoint') && readFileSync(join(disk.b, name)).includes(0)
@@ -276,12 +279,19 @@ describe('a broker that a supervisor starts again and again', () => {
   })
 })
 
-test('undo-remedy takes over the hold of a remedy whose shell was killed', async () => {
-  const { disk, run, dirs, remedyFolder } = await onHosts()
+test.each([
+  ['with the file that holds it', HOLDING_META],
+  ['on a full disk', null],
+])('undo-remedy takes over the hold of a remedy whose shell was killed %s', async (_, holding) => {
+  const { disk, run, json, dirs, remedyFolder } = await onHosts()
   REMEDIED['another node id']!.make(disk)
   const damaged = dirs()
   await run('recover', '--yes')
-  for (const dir of [disk.a, disk.b]) renameSync(join(dir, 'meta.properties'), join(dir, 'meta.properties.held'))
+  for (const dir of [disk.a, disk.b]) {
+    renameSync(join(dir, 'meta.properties'), join(dir, 'meta.properties.held'))
+    if (holding !== null) writeFileSync(join(dir, 'meta.properties'), holding)
+  }
+  expect((await json('inspect', '--broker', '1')).faults).toMatchObject([{ code: 'held' }, { code: 'held' }])
   expect((await run('undo-remedy', remedyFolder(), '--yes')).exit).toBe(0)
   expect(dirs()).toEqual(damaged)
 })

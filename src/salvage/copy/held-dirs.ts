@@ -3,10 +3,10 @@ import { basename, dirname, join } from 'node:path'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { errorCode, HostError, unusable } from '../files/files.js'
+import { errorCode, HostError, readEnd, unusable } from '../files/files.js'
 import { type Disks, localDisks } from '../files/hosts.js'
 import { ownershipIn } from '../log-dir/entries.js'
-import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, HOLDING_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { ASIDE, type Hold, SCRATCH, stagingName } from './machine.js'
 import { machineOf } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
@@ -62,15 +62,19 @@ export function withHeldDirs<T>(disks: Disks, target: BrokerDirs, work: (held: H
 
 /** Shows a log directory that is held on its host as it is without that hold. */
 export function throughHold(disks: Disks): Disks {
+  const isAway = async (dir: string): Promise<boolean> => {
+    const found = await readEnd(disks, join(dir, META_PROPERTIES), HOLDING_META.length).catch(errorCode)
+    return found === null || String(found) === HOLDING_META
+  }
   const through =
     <Result>(read: (path: string) => Promise<Result>) =>
-    (path: string): Promise<Result> =>
-      read(path).catch((error: unknown) => {
-        if (basename(path) !== META_PROPERTIES || errorCode(error) !== 'ENOENT') throw error
-        return read(join(dirname(path), HELD_META))
-      })
-  const list: Disks['list'] = async (path) =>
-    (await disks.list(path)).map((name) => (name === HELD_META ? META_PROPERTIES : name))
+    async (path: string): Promise<Result> =>
+      read(basename(path) === META_PROPERTIES && (await isAway(dirname(path))) ? join(dirname(path), HELD_META) : path)
+  const list: Disks['list'] = async (path) => {
+    const names = await disks.list(path)
+    if (!names.some((name) => name === META_PROPERTIES || name === HELD_META) || !(await isAway(path))) return names
+    return names.filter((name) => name !== META_PROPERTIES).map((name) => (name === HELD_META ? META_PROPERTIES : name))
+  }
   return { ...disks, open: through(disks.open), stat: through(disks.stat), list }
 }
 

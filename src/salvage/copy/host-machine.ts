@@ -7,7 +7,7 @@ import { HostError, type Ownership } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
 import { pathWord, quoted, type ScriptOptions, type Shell } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, HOLDING_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { posixCrc } from './checksums.js'
 import { ASIDE, type Hold, type Machine, SCRATCH, stagingName } from './machine.js'
 import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
@@ -123,21 +123,25 @@ export function hostMachine(disks: Disks, broker: number): HostMachine {
 }
 
 /**
- * A shell cannot take Kafka's lock, so it renames meta.properties until it ends. It keeps a directory open meanwhile,
+ * A shell cannot take Kafka's lock, so it replaces meta.properties until it ends. It keeps a directory open meanwhile,
  * which tells its hold from that of a killed shell. A half exchange is rolled back before any release.
  */
 async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): Promise<Hold> {
   const each = (script: string): string => `for d in ${dirs.map(pathWord).join(' ')}; do ${script} || return; done`
-  const [meta, held] = [META_PROPERTIES, HELD_META].map((name) => `"$d/${name}"`)
+  const [meta, held, draft] = [META_PROPERTIES, HELD_META, `${HELD_META}.new`].map((name) => `"$d/${name}"`)
   const asides = `"$d"/${stagingName('*')}/${SCRATCH}/${ASIDE}/*-[0-9]*`
   const rollBack = `for a in ${asides}; do [ ! -e "$a" ] || [ -e "$d/\${a##*/}" ] || mv "$a" "$d" || return; done`
   const rivals = `for f in /proc/[0-9]*/fd/8; do [ $f = /proc/$$/fd/8 ] || [ ! $f -ef "$d" ] || echo $f; done`
-  const single = `[ ! -e ${meta} ] || [ ! -e ${held} ] || ! echo "$d has both ${META_PROPERTIES} and ${HELD_META}: keep one"`
+  const text = quoted(HOLDING_META.trimEnd())
+  // On a full disk, the missing file alone holds the broker.
+  const replace = `echo ${text} >${draft} && chmod 644 ${draft} && sync ${draft} && mv ${draft} ${meta} || rm -f ${draft}`
+  const single = `isheld || [ ! -e ${held} ] || ! echo "$d has both ${META_PROPERTIES} and ${HELD_META}: keep one"`
   const functions = [
+    `isheld() { [ ! -e ${meta} ] || [ "$(cat ${meta} 2>/dev/null)" = ${text} ]; }`,
     `rivals() { ${each(rivals)}; }`,
     `repair() { ${each(`${rollBack}; sync "$d"`)}; ${each(single)}; }`,
-    `hold() { repair && ${each(`{ [ ! -e ${meta} ] || mv ${meta} ${held}; } && sync "$d"`)}; }`,
-    `unhold() { repair && ${each(`{ [ ! -e ${held} ] || mv ${held} ${meta}; } && sync "$d"`)}; }`,
+    `hold() { repair && ${each(`{ isheld || mv ${meta} ${held}; } && { ${replace}; } && sync "$d"`)}; }`,
+    `unhold() { repair && ${each(`if [ -e ${held} ]; then mv -f ${held} ${meta}; elif isheld; then rm -f ${meta}; fi && sync "$d"`)}; }`,
   ]
   const signals = 'HUP INT PIPE TERM'
   const end = `trap - EXIT ${signals}; exec 8<&-`
@@ -162,8 +166,8 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   }
   return {
     async confirm(dir) {
-      // A start script that formats the directory writes a new meta.properties.
-      const isHeld = (await shell.run(`[ ! -e ${pathWord(join(dir, META_PROPERTIES))} ]`)).status === 0
+      // A start script may write a meta.properties of its own.
+      const isHeld = (await shell.run(`d=${pathWord(dir)}; isheld`)).status === 0
       if (!isHeld || (await isInUse(disks, dir))) throw new PartitionRefusal(`broker ${broker} was started meanwhile`)
     },
     release: () =>

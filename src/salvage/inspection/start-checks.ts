@@ -92,7 +92,7 @@ export const START_CHECKS = {
   held: {
     reaction: 'exits',
     is: 'is the meta.properties that an interrupted copy or remedy has moved',
-    byHand: 'After a copy, run its step again, or undo-copy. After a remedy, rename it back.',
+    byHand: 'After a copy, run its step again, or undo-copy. After a remedy, move it back over meta.properties.',
     find: ({ path, meta, names }) => when(meta === null && names.includes(HELD_META), join(path, HELD_META), null),
   },
   unformatted: {

@@ -218,5 +218,11 @@ async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<str
   }
 }
 
-/** What meta.properties is called while a copy or a remedy holds a broker on its host. Kafka then exits before it registers. */
+/** What meta.properties is called while a copy or a remedy holds a broker on its host. */
 export const HELD_META = 'meta.properties.held'
+
+/**
+ * What stands in its place meanwhile. No node has this id, so Kafka exits before it registers, and a start script cannot
+ * format the directory either.
+ */
+export const HOLDING_META = `# kafka-recovery holds this broker down; its own file is ${HELD_META}\nversion=0\nbroker.id=-2\n`

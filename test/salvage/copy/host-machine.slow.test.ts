@@ -22,10 +22,10 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
   it('holds the broker down while it works, and no longer', async () => {
     const { target, request } = await writeDisks()
     const meta = readFileSync(join(target, META))
-    const seen = new Set<boolean>()
-    await host.copyLogs(request, { onProgress: () => seen.add(existsSync(join(target, META))) })
+    const seen = new Set<string>()
+    await host.copyLogs(request, { onProgress: () => seen.add(readFileSync(join(target, META), 'utf8')) })
     expect([[...seen], readFileSync(join(target, META)), existsSync(join(target, HELD))]).toEqual([
-      [false],
+      [expect.stringContaining('broker.id=-2')],
       meta,
       false,
     ])
@@ -51,7 +51,7 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
     expect(state()).toEqual(before)
   })
 
-  it('exchanges nothing, and keeps both files, if a start script formats the directory', async () => {
+  it('exchanges nothing, and keeps both files, if a start script writes a meta.properties', async () => {
     const { target, request } = await writeDisks()
     const [old, meta] = [tree(join(target, 't-0')), tree(target)[META]]
     const onChecked = async () => writeFiles(target, { [META]: 'formatted' })
