@@ -92,9 +92,13 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   let world = yield* describing(sceneOf(view, incident, choices))
   for (const step of assessment.steps) {
     const next = after(world, step)
-    const effects = changesOf(step, world, next).map((change) =>
-      effectOf(step, change, ledgers.of(change.before.state)),
-    )
+    const effects = changesOf(step, world, next).flatMap((change) => {
+      const effect = effectOf(step, change, ledgers.of(change.before.state))
+      // A follower that loses only what an earlier step has counted must not read as losing nothing.
+      const isRepeated =
+        !effect.recovers && change.truncated.length > 0 && effect.truncated + effect.unknownOn.length === 0
+      return isRepeated ? [] : effect
+    })
     effects.sort(worstFirst)
     const totals = totalsOf(effects)
     const isImplied = (code: StepCode): boolean => code === 'committedLoss' && totals.committed > 0

@@ -143,7 +143,7 @@ function unreplayedText({ partitions }: IncidentTotals): string | null {
   const [ordinary, internal] = [savedOf(false), savedOf(true)]
   const parts = [
     ...(ordinary === 0 ? [] : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" replays them)`]),
-    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics`]),
+    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics, so consumers may read records again`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

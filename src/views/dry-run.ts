@@ -54,7 +54,9 @@ export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
   return {
     summary: [
       ...facts(
-        ['Recovers', counted(totals.recovers, 'partition')],
+        dryRun.assessment.view.snapshot.partitions.every(({ leader }) => leader !== null) && totals.recovers === 0
+          ? null
+          : ['Recovers', counted(totals.recovers, 'partition')],
         ...totalFacts(totals, { noAmount: undecidedText(dryRun) }),
       ),
       ...riskSentences([...risks, ...unreplicatedText(effects)]),
@@ -134,7 +136,7 @@ export function totalFacts(
       ? ['Truncates', isOpen ? 'nothing in the logs that were read' : 'nothing']
       : ['Truncates', noAmount, 'unknown']
   const { countedBefore } = totals
-  const earlier = `${countedBefore === truncated ? 'all' : count(countedBefore)} of them: the incident's total counts them already`
+  const earlier = `${countedBefore === truncated ? 'all' : count(countedBefore)} of them: an earlier election has left them behind`
   const saved = [
     savedAlready > 0 && (savedAlready === truncated ? 'all of them' : `${count(savedAlready)} already`),
     savedBySteps > 0 && `${savedBySteps === truncated ? 'all of them,' : count(savedBySteps)} ${savedLater}`,

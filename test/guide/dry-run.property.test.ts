@@ -23,6 +23,17 @@ function disagreements({ assessment, steps: [first] }: DryRun): string[] {
   })
 }
 
+/** A follower has a row only if it truncates, so a row of zeros denies offsets that an earlier step has counted. */
+function emptyRows({ steps }: DryRun): string[] {
+  return steps
+    .flatMap(({ effects }) => effects)
+    .filter(
+      ({ step, recovers, truncated, unknownOn }) =>
+        step.kind === 'start' && !recovers && truncated + unknownOn.length === 0,
+    )
+    .map((effect) => `${partitionName(effect)}: ${effect.step.id} is shown to truncate nothing`)
+}
+
 /** What the last approval, under which the recovery ended without another question, did not show. */
 function surprises(runs: readonly DryRun[], last: Assessment): string[] | null {
   let approved: { run: DryRun; approval: Approval } | null = null
@@ -64,7 +75,7 @@ test('an approved recovery truncates no more than its dry run showed', {
     const surprising = surprises(runs, read.at(-1)!)
     if (surprising !== null) judged += 1
     found.push(
-      ...[...runs.flatMap(disagreements), ...(surprising ?? [])].map(
+      ...[...runs.flatMap(disagreements), ...runs.flatMap(emptyRows), ...(surprising ?? [])].map(
         (line) => `ROBOT_SEED=${seed} [${mishaps}]: ${line}`,
       ),
     )

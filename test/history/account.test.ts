@@ -43,7 +43,7 @@ test('an unknown loss names the lost disk, and is not shown as a number', () => 
 test('saved offsets that were not replayed are named, with the command where there is one', () => {
   const partitions = ['orders', '__consumer_offsets'].map((topic) => watchedPartition(topic, { producedRecords: 0 }))
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
-    'Not replayed: 6 saved offsets ("salvage produce FOLDER" replays them); 6 offsets of internal topics.',
+    'Not replayed: 6 saved offsets ("salvage produce FOLDER" replays them); 6 offsets of internal topics, so consumers may read records again.',
   )
 })
 

@@ -152,8 +152,8 @@ test('--read-only looks, and changes nothing on a host', async () => {
 test('the printed undo runs as it stands, and the start then names the fault without a host prefix', async () => {
   const { night, disk, json } = await onHosts()
   REMEDIED['lost+found']!.make(disk)
-  const { text } = (await json('recover', '--yes')).performed.at(-1)
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${text.slice(text.indexOf('undo-remedy'))}`], {
+  const { undo } = (await json('recover', '--yes')).performed.at(-1)
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${undo.slice(undo.indexOf('undo-remedy'))}`], {
     encoding: 'utf8',
   })
   expect((await runInProcess(['kafka-recovery', ...words.trimEnd().split('\n'), '--yes'])).exit).toBe(0)
@@ -175,10 +175,10 @@ test('the start names the fault of a mounted disk until that is read without it'
 test('status offers the look only where no host prefix is given', async () => {
   const { night, run } = await onHosts()
   const offer = 'look at the disks instead of asking'
-  expect([(await night.run('status')).stdout.includes(offer), (await run('status')).stdout.includes(offer)]).toEqual([
-    true,
-    false,
-  ])
+  expect([
+    unwrapped((await night.run('status')).stdout).includes(offer),
+    unwrapped((await run('status')).stdout).includes(offer),
+  ]).toEqual([true, false])
 })
 
 test('a look that failed is repeated with corrected settings', async () => {

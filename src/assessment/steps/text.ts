@@ -307,7 +307,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
     ...(electable === 0 ? [] : [`shows its logs of ${compared}`]),
   ]
   const unread = followsUnread
-    ? '; it truncates what its leaders lack, so after an unclean election declare its disk with --log-dir first'
+    ? '; it truncates what its leaders lack, so after an unclean election have its disk read first, by --host-prefix or declare --log-dir'
     : ''
   const safe = state === 'ready' ? 'This is safe now: it' : 'After the steps before it, it'
   const follows = `${followsUnread ? 'It' : safe} returns as a follower and copies what it lacks${unread}.`

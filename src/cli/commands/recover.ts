@@ -113,11 +113,12 @@ async function closingLines(
 /** docs/commands.md, "recover". */
 function recoverToJson({ performed }: Driver<SessionRead>, { reading: { assessment }, turn }: Ended): object {
   return {
-    performed: performed.map(({ step: { id }, outcome: { isDone, text, notes } }) => ({
+    performed: performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
       id,
       done: isDone,
       text,
       notes,
+      ...(undo !== undefined && { undo }),
     })),
     stopped: turn === 'next' ? null : turn,
     steps: stepsToJson(assessment),

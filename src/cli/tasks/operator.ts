@@ -268,7 +268,7 @@ class Printer {
     }
   }
 
-  #report({ isDone, text, notes, produced }: StepOutcome): void {
+  #report({ isDone, text, notes, undo, produced }: StepOutcome): void {
     const { all = false } = this.options
     this.stopBar()
     const shown = listsEach(notes.length, all)
@@ -276,6 +276,8 @@ class Printer {
       : [...notes.slice(0, EXAMPLES), `--all shows ${counted(notes.length - EXAMPLES, 'more line')}`]
     for (const line of [...shown, ...findingsText(produced?.findings ?? [], all)]) this.context.output.note(line)
     this.#end(isDone, `${isDone ? 'Done' : 'Not done'}: ${text}`)
+    // On one line, so that it can be pasted.
+    if (undo !== undefined) this.context.output.note(`To undo it: ${undo}`)
   }
 
   #end(isDone: boolean, text: string): void {

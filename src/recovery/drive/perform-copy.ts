@@ -42,10 +42,11 @@ export async function copy({ assessment, step, action }: Job<'copy'>, performer:
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
   const kept = copied === 0 || result.keptIn.length === 0 ? '' : ` Its old logs are in ${result.keptIn.join(' and ')}.`
   const isOnHost = dirs.some((dir) => parseHostPath(dir) !== null)
-  const undo = copied === 0 ? '' : ` To undo it, run: ${commandFor(isOnHost ? performer : {}, 'undo-copy', folder)}`
+  const undoable = copied === 0 ? '' : ` undo-copy reverses it from ${folder}.`
   return {
     isDone,
-    text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undo}`,
+    text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undoable}`,
+    ...(copied > 0 && { undo: commandFor(isOnHost ? performer : {}, 'undo-copy', folder) }),
     notes: [...problemsOf(result), ...readBack.notes],
     events: [...(readBack.events ?? []), ...tried],
   }

@@ -58,8 +58,12 @@ export async function remedy({ assessment, action }: Job<'remedy'>, performer: L
     const after = await look(assessment, broker, null, performer, { ...place, unchanged })
     const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
     const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
-    const undo = `To undo it before the broker starts, run: ${commandFor(performer, 'undo-remedy', folder)}`
-    return { ...after, isDone: problem === null && after.isDone && !isLeft, text: `${made}. ${after.text} ${undo}` }
+    return {
+      ...after,
+      isDone: problem === null && after.isDone && !isLeft,
+      text: `${made}. ${after.text} Until the broker starts, undo-remedy reverses it from ${folder}.`,
+      undo: commandFor(performer, 'undo-remedy', folder),
+    }
   })
 }
 

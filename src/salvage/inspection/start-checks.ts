@@ -333,7 +333,8 @@ function eachTopicId(isWrong: OfLog<boolean>): StartCheck['find'] {
 }
 
 function costOfNewId(_: DirFacts, scene: Scene): string | null {
-  const cost = 'Kafka assigns a new directory id, and its partitions may stay without a leader until a second restart.'
+  const cost =
+    'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker once more.'
   return unclaimedId(scene) === null ? cost : null
 }
 
