@@ -334,7 +334,7 @@ function eachTopicId(isWrong: OfLog<boolean>): StartCheck['find'] {
 
 function costOfNewId(_: DirFacts, scene: Scene): string | null {
   const cost =
-    'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker once more.'
+    'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'
   return unclaimedId(scene) === null ? cost : null
 }
 
