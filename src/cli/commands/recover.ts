@@ -1,9 +1,9 @@
 import { STEP_CODES, type Step, type StepCode } from '../../assessment/steps/step.js'
-import { totalsOf } from '../../incident/totals.js'
+import { type IncidentTotals, totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { previewingPath } from '../../recovery/drive/ceremony.js'
-import { Driver, type Ended as DriverEnded } from '../../recovery/drive/driver.js'
+import { Driver, type Ended as DriverEnded, type Stop } from '../../recovery/drive/driver.js'
 import type { Operator, PathPreview } from '../../recovery/drive/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
@@ -12,7 +12,7 @@ import { endLines, isServed, stoppedLines } from '../../views/recover-text.js'
 import { headingOf, lossLines } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { dryRunToJson } from '../json/dry-run-json.js'
-import { stepsToJson } from '../json/steps-json.js'
+import { type StepJson, stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
@@ -110,8 +110,14 @@ async function closingLines(
   return stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width })
 }
 
-/** docs/commands.md, "recover". */
-function recoverToJson({ performed }: Driver<SessionRead>, { reading: { assessment }, turn }: Ended): object {
+interface RecoverJson {
+  readonly performed: readonly { id: string; done: boolean; text: string; notes: readonly string[]; undo?: string }[]
+  readonly stopped: Stop | null
+  readonly steps: readonly StepJson[]
+  readonly totals: IncidentTotals
+}
+
+function recoverToJson({ performed }: Driver<SessionRead>, { reading: { assessment }, turn }: Ended): RecoverJson {
   return {
     performed: performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
       id,
