@@ -47,13 +47,12 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const next = nextStepLines(assessment, options.connection, options.columns)
   const title = 'STEPS (recover --dry-run has every reason, leader and loss)'
   const head = [...top, '', title]
-  const mayLook =
-    assessment.view.hostsVia === undefined &&
-    assessment.steps.some(({ action }) => action.kind === 'declare' && action.question === 'down')
-  const foot = [...(mayLook ? labelled('', LOOK_HINT, 2, width) : []), '', ...next]
   // One row is left for the prompt.
-  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, ...foot], width)
-  return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows)), ...foot]
+  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
+  const hint = labelled('', LOOK_HINT, 2, width)
+  const asks = assessment.steps.some(({ action }) => action.kind === 'declare' && action.question === 'down')
+  const shown = asks && assessment.view.hostsVia === undefined && rows - hint.length >= LEAST_ROWS ? hint : []
+  return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)), ...shown, '', ...next]
 }
 
 /** A terminal breaks a warning at its words, and a long path anywhere. */

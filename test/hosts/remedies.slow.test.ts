@@ -100,7 +100,10 @@ describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
     expect((await run('recover')).exit).toBe(4)
     expect(dirs()).toEqual(damaged)
     const { stopped, performed } = await json('recover', '--yes')
-    expect([stopped, performed[0]]).toMatchObject(['byHand', { id: 'remedy-1', done: true }])
+    expect([stopped, performed[0]]).toMatchObject([
+      'byHand',
+      { id: 'remedy-1', done: true, undo: expect.arrayContaining(['undo-remedy', remedyFolder()]) },
+    ])
     expect(await open()).toEqual(['start-1'])
     const after = await json('inspect', '--broker', '1')
     const logs = after.directories.flatMap((directory: { logs: object[] }) => directory.logs)
@@ -150,12 +153,10 @@ test('--read-only looks, and changes nothing on a host', async () => {
 })
 
 test('the printed undo runs as it stands, and the start then names the fault without a host prefix', async () => {
-  const { night, disk, json } = await onHosts()
+  const { night, disk, run } = await onHosts()
   REMEDIED['lost+found']!.make(disk)
-  const { undo } = (await json('recover', '--yes')).performed.at(-1)
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${undo.slice(undo.indexOf('undo-remedy'))}`], {
-    encoding: 'utf8',
-  })
+  const [printed] = /(?<= )undo-remedy \\?\s*\/(.*\\\n)*.*/.exec((await run('recover', '--yes')).stdout)!
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${printed}`], { encoding: 'utf8' })
   expect((await runInProcess(['kafka-recovery', ...words.trimEnd().split('\n'), '--yes'])).exit).toBe(0)
   expect(unwrapped((await night.run('status')).stdout)).toMatch(/Start broker 1\. First remedy this: \S+lost\+found/)
 })

@@ -111,7 +111,13 @@ async function closingLines(
 }
 
 interface RecoverJson {
-  readonly performed: readonly { id: string; done: boolean; text: string; notes: readonly string[]; undo?: string }[]
+  readonly performed: readonly {
+    id: string
+    done: boolean
+    text: string
+    notes: readonly string[]
+    undo?: readonly string[]
+  }[]
   readonly stopped: Stop | null
   readonly steps: readonly StepJson[]
   readonly totals: IncidentTotals

@@ -102,7 +102,7 @@ function hostFile({ folder }: Stage, broker: number | string, kind: 'properties'
 
 /** Where the demo has a directory of a broker that takes a copy, or whose host is reached. */
 function hostDisk({ folder }: Stage, broker: number, path: string): string {
-  return join(folder, `broker-${broker}`, path)
+  return join(folder, String(broker), path)
 }
 
 /** Writes the broker's directories as they are now. @returns their paths */

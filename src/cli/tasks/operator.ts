@@ -276,8 +276,8 @@ class Printer {
       : [...notes.slice(0, EXAMPLES), `--all shows ${counted(notes.length - EXAMPLES, 'more line')}`]
     for (const line of [...shown, ...findingsText(produced?.findings ?? [], all)]) this.context.output.note(line)
     this.#end(isDone, `${isDone ? 'Done' : 'Not done'}: ${text}`)
-    // On one line, so that it can be pasted.
-    if (undo !== undefined) this.context.output.note(`To undo it: ${undo}`)
+    if (undo !== undefined && !this.#isBrief)
+      say(this.context.output, '  Only to undo it, run:', ...commandLines(undo, this.#width))
   }
 
   #end(isDone: boolean, text: string): void {

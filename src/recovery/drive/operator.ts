@@ -118,8 +118,8 @@ export interface StepOutcome {
   readonly text: string
   /** One line each: what failed, or what the operator has to know. */
   readonly notes: readonly string[]
-  /** The command line that reverses it. */
-  readonly undo?: string
+  /** The command that reverses it. */
+  readonly undo?: readonly string[]
   /** What the incident record has to learn. */
   readonly events?: readonly IncidentEvent[]
   readonly election?: { readonly plan: Plan; readonly report: RecoveryReport }

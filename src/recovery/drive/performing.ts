@@ -5,7 +5,6 @@ import type { JournalPlace } from '../../election/journal/journal.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { Clock } from '../../lib/clock.js'
-import { commandText } from '../../lib/text/command-text.js'
 import { type Disks, type Hosts, localDisks } from '../../salvage/files/hosts.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
@@ -32,9 +31,12 @@ export interface DrivePorts extends IncidentStores {
   readonly maxBytesPerSecond: number | null
 }
 
-/** A command that the operator can paste. */
-export function commandFor({ commandOf }: Pick<DrivePorts, 'commandOf'>, ...words: readonly string[]): string {
-  return commandText(commandOf?.(...words) ?? ['kafka-recovery', ...words])
+/** A command of this program for the same cluster and hosts. */
+export function commandFor(
+  { commandOf }: Pick<DrivePorts, 'commandOf'>,
+  ...words: readonly string[]
+): readonly string[] {
+  return commandOf?.(...words) ?? ['kafka-recovery', ...words]
 }
 
 /** The disks for one step, on hosts as the cluster or the record names them. */

@@ -36,7 +36,8 @@ describe.runIf(process.platform === 'linux').each(PREFIXES)('an interrupted copy
         return false
       },
     )
-    const isHeld = !existsSync(join(target, 'meta.properties'))
+    const meta = join(target, 'meta.properties')
+    const isHeld = !existsSync(meta) || !readFileSync(meta, 'utf8').includes('node.id=2')
     const inPlace = !existsSync(log)
       ? 'no'
       : 'producers' === Object.values(tree(log)).find((text) => text === 'producers')
