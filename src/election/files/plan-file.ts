@@ -28,6 +28,7 @@ const epoch = z.int().min(0).max(2_147_483_647)
 /** Equal lists and texts are one each: a large plan is mostly made of them. */
 const brokers = z.array(id).transform((ids) => brokerLists.of(ids))
 const text = z.string().transform(sharedText)
+const verdict = z.enum(['ready', 'waiting', 'undecided', 'held']).exactOptional()
 const when = z.iso.datetime()
 
 const logFields = z.object({
@@ -110,6 +111,7 @@ const planned = z
     method: z.enum(['designated', 'reorder', 'unclean']),
     electionOrder: brokers,
     byHand: z.boolean(),
+    verdict,
     equalLogs: z
       .object({
         brokers,
@@ -136,6 +138,7 @@ const skipped = z.object({
   partition: id,
   code: z.enum(SKIP_CODES),
   reason: z.string(),
+  verdict,
   leader: id.nullable(),
   blockedBy: id.nullable(),
   kafkaWouldElect: id.nullable(),

@@ -96,6 +96,8 @@ const loss = fc.record({
   ),
 })
 
+const verdict = fc.constantFrom('ready', 'waiting', 'undecided', 'held' as const)
+
 const planned = fc
   .record({
     evidence,
@@ -105,6 +107,7 @@ const planned = fc
     loss,
     committedAtLeast: offset,
     byHand: fc.boolean(),
+    verdict,
     warnings: fc.array(fc.record({ code: fc.constantFrom('loss', 'late', 'betterMissing' as const), text }), {
       maxLength: 2,
     }),
@@ -123,6 +126,7 @@ const skipped = fc
     evidence: orNull(evidence),
     code: fc.constantFrom('hasLeader', 'blocked', 'unread', 'unknownTopic' as const),
     reason: text,
+    verdict,
     blockedBy: orNull(id),
     kafkaWouldElect: orNull(id),
     leader: orNull(id),
