@@ -1,29 +1,42 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
 
-/** File contents by relative path. */
+/** File contents by relative path. A path that ends in a slash is an empty folder. */
 export type Files = Readonly<Record<string, string | { readonly base64: string }>>
+
+/** When each file was last changed, in whole seconds since 1970, by relative path. */
+export type Times = Readonly<Record<string, number>>
 
 export function readFiles(folder: string, convert: (text: string) => string): Files {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
   return Object.fromEntries(
-    paths
-      .filter((path) => statSync(join(folder, path)).isFile())
-      .map((path) => {
-        const bytes = readFileSync(join(folder, path))
-        return [path, bytes.includes(0) ? { base64: bytes.toString('base64') } : converted(bytes.toString(), convert)]
-      }),
+    paths.flatMap((path): [string, Files[string]][] => {
+      const file = join(folder, path)
+      if (statSync(file).isDirectory()) return readdirSync(file).length === 0 ? [[`${path}/`, '']] : []
+      const bytes = readFileSync(file)
+      return [[path, bytes.includes(0) ? { base64: bytes.toString('base64') } : converted(bytes.toString(), convert)]]
+    }),
   )
 }
 
 export function writeFiles(folder: string, files: Files, convert: (text: string) => string): void {
   for (const [path, contents] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true, mode: 0o700 })
+    const isFolder = path.endsWith('/')
+    mkdirSync(join(folder, isFolder ? path : dirname(path)), { recursive: true, mode: 0o700 })
+    if (isFolder) continue
     const data = typeof contents === 'string' ? converted(contents, convert) : Buffer.from(contents.base64, 'base64')
     writeFileSync(join(folder, path), data, { mode: 0o600 })
   }
+}
+
+export function readTimes(folder: string, paths: readonly string[]): Times {
+  return Object.fromEntries(paths.map((path) => [path, Math.floor(statSync(join(folder, path)).mtimeMs / 1_000)]))
+}
+
+export function writeTimes(folder: string, times: Times): void {
+  for (const [path, seconds] of Object.entries(times)) utimesSync(join(folder, path), seconds, seconds)
 }
 
 export function sha256(data: string | Buffer): string {
@@ -51,8 +64,8 @@ const SEALS: readonly { marks: RegExp; checksumOf(document: Record<string, unkno
     checksumOf: ({ kind, format, sha256: _, ...rest }) => sha256(JSON.stringify(rest, sortedKeys)),
   },
   {
-    // The journals of a copy.
-    marks: /"(target|displaced)": \{/,
+    // The journals of a copy, and that of a remedy.
+    marks: /"(target|displaced)": \{|"changes": \[/,
     checksumOf: ({ checksum: _, ...rest }) => sha256(JSON.stringify(rest, sortedKeys)),
   },
 ]

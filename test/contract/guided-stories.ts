@@ -20,15 +20,15 @@ const deadLeader = {
 export const GUIDED_SCENARIOS: Readonly<Record<string, object>> = { deadLeader }
 
 const RISKS = 'committedLoss,betterMissing,contested,stopForCopy'
-const RECOVER = run(`recover --yes --accept ${RISKS} --salvage $WORK/saved --time-limit-ms 20000`)
+export const RECOVER = run(`recover --yes --accept ${RISKS} --salvage $WORK/saved --time-limit-ms 20000`)
 /** It stops where someone has to answer or to work on a host. */
 const UNTIL_NEEDED: Run = { ...RECOVER, exit: 1 }
 const EMPTIED = run('declare --broker 3 --disks emptied')
 const BACK_EMPTY: ClusterEvent[] = [{ replaceLogDir: { broker: 3, path: '/d' } }, { brokerUp: 3 }]
 const SUMS = ['totals.cut', 'totals.saved', 'totals.produced']
 const ACCOUNT = local('incident show', ...SUMS)
-const STORED_ACCOUNT = local('incident show', 'startedAt', 'finishedAt', 'timeline', 'folders', ...SUMS)
-const SAME_INCIDENT = local('incident show', 'startedAt', ...SUMS)
+export const STORED_ACCOUNT = local('incident show', 'startedAt', 'finishedAt', 'timeline', 'folders', ...SUMS)
+export const SAME_INCIDENT = local('incident show', 'startedAt', ...SUMS)
 
 const INSPECT = 'inspect --log-dir $WORK/disks/3'
 const READABLE = run('declare --broker 3 --disks readable --log-dir $WORK/disks/3')
@@ -38,7 +38,7 @@ const STOPPED_FOR_COPY = [
   run('declare --broker 1 --disks intact --log-dir $WORK/disks/1'),
   { brokerDown: 1 },
 ]
-const START_1: ClusterEvent = { startFrom: [1, '/d', '$WORK/disks/1'] }
+export const START_1: ClusterEvent = { startFrom: [1, '/d', '$WORK/disks/1'] }
 
 export const GUIDED_STORIES: readonly Story[] = [
   {

@@ -6,6 +6,7 @@ import { progressOf, progressText } from '../../src/incident/record-file.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
 import { readEntries, readHeader } from '../../src/salvage/copy/journal.js'
 import { parseInspection } from '../../src/salvage/inspection/inspection.js'
+import { readRemedy } from '../../src/salvage/remedy/remedy.js'
 
 // No command prints all of these files. What the program keeps of one, written again, shows that nothing was dropped.
 
@@ -43,6 +44,7 @@ const READERS: readonly [RegExp, Reader][] = [
   [/\/seen\/seen-placements-.*\.json$/, (file) => placements(readFileSync(file))],
   [/^export\.json$/, exported],
   [/^inspection\.json$/, (file) => parseInspection(readFileSync(file), file)],
+  [/\/remedy\.json$/, (file) => readRemedy(dirname(file))],
   [/\/copy\.json$/, (file) => readHeader(dirname(file))],
   [
     /\/journal\.json$/,

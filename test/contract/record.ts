@@ -1,12 +1,14 @@
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, join, resolve } from 'node:path'
 import type { Command, Option } from 'commander'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { fullName } from '../../src/cli/programs/given-options.js'
 import { commandsOf, requiredWords } from '../cli/in-process.js'
 import { writeConsoleFiles } from './console-files.js'
-import { readFiles, writeFiles } from './files.js'
+import { readFiles, readTimes, writeFiles } from './files.js'
 import { GUIDED_SCENARIOS, GUIDED_STORIES } from './guided-stories.js'
+import { HOST_SCENARIOS, HOST_STORIES } from './host-stories.js'
 import type { Call, ClusterEvent, RecordedCommand, RecordedStory, Recording } from './recording.js'
 import { moduleLoader } from './release-modules.js'
 import { shapeOf, valueAt, withoutAdvice } from './shape.js'
@@ -30,12 +32,16 @@ const { STEP_CODES = [] } = await load('assessment/steps/step.js', 'recovery/adv
 const commands = [kafkaRecovery, kafkaUncleanRecovery]
   .flatMap(commandsOf)
   .filter((command) => command.commands.length === 0 || command.options.length > 0)
-const scenarios: Record<string, object> = { ...OWN_SCENARIOS, ...GUIDED_SCENARIOS }
+const scenarios: Record<string, object> = { ...OWN_SCENARIOS, ...GUIDED_SCENARIOS, ...HOST_SCENARIOS }
 for (const { name } of listNamedScenarios()) scenarios[name] = loadNamedScenario(name)
 
 const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--accept': [codes],
+  '--host-log-dirs': ['/data/a,/data/b', '/data/{broker}'],
+  '--host-prefix': ["'ssh {host} sudo -n'", `'["docker","exec","-i","kafka-{broker}"]'`],
   '--refresh-ms': ['200'],
+  '--server-log': ['/var/log/kafka/server.log'],
+  '--server-properties': ['/etc/kafka/{broker}.properties'],
   '--then': ["'start 1'", "'start 1 empty'", "'start 1 killed'", "'stop 1'"],
   '--wait-for-better': ['90s', '10m', '1h'],
 }
@@ -68,6 +74,15 @@ function isOffered(step: Run | ClusterEvent): boolean {
   return wordsOf(step.line).every((word) => !word.startsWith('--') || command.options.some(({ long }) => long === word))
 }
 
+/** Options for a run whose `mv` kills its process group at this file. Detached, the run shares no group with the recorder. */
+function killingAtMove(name: string) {
+  const bin = mkdtempSync(join(tmpdir(), 'contract-bin-'))
+  onTestFinished(() => rmSync(bin, { recursive: true }))
+  const script = `#!/bin/sh\ncase "$*" in *${name}*) kill -KILL 0;; esac\nexec /bin/mv "$@"\n`
+  writeFileSync(join(bin, 'mv'), script, { mode: 0o755 })
+  return { detached: true, env: { PATH: `${bin}${delimiter}${process.env.PATH}` } }
+}
+
 async function recordStory({
   name,
   scenario,
@@ -78,16 +93,21 @@ async function recordStory({
 }: Story): Promise<RecordedStory> {
   let onRequest = (_api: string) => {}
   const stage = await setStage(scenarios[scenario]!, env, { onRequest: ({ api }) => onRequest(api) })
-  /** The release chooses the name of a copy's folder. */
+  /** The release chooses the names of the folders of a copy and of a remedy. */
   const filled = (line: string) =>
     line
       .replace('$CODES', codes)
       .replace(
-        '$COPY',
-        () => `$WORK/saved/${readdirSync(join(stage.work, 'saved')).find((name) => name.startsWith('copy-'))}`,
+        /\$(COPY|REMEDY)/,
+        (_, kind: string) =>
+          `$WORK/saved/${readdirSync(join(stage.work, 'saved')).find((name) => name.startsWith(`${kind.toLowerCase()}-`))}`,
       )
-  const execute = async ({ line, killAt, stdout }: Run) => {
-    const child = startExecutable(root, stage.words(filled(line)))
+  const execute = async ({ line, killAt, killAtMove, stdout }: Run) => {
+    const child = startExecutable(
+      root,
+      stage.words(filled(line)),
+      killAtMove === undefined ? {} : killingAtMove(killAtMove),
+    )
     let seen = 0
     onRequest = (api) => {
       if (api === killAt?.[0] && ++seen === killAt[1]) child.kill('SIGKILL')
@@ -100,6 +120,10 @@ async function recordStory({
   writeFiles(stage.work, inputs, stage.fill)
   for (const broker of story.disks ?? [])
     await stage.simulator.writeDisk(broker, '/d', join(stage.work, `disks/${broker}`))
+  for (const [path, contents] of Object.entries(story.damage ?? {})) {
+    if (contents === null) rmSync(join(stage.work, path))
+    else writeFiles(stage.work, { [path]: contents }, stage.fill)
+  }
   const history: (Write | ClusterEvent)[] = []
   const stopWatching = watchWrites(stage.simulator, (write) => history.push(write))
   for (const step of before) {
@@ -115,6 +139,10 @@ async function recordStory({
   if (story.onAnotherMachine) rmSync(join(stage.work, 'home'), { recursive: true })
   if (story.consoleFiles) await writeConsoleFiles(root, stage.work)
   const files = readFiles(stage.work, stage.anonymize)
+  const times = readTimes(
+    stage.work,
+    Object.keys(files).filter((path) => path.startsWith('disks/')),
+  )
 
   const steps: (Call | ClusterEvent)[] = []
   for (const step of story.steps.filter(isOffered)) {
@@ -129,7 +157,12 @@ async function recordStory({
       await stage.apply(step)
     }
   }
-  return { name, scenario, env, history, files, steps, cluster: stage.cluster(), segments: stage.segments() }
+  const ending = {
+    cluster: stage.cluster(),
+    segments: stage.segments(),
+    ...(story.endsRestored && { restored: stage.logDirs() }),
+  }
+  return { name, scenario, env, history, files, times, steps, ...ending }
 }
 
 /** JSON with a line for each member down to this depth: small, and still fit for a diff. */
@@ -142,7 +175,7 @@ function jsonLines(value: unknown, depth: number): string {
   return `${flat.at(0)}\n${members.join(',\n')}\n${flat.at(-1)}`
 }
 
-const offered = [...STORIES, ...GUIDED_STORIES].filter(({ before = [] }) => before.every(isOffered))
+const offered = [...STORIES, ...GUIDED_STORIES, ...HOST_STORIES].filter(({ before = [] }) => before.every(isOffered))
 const stories: RecordedStory[] = []
 
 test.each(offered)('records $name', async (story) => {

@@ -1,5 +1,5 @@
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
-import type { Files } from './files.js'
+import type { Files, Times } from './files.js'
 import type { Shape } from './shape.js'
 import type { Write } from './writes.js'
 
@@ -27,11 +27,15 @@ export interface RecordedStory {
   /** What happened to the cluster while the release wrote `files`. */
   readonly history: readonly (Write | ClusterEvent)[]
   readonly files: Files
+  /** The times of the files below `disks/`. A remedy's journal tells by them whether the broker has run since. */
+  readonly times?: Times
   readonly steps: readonly (Call | ClusterEvent)[]
   /** Leader, assignment and log end of each partition after the last step. */
   readonly cluster: readonly string[]
-  /** SHA-256 of each segment below `disks/` after the last step. */
+  /** SHA-256 of each segment in the log directories after the last step. */
   readonly segments?: Readonly<Record<string, string>>
+  /** All that the log directories hold after the last step, where that step is an undo. */
+  readonly restored?: Files
 }
 
 export interface RecordedCommand {

@@ -7,14 +7,14 @@ import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
 import { type Ran, runMain } from '../cli/run-main.js'
 import { CORRECTIONS, withAcknowledgements } from './corrections.js'
-import { type Files, readFiles, writeFiles } from './files.js'
+import { type Files, readFiles, writeFiles, writeTimes } from './files.js'
 import { contentsOf, readerOf } from './readers.js'
 import type { RecordedStory, Recording } from './recording.js'
 import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
 
-const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a']
+const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2']
 const FOLDER = new URL('releases/', import.meta.url)
 
 /** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
@@ -44,10 +44,11 @@ describe.each(RELEASES)('release %s', (release) => {
     readFileSync(new URL(`${release}.json`, FOLDER), 'utf8'),
   )
 
-  async function restored({ scenario, env, files, history }: RecordedStory) {
+  async function restored({ scenario, env, files, times = {}, history }: RecordedStory) {
     if (Object.keys(files).some(isOfIncident)) continueFromLastTime(files)
     const stage = await setStage(scenarios[scenario]!, env)
     writeFiles(stage.work, files, stage.fill)
+    writeTimes(stage.work, times)
     for (const past of history) await ('frame' in past ? replayWrite(stage.simulator, past) : stage.apply(past))
     return stage
   }
@@ -69,8 +70,12 @@ describe.each(RELEASES)('release %s', (release) => {
   })
 
   for (const story of stories.filter(({ steps }) => steps.length > 0)) {
-    // macOS has no XDG folders, and cannot exchange two folders.
-    const skipped = process.platform === 'darwin' && ('XDG_STATE_HOME' in story.env || story.name.includes('copy'))
+    // macOS has no XDG folders, cannot exchange two folders, and is no broker's host.
+    const needsLinux =
+      'XDG_STATE_HOME' in story.env ||
+      story.name.includes('copy') ||
+      Object.keys(story.files).some((path) => path.startsWith('hosts/'))
+    const skipped = process.platform === 'darwin' && needsLinux
     test.skipIf(skipped)(`exit codes, JSON and effects stay: ${story.name}`, async () => {
       const stage = await restored(story)
       for (const step of story.steps) {
@@ -94,6 +99,7 @@ describe.each(RELEASES)('release %s', (release) => {
       }
       expect(stage.cluster()).toEqual(story.cluster)
       expect(stage.segments()).toEqual(story.segments ?? {})
+      if (story.restored !== undefined) expect(stage.logDirs()).toEqual(story.restored)
     })
   }
 

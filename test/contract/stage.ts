@@ -1,13 +1,25 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { execa } from 'execa'
+import { execa, type Options } from 'execa'
 import { onTestFinished, vi } from 'vitest'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import type { SimulatorOptions } from '../../src/simulator/simulator.js'
 import { start } from '../simulator/client.js'
-import { sha256 } from './files.js'
+import { type Files, readFiles, sha256 } from './files.js'
 import type { ClusterEvent } from './recording.js'
+
+/** The settings with which the stories reach the brokers' hosts. Every host is this machine. */
+export const HOST_SETTINGS = {
+  hostPrefix: ['env'],
+  serverProperties: '$WORK/hosts/{broker}/server.properties',
+  serverLog: '$WORK/hosts/{broker}/server.log',
+}
+
+/** A look counts only under the settings that have this hash, and the settings name the scratch folder. */
+function hostsKey(work: string): string {
+  return sha256(JSON.stringify(HOST_SETTINGS).replaceAll('$WORK', work)).slice(0, 16)
+}
 
 /** A simulated cluster, a scratch folder and an environment that last for one test. */
 export async function setStage(scenario: object, env: Readonly<Record<string, string>>, options?: SimulatorOptions) {
@@ -22,6 +34,7 @@ export async function setStage(scenario: object, env: Readonly<Record<string, st
     ['$SERVERS', simulator.bootstrapServers],
     ...[...simulator.ports].map(([id, port]): [string, string] => [`$BROKER(${id})`, `127.0.0.1:${port}`]),
     ['"host":"$HOST"', `"host":"${hostname()}"`],
+    ['$HOSTS_KEY', hostsKey(work)],
     // Still a number, and that of no socket.
     ...[...simulator.ports].map(([id, port]): [string, string] => [`"port":-${id},`, `"port":${port},`]),
   ]
@@ -46,9 +59,11 @@ export async function setStage(scenario: object, env: Readonly<Record<string, st
     segments: () =>
       Object.fromEntries(
         readdirSync(work, { recursive: true, encoding: 'utf8' })
-          .filter((path) => /^disks\/.*\.log$/.test(path))
+          .filter((path) => /^disks\/\d+\/.*\.log$/.test(path))
           .map((path) => [path, sha256(readFileSync(join(work, path)))]),
       ),
+    logDirs: (): Files =>
+      Object.fromEntries(Object.entries(readFiles(work, String)).filter(([path]) => /^disks\/\d+\//.test(path))),
     words: (line: string) => wordsOf(line).map(fill),
     cluster: () =>
       [...simulator.inspect().partitions()].map(
@@ -64,8 +79,13 @@ export function wordsOf(line: string): string[] {
 }
 
 /** Starts an executable of the package in `root`. `simulate` runs until a signal, so it gets one after its document. */
-export function startExecutable(root: string, [program, ...args]: readonly string[]) {
+export function startExecutable(
+  root: string,
+  [program, ...args]: readonly string[],
+  options: Pick<Options, 'env' | 'detached'> = {},
+) {
   const child = execa(process.execPath, [join(root, 'bin', `${program}.js`), ...args], {
+    ...options,
     reject: false,
     stdin: 'ignore',
   })

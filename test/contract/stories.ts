@@ -10,6 +10,8 @@ export interface Run {
   readonly values?: readonly string[]
   /** Kills the program when the cluster receives this request for the nth time. */
   readonly killAt?: readonly [api: string, nth: number]
+  /** Kills the shell on a host, as a power loss would, just before it moves a file of this name. */
+  readonly killAtMove?: string
   /** In `before`: the exit code that the release has to give. Default 0. */
   readonly exit?: number
   /** Redirects stdout to this file. */
@@ -23,6 +25,8 @@ export interface Story {
   readonly inputs?: Files
   /** Brokers whose log directory is written to $WORK/disks/ID first. */
   readonly disks?: readonly number[]
+  /** Files that are then written over those disks. Null removes one. */
+  readonly damage?: Readonly<Record<string, Files[string] | null>>
   /** Only the release runs these; the test starts from the files and the cluster that they leave. */
   readonly before?: readonly (Run | ClusterEvent)[]
   /** After `before`, also stores what the release's console would: see console-files.ts. */
@@ -30,6 +34,8 @@ export interface Story {
   /** After `before`, the state folder is removed. */
   readonly onAnotherMachine?: true
   readonly steps: readonly (Run | ClusterEvent)[]
+  /** The last step is an undo, so a later build must leave the same bytes in the log directories. */
+  readonly endsRestored?: true
 }
 
 export const log = (logEndOffset: number, ...later: number[][]) => ({
