@@ -132,7 +132,9 @@ export function candidateOf(world: World, partition: Partition): Replica | null 
 function costsOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
   const { live } = findingsOf(partition)
-  const isRival = ({ broker, access }: Replica): boolean => access === 'away' || hasRole(broker, state)
+  // A suspect log can cost more than a shorter one, so any running replica may then be elected in its place.
+  const isContested = replicaOn(replicas, live)?.isSuspect === true
+  const isRival = ({ broker, access }: Replica): boolean => isContested || access === 'away' || hasRole(broker, state)
   return replicas.some((replica) => {
     const { broker, log, held, returns } = replica
     if (held !== null && held !== log) return true
