@@ -7,6 +7,8 @@ import {
   partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
+import { lossOf } from '../kafka/replication/loss.js'
+import { isEmptyLog } from '../kafka/replication/rank.js'
 import { hasRecords } from './detectors/all-empty.js'
 import { declaredBrokers } from './detectors/declarations.js'
 import { hasOlderThan, readLog } from './detectors/held-logs.js'
@@ -14,7 +16,7 @@ import { LEAST_EPOCH } from './detectors/led-to-read.js'
 import { isSurelyEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
 import { type BrokerDisks, disksIn } from './disks.js'
 import type { Reading } from './reading.js'
-import { type Incident, isUntruncated, type WatchedPartition } from './record.js'
+import { type Incident, isUntruncated, type SeenLog, type WatchedPartition } from './record.js'
 
 /** What the record and a view say about the disks behind the logs. */
 export interface Knowledge {
@@ -163,7 +165,11 @@ export function passedOver(
   const last = lastLeader(before)
   const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
   if (!hasBeenLed) return []
-  const hasCommitted = hasRole(leader, before) && !wasEmptied(leader, before, readLog(leader, evidence))
+  const leaderLog = readLog(leader, evidence)
+  const isTrusted = (id: number, log: ReplicaLog | null): boolean => hasRole(id, before) && !wasEmptied(id, before, log)
+  const hasCommitted =
+    isTrusted(leader, leaderLog) ||
+    logs.some((seen) => isTrusted(seen.log.broker, seen.log) && wasHandedOn(seen, before, now, leaderLog))
   const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
   return rivals.filter((id) => {
     const seen = logs.find(({ log }) => log.broker === id)
@@ -175,6 +181,23 @@ export function passedOver(
       seen.log.logEndOffset > 0
     return id !== leader && (seen === undefined || disks(id).fateOf(before, seen) === 'unsure' || isLedThen)
   })
+}
+
+/**
+ * Whether a log that was read whole during the outage has reached the present leader. The leader that a reading shows
+ * need not be the one that ended the outage. For example, broker 3 returns with 6 records and leads, broker 1 copies
+ * the 2 that it lacks, and Kafka hands the partition to broker 1, its preferred replica. That takes two leader epochs.
+ */
+function wasHandedOn(
+  { log, leaderEpoch, hasShrunk, isDamaged }: SeenLog,
+  outage: PartitionState,
+  now: PartitionState,
+  leaderLog: ReplicaLog | null,
+): boolean {
+  if (leaderLog === null || now.leaderEpoch < outage.leaderEpoch + 2 || !now.isr.includes(log.broker)) return false
+  // Every leader holds all of an empty log, and a log that was read before the outage may have grown.
+  if (isEmptyLog(log) || leaderEpoch < outage.leaderEpoch || hasShrunk || isDamaged) return false
+  return lossOf(leaderLog, log).offsets === 0
 }
 
 /** The leader or last leader, if its log may not be the one with which it led: that one may have held more. */
