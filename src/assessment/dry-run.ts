@@ -224,7 +224,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
   )
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
-  const isFlushed = leader?.access === 'live' || leader?.stop === 'clean'
+  const isFlushed = leader?.access === 'live' || leader?.isFlushed === true
   const isEligible =
     leader !== null && (state.isr.includes(leader.broker) || state.elr?.includes(leader.broker) === true)
   const hasCommitted = isEligible && isFlushed && !leader.isSuspect
@@ -237,7 +237,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
     replica.fate === 'unsure' ||
     (replica.source === 'disk' ? !replica.isExact : replica.isSuspect && replica.broker === last)
   const isWhole = (replica: Replica): boolean =>
-    replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.stop === 'clean')
+    replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.isFlushed)
   const isUnknown = (replica: Replica): boolean =>
     replica === leader
       ? !isWhole(replica) && (replica.isSuspect || (replica.log === null && replicas.length > 1))

@@ -64,7 +64,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     progress: {
       ...progress,
       partitions,
-      disks: withDisk(progress, broker, ({ stop: _, absent: __, ...disk }) => ({
+      disks: withDisk(progress, broker, ({ stop: _, isFlushed: __, absent: ___, ...disk }) => ({
         ...disk,
         ...marks,
         readAt: event.at,

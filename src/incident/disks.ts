@@ -24,6 +24,8 @@ export interface BrokerDisks {
   readonly isAsLastRead: boolean
   /** The kind of stop that its next start reports to the controller. Null: unknown. */
   readonly stop: StopKind | null
+  /** Its stop lost no record, whatever kind the controller counts. */
+  readonly isFlushed: boolean
   readonly failedDirs: readonly string[]
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
@@ -88,6 +90,7 @@ function disksOf(
     return others.length === 0 ? fate : 'unsure'
   }
   const isWhollyChanged = whole !== undefined && whole.disks !== 'intact'
+  const isAsStopped = !isWhollyChanged && changed.size + failed.size === 0
   // A disk that is declared emptied may not be so yet, or may have taken records since it was.
   const isStillThere = (partition: TopicPartition, seen: SeenLog | undefined): boolean => {
     const dir = seen?.log.logEndOffset === 0 ? null : hostDirOf(seen)
@@ -98,8 +101,8 @@ function disksOf(
     returns: whole === undefined || whole.disks === 'intact' || whole.disks === 'emptied',
     isAsLastRead: whole?.by === 'stop',
     // A new or repaired directory has no marker of a clean stop, and one that is left out is not asked for it.
-    stop:
-      handled?.stop === 'clean' && (isWhollyChanged || changed.size + failed.size > 0) ? null : (handled?.stop ?? null),
+    stop: handled?.stop === 'clean' && !isAsStopped ? null : (handled?.stop ?? null),
+    isFlushed: isAsStopped && (handled?.isFlushed ?? handled?.stop === 'clean'),
     failedDirs: [...failed.keys()],
     mounts,
     unreadMounts: mounts.filter((path) => handled?.read.includes(path) !== true),

@@ -87,7 +87,7 @@ export type IncidentEvent = { readonly at: Date } & (
       /** Some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
       /** How the broker stopped, and what later shows that it has run since. */
-      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch' | 'stop' | 'absent'>
+      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch' | 'stop' | 'isFlushed' | 'absent'>
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }

@@ -128,6 +128,7 @@ const disk = z.object({
   brokerEpoch: z.int().exactOptional(),
   absent: z.array(z.string()).exactOptional(),
   stop: z.enum(['clean', 'unclean']).exactOptional(),
+  isFlushed: z.literal(true).exactOptional(),
 } satisfies Fields<HandledDisk>)
 
 const copy = z.object({

@@ -136,8 +136,10 @@ export interface HandledDisk {
   readonly brokerEpoch?: number
   /** partitionName of the replicas that none of its remaining directories holds, beside one that is emptied. */
   readonly absent?: readonly string[]
-  /** The kind of stop that its directories show. Absent: unknown. */
+  /** The kind of stop that the controller will count at its next start. Absent: unknown. */
   readonly stop?: StopKind
+  /** Its last run ended in order, and lost no record. Absent: unknown. */
+  readonly isFlushed?: true
 }
 
 /** Whether its logs were read, from a mount or an inspection. */

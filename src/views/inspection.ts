@@ -143,7 +143,11 @@ function directorySection(directory: InspectedDirectory, all: boolean): Document
   const hidden = logs.length - listed.length + remarks.length - shown.length
   return section(
     `${path}${directoryId === null ? '' : ` (directory id ${directoryId})`}`,
-    sentences([`${shutdown}; ${counted(logs.length, 'log')}, ${bytesText(bytes)}.`]),
+    sentences([
+      directory.isMetadataOnly
+        ? 'It holds only the metadata log.'
+        : `${shutdown}; ${counted(logs.length, 'log')}, ${bytesText(bytes)}.`,
+    ]),
     table(COLUMNS, listed),
     sentences(shown, 'warning'),
     sentences([hidden === 0 ? null : `--all shows ${counted(hidden, 'more line')}`], 'muted'),

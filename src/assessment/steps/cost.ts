@@ -167,7 +167,7 @@ function presumedHarm(
   // The repair of a disk can take hours, and no partition stays offline that long for a replica that had fallen behind.
   if (other.awaitsRepair && !isTrusted(other)) return ['remote', 0]
   if (canBeSaved) return ['remote', weight / 2]
-  const isFlushed = covered.some((replica) => (replica === leader ? isClean : replica.stop === 'clean'))
+  const isFlushed = covered.some((replica) => replica.isFlushed || (replica === leader && isClean))
   if (!isFlushed) return ['unflushed', weight]
   return other.broker === lastLeader(state) ? ['tailUnread', 1] : ['remote', 1]
 }

@@ -214,6 +214,7 @@ function soleCases(world: World, broker: number): Partition[] {
           isOwed: false,
           mayHaveGrown: false,
           stop: null,
+          isFlushed: false,
           awaitsRepair: false,
         }
         return { broker: id, access, returns, fate: 'kept', ...nothing }

@@ -38,6 +38,8 @@ export interface Replica {
   readonly mayHaveGrown: boolean
   /** How its broker stopped. Null: unknown. */
   readonly stop: StopKind | null
+  /** Its broker is known to have lost no record when it stopped. */
+  readonly isFlushed: boolean
   /** It returns only after work on a failed directory of its broker. */
   readonly awaitsRepair: boolean
 }

@@ -255,6 +255,7 @@ function replicaOf(
     mayHaveGrown:
       reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
     stop: isAway ? disks.stop : null,
+    isFlushed: isAway && disks.isFlushed,
     awaitsRepair: isAway && disks.failedDirs.length > 0,
   }
 }

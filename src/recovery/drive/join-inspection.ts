@@ -16,8 +16,9 @@ import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
 import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
+import { kindOfStop } from './kind-of-stop.js'
 import { hasFolder, loadedLogs, replicasIn } from './loaded-logs.js'
-import { type MatchedLog, whyOutdated } from './outdated-inspection.js'
+import { whyOutdated } from './outdated-inspection.js'
 
 /** What joining needs. A `Performer` has it. */
 export interface JoinPorts extends IncidentStores {
@@ -89,15 +90,15 @@ function refuseUnfit(assessment: Assessment, inspection: Inspection, source: str
   const ids = [...new Set([...snapshot.brokers.map(({ id }) => id), ...declared])].sort((a, b) => a - b)
   if (!ids.includes(broker)) throw refusal(`is of broker ${broker}, and the cluster has brokers ${ids.join(', ')}`)
   const found = replicasIn(inspection, snapshot.partitions).filter(hasFolder)
-  const matched = found.flatMap(({ state, current }): MatchedLog[] => current.map((log) => ({ state, log })))
   // Without a cluster id, only its logs show whose disk it is.
-  if (clusterId === null && matched.length === 0) throw refusal('holds no log of a partition of this cluster')
+  if (clusterId === null && found.every(({ current }) => current.length === 0))
+    throw refusal('holds no log of a partition of this cluster')
   if (!assessment.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
     throw refusal('holds no log of a partition in the record')
   }
   const foreign = inspection.faults?.find(({ code }) => code === 'otherCluster' || code === 'otherNode')
   if (foreign !== undefined) throw refusal(`has a directory of another broker or cluster, ${foreign.directory}`)
-  const why = whyOutdated(assessment, inspection, matched)
+  const why = whyOutdated(assessment, inspection, found)
   if (why !== null) throw refusal(`is outdated: ${why}. Run inspect again while broker ${broker} is down`)
 }
 
@@ -156,10 +157,8 @@ export async function diskReadOf(
   // While no broker answers, the record knows only some of the partitions.
   const isPartial = absent.length > 0 || (!isLive && replicas.filter(hasFolder).length < logsOf(inspection).length)
   const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
-  // One directory without the marker makes the stop unclean, so a clean one takes all directories to prove.
-  const isClean = directories.every(({ cleanShutdown }) => cleanShutdown !== null)
   const marks = {
-    ...(isClean && isPartial ? {} : { stop: isClean ? ('clean' as const) : ('unclean' as const) }),
+    ...kindOfStop(snapshot, inspection, isPartial),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
     ...(isRestEmptied && {

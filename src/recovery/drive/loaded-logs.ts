@@ -4,7 +4,12 @@ import { type PartitionState, partitionName, sameTopic } from '../../kafka/clust
 import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
-import type { InspectedDirectory, InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
+import {
+  type InspectedDirectory,
+  type InspectedLog,
+  type Inspection,
+  logDirsOf,
+} from '../../salvage/inspection/inspection.js'
 import { foldersOf, withoutSuffix } from '../../salvage/log-dir/folder-names.js'
 import { replicaLogOn, upTo } from '../../salvage/log-dir/stored-log.js'
 
@@ -134,10 +139,8 @@ function unloadedFolders({ state, current, rejected, aside }: Replica, isRecreat
  * error would have its records truncated. Only the controllers know a stopped broker's directories: without them, as
  * many must be read as any broker was seen with, and the disks have to show a trace of the loss.
  */
-function absenceTest(
-  { view, incident }: Assessment,
-  { broker, directories }: Inspection,
-): (replica: Replica) => boolean {
+function absenceTest({ view, incident }: Assessment, inspection: Inspection): (replica: Replica) => boolean {
+  const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
   const { logDirs, controllers } = view.snapshot
   const registered = controllers?.history?.brokers.get(broker)?.directories.length ?? 0
   const { partitions, failedDirs } = incident.progress

@@ -1,15 +1,11 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { SeenLog } from '../../incident/record.js'
 import { type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
-import { isCountedOn, lastLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isCountedOn, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { utcText } from '../../lib/text/wording.js'
-import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
-
-/** An inspected log with its partition, which has the same topic id. */
-export interface MatchedLog {
-  readonly state: PartitionState
-  readonly log: InspectedLog
-}
+import type { Inspection } from '../../salvage/inspection/inspection.js'
+import { kindOfStop } from './kind-of-stop.js'
+import type { Replica } from './loaded-logs.js'
 
 /**
  * Why an inspection no longer shows the broker's disks, as a clause. Null: nothing says so. Offsets and epochs decide
@@ -18,8 +14,9 @@ export interface MatchedLog {
 export function whyOutdated(
   assessment: Assessment,
   inspection: Inspection,
-  logs: readonly MatchedLog[],
+  replicas: readonly Replica[],
 ): string | null {
+  const logs = replicas.filter(({ current }) => current.length > 0)
   const byRegistration = sinceRegistration(assessment, inspection)
   return (
     serving(assessment, inspection.broker, logs) ??
@@ -30,7 +27,7 @@ export function whyOutdated(
   )
 }
 
-function serving({ view, incident }: Assessment, broker: number, logs: readonly MatchedLog[]): string | null {
+function serving({ view, incident }: Assessment, broker: number, logs: readonly Replica[]): string | null {
   const state = view.planning.brokers.get(broker)
   const hasFailedDir = incident.progress.failedDirs.some((dir) => dir.broker === broker)
   if (state === 'fenced' && !hasFailedDir) return 'the broker is running, though fenced'
@@ -64,16 +61,20 @@ function sinceRegistration({ view }: Assessment, { broker, directories }: Inspec
   return Math.max(...marks) < epoch ? 'older' : 'current'
 }
 
-/** A damaged log proves nothing: it may lack anything. */
-function laterLog({ view, incident }: Assessment, inspection: Inspection, logs: readonly MatchedLog[]): string | null {
-  const { broker, directories } = inspection
+/** What shows that the broker has had a later log than one of these. A damaged log proves nothing: it may lack anything. */
+export function laterLog(
+  { view, incident }: Assessment,
+  inspection: Inspection,
+  replicas: readonly Replica[],
+): string | null {
+  const { broker } = inspection
   const { partitions, disks } = incident.progress
   const watched = new Map(partitions.map((partition) => [partitionName(partition), partition.logs]))
   // A crash can lose records that were not flushed. It cannot lose a leader epoch, which is flushed at once.
-  const isFlushed = directories.every(({ cleanShutdown }) => cleanShutdown !== null)
+  const isFlushed = kindOfStop(view.snapshot, inspection, false).isFlushed === true
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
-  for (const { state, log } of logs) {
+  for (const { state, log } of replicas.flatMap(({ state, current }) => current.map((log) => ({ state, log })))) {
     if (log.offsets === null || log.damage.length > 0) continue
     const { logEndOffset, latestEpoch } = log.offsets
     const name = partitionName(state)

@@ -68,11 +68,14 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<
   const read = await forEachIn(path, named, (name) => inspectLog(dir, name, options), options.stop)
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
+  // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log.
+  const isLogDir = cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
   return {
     path,
     directoryId,
     cleanShutdown,
     metadataEndOffset: metadata?.damage.length === 0 ? (metadata.offsets?.logEndOffset ?? null) : null,
+    ...(metadata !== undefined && found.length === 1 && !isLogDir && { isMetadataOnly: true }),
     warnings: [...warnings],
     ...(missingLogs.length === 0 ? {} : { missingLogs: [...missingLogs] }),
     logs: found.filter(({ topic }) => topic !== METADATA_TOPIC),

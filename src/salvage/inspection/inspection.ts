@@ -60,10 +60,12 @@ const directory = z.strictObject({
   /** Absolute, on the host that read it. */
   path: z.string().min(1).max(4096),
   directoryId: id.nullable(),
-  /** Null: the broker did not shut down cleanly. */
+  /** Its `.kafka_cleanshutdown`. Null: it has none. `brokerEpoch` null: the file is empty or damaged, or says -1. */
   cleanShutdown: z.strictObject({ brokerEpoch: whole.nullable() }).nullable(),
   /** The end of the broker's copy of the metadata log, which dates the directory without a clock. Null: not here. */
   metadataEndOffset: whole.nullable(),
+  /** It is a metadata.log.dir outside log.dirs. Absent: it is not, or an earlier release wrote this. */
+  isMetadataOnly: z.literal(true).exactOptional(),
   warnings: lines,
   /** The logs that its checkpoint lists, and that have no folder. Absent: none. */
   missingLogs: lines.exactOptional(),
@@ -92,6 +94,11 @@ export type InspectedLog = z.output<typeof log>
 /** The logs of all directories. */
 export function logsOf({ directories }: Inspection): InspectedLog[] {
   return directories.flatMap(({ logs }) => logs)
+}
+
+/** The directories of log.dirs. */
+export function logDirsOf({ directories }: Inspection): InspectedDirectory[] {
+  return directories.filter(({ isMetadataOnly }) => isMetadataOnly !== true)
 }
 
 const KIND = 'kafka-recovery inspection'

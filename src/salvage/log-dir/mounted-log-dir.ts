@@ -20,7 +20,7 @@ export interface MountedLogDir {
   readonly broker: number
   /** Null: it was written by a version that notes none. */
   readonly directoryId: string | null
-  /** Null: the broker did not shut down cleanly. `brokerEpoch` null: this version notes none. */
+  /** Null: it has no marker, so Kafka recovers its logs. `brokerEpoch` null: the marker holds none. */
   readonly cleanShutdown: { readonly brokerEpoch: number | null } | null
   /** The names of its folders, grouped by their name without a suffix. */
   readonly folders: ReadonlyMap<string, readonly string[]>
@@ -171,10 +171,10 @@ export async function identityOf(files: Files, path: string, broker?: number): P
 const MAX_ID_LENGTH = 255
 const CLEAN_SHUTDOWN = '.kafka_cleanshutdown'
 
-/** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. */
+/** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. Kafka reads up to the brace. */
 async function shutdownEpochIn(files: Files, path: string): Promise<number | null> {
   const text = String(await readEnd(files, join(path, CLEAN_SHUTDOWN)).catch(unusable))
-  const epoch = /"brokerEpoch"\s*:\s*(\d{1,15})\b/.exec(text)?.[1]
+  const epoch = /^\s*\{(?:\s*"version"\s*:\s*\d+\s*,)?\s*"brokerEpoch"\s*:\s*(\d{1,15})\s*(?:,[^}]*)?\}/.exec(text)?.[1]
   return epoch === undefined ? null : Number(epoch)
 }
 

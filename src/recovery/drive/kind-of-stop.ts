@@ -1,0 +1,43 @@
+import type { HandledDisk } from '../../incident/record.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { type Inspection, logDirsOf } from '../../salvage/inspection/inspection.js'
+
+/**
+ * What the `.kafka_cleanshutdown` markers in a stopped broker's log.dirs prove. A fact that they leave open is absent.
+ *
+ * Kafka skips log recovery wherever a marker exists, whatever it says, so that alone proves neither of these facts:
+ * - `isFlushed`: the last run ended in order, and lost no record. The markers then hold the epoch of its registration.
+ *   A start that fails before it registers writes -1, also over logs that a kill has shortened.
+ * - `stop`: the next start offers the epoch on which all markers agree. The controller counts the stop as clean only if
+ *   that is the epoch of the last registration, and otherwise takes the broker out of every ELR.
+ *
+ * For example, a broker stops with epoch 70, registers again in epoch 75, and is killed before it loads its logs. The
+ * markers still say 70: the logs are flushed, but the stop is unclean, and only the controllers can show that.
+ *
+ * @param isPartial a log directory may have been left out
+ */
+export function kindOfStop(
+  { controllers, partitions }: ClusterSnapshot,
+  inspection: Inspection,
+  isPartial: boolean,
+): Pick<HandledDisk, 'stop' | 'isFlushed'> {
+  const dirs = logDirsOf(inspection)
+  const unmarked = dirs.filter(({ cleanShutdown }) => cleanShutdown === null)
+  // One with nothing but the metadata log may be no log directory, which inspections of earlier releases do not note.
+  if (unmarked.some(({ logs, metadataEndOffset: end }) => logs.length > 0 || end === null)) return { stop: 'unclean' }
+  if (unmarked.length > 0 || dirs.length === 0) return {}
+  const epochs = new Set(dirs.map(({ cleanShutdown }) => cleanShutdown?.brokerEpoch ?? null))
+  const [epoch, ...others] = [...epochs].filter((one) => one !== null)
+  if (epoch === undefined) {
+    // Before 3.7, and with ZooKeeper, there are no epochs in markers, no directory ids and no ELR.
+    const writesEpochs =
+      dirs.some(({ directoryId }) => directoryId !== null) || partitions.some(({ elr }) => elr?.length)
+    return writesEpochs ? { stop: 'unclean' } : isPartial ? {} : { stop: 'clean', isFlushed: true }
+  }
+  const flushed = epochs.has(null) || isPartial ? {} : { isFlushed: true as const }
+  const registered = controllers?.history?.brokers.get(inspection.broker)
+  if (others.length > 0 || epoch < (registered?.epoch ?? 0)) return { stop: 'unclean', ...flushed }
+  // Kafka passes over a -1 that comes before the epoch in log.dirs, and not over one behind it.
+  const isClean = flushed.isFlushed === true && epoch === registered?.epoch
+  return isClean ? { stop: 'clean', ...flushed } : flushed
+}

@@ -1,0 +1,247 @@
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { inspectionDocument, parseInspection } from '../../src/salvage/inspection/inspection.js'
+import { runInProcess } from '../cli/in-process.js'
+import { type Played, played, unwrapped } from '../cli/played.js'
+import { setProperty } from './faults.js'
+
+const logOn = (logDir: string, logEndOffset: number) => ({ logDir, logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
+
+interface Outage {
+  /** Of broker 1. */
+  readonly stopped?: 'clean' | 'kill'
+  readonly hasControllers?: boolean
+  /** The log ends of brokers 1 and 2. */
+  readonly ends?: readonly [number, number]
+  readonly roles?: object
+  readonly cluster?: object
+}
+
+/** Broker 1 is down, and in the ELR. It leads after a clean stop; after any other, the last leader does, broker 2. */
+function outage({ stopped = 'clean', hasControllers = false, ends = [1_000, 800], roles, cluster }: Outage = {}) {
+  const partitions = ['/a', '/b'].map((logDir, partition) => ({
+    ...{ partition, assignment: [1, 2], leader: -1, leaderEpoch: 1 },
+    ...(roles ?? { isr: [], elr: [1], lastKnownElr: [2] }),
+    logs: { 1: logOn(logDir, ends[0]), 2: logOn('/a', ends[1]) },
+  }))
+  return {
+    ...{ clusterId: 'SIMULATED-misread', elr: true, bootstrapController: hasControllers, ...cluster },
+    brokers: [
+      { id: 1, state: 'down', stopped, logDirs: ['/a', '/b'] },
+      { id: 2, logDirs: ['/a'] },
+    ],
+    topics: [{ name: 'orders', config: { 'min.insync.replicas': '2' }, partitions }],
+  }
+}
+
+const textOf = ({ stdout, stderr }: { stdout: string; stderr: string }) => unwrapped(stdout + stderr)
+
+/** Makes this machine the host of broker 1. */
+function hostOf(night: Played) {
+  const file = join(night.folder, 'server-{broker}.properties')
+  const configure = (dirs: readonly string[], ...lines: string[]) =>
+    writeFileSync(
+      file.replace('{broker}', '1'),
+      ['process.roles=broker', `log.dirs=${dirs.join()}`, ...lines].join('\n'),
+    )
+  const run = (...args: string[]) => night.run(...args, '--host-prefix', 'env', '--server-properties', file)
+  const said = async (...args: string[]) => textOf(await run(...args))
+  const open = async (): Promise<string[]> =>
+    JSON.parse((await run('status', '--json')).stdout)
+      .steps.filter(({ state }: { state: string }) => state !== 'done')
+      .map(({ id }: { id: string }) => id)
+  const recorded = () => {
+    const home = join(night.folder, 'home')
+    const name = readdirSync(home, { recursive: true, encoding: 'utf8' }).find((one) => /incident-.*json$/.test(one))
+    return JSON.parse(readFileSync(join(home, name!), 'utf8'))
+  }
+  return { night, configure, run, said, open, recorded }
+}
+
+async function onHost(scenario: object) {
+  const host = hostOf(await played(scenario))
+  const [a, b] = [join(host.night.folder, 'a'), join(host.night.folder, 'b')]
+  await host.night.simulator.writeDisk(1, '/a', a)
+  await host.night.simulator.writeDisk(1, '/b', b)
+  host.configure([a, b])
+  return { ...host, a, b }
+}
+
+type Host = Awaited<ReturnType<typeof onHost>>
+
+const MARKER = '.kafka_cleanshutdown'
+const marker = (brokerEpoch: number) => JSON.stringify({ version: 0, brokerEpoch })
+/** The simulator registers broker 1 in epoch 1. */
+const CURRENT = marker(1)
+
+function mark({ a, b }: Host, ...texts: (string | null)[]): void {
+  for (const [index, dir] of [a, b].entries()) {
+    const text = texts[index]
+    if (text === null) rmSync(join(dir, MARKER), { force: true })
+    else writeFileSync(join(dir, MARKER), text!)
+  }
+}
+
+/** What kafka-storage format leaves. */
+function formatted(into: string, like: string): string {
+  mkdirSync(into, { recursive: true })
+  cpSync(join(like, 'meta.properties'), join(into, 'meta.properties'))
+  setProperty(into, 'directory.id', Buffer.from(into).toString('base64url').slice(-22))
+  return into
+}
+
+function addMetadataDir({ night, configure, a, b }: Host): string {
+  const dir = formatted(join(night.folder, 'metadata'), a)
+  mkdirSync(join(dir, '__cluster_metadata-0'))
+  writeFileSync(join(dir, '__cluster_metadata-0', `${'0'.repeat(20)}.log`), '')
+  configure([a, b], `metadata.log.dir=${dir}`)
+  return dir
+}
+
+/** Follows the steps to their end, and stops and starts the brokers when they ask for it. */
+async function recovered({ night, run }: Host) {
+  for (let round = 0; round < 6; round += 1) {
+    const result = await run('recover', '--yes', '--accept', 'committedLoss,betterMissing', '--json')
+    const { stopped, totals } = JSON.parse(result.stdout)
+    if (stopped !== 'byHand') return { stopped, ...totals }
+    const { steps } = JSON.parse((await run('status', '--json')).stdout)
+    const { kind, broker } = steps.find(({ state }: { state: string }) => state !== 'done')
+    await night.simulator.apply(kind === 'stop' ? { brokerDown: broker } : { brokerUp: broker })
+  }
+  throw new Error('The steps do not end.')
+}
+
+describe('the kind of stop', () => {
+  const stopIn = ({ recorded }: Host) => {
+    const { stop = 'unknown', isFlushed = false } = recorded().disks[0]
+    return `${stop}${isFlushed ? ', flushed' : ''}`
+  }
+  const ROUTES: Record<string, (host: Host, dirs: string[]) => Promise<unknown>> = {
+    'on the host': ({ run }) => run('recover'),
+    'on a mount': async ({ night }, dirs) => {
+      await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', dirs.join())
+      await night.run('recover')
+    },
+    'in an inspection': async ({ night }, dirs) => night.run('incident', 'import', await inspected(night, dirs)),
+  }
+  async function inspected({ folder }: Played, dirs: string[]): Promise<string> {
+    const file = join(folder, 'inspection.json')
+    await runInProcess(['kafka-recovery', 'inspect', '--log-dir', ...dirs, '--output', file])
+    return file
+  }
+
+  describe.each(Object.entries(ROUTES))('%s', (_, read) => {
+    test.each<[string, (string | null)[], boolean, string]>([
+      ['the registered epoch', [CURRENT, CURRENT], true, 'clean, flushed'],
+      ['bytes behind it, which Kafka ignores', [`${CURRENT}\0\0`, CURRENT], true, 'clean, flushed'],
+      ['an epoch that no controller confirms', [CURRENT, CURRENT], false, 'unknown, flushed'],
+      ['epoch -1', [marker(-1), marker(-1)], true, 'unclean'],
+      ['epoch -1, without the controllers', [marker(-1), marker(-1)], false, 'unclean'],
+      ['empty markers of a broker that writes epochs', ['', ''], false, 'unclean'],
+      ['half a marker', [CURRENT.slice(0, -1), CURRENT.slice(0, -1)], true, 'unclean'],
+      ['two epochs', [CURRENT, marker(0)], false, 'unclean, flushed'],
+      ['epoch -1 before the registered one, which Kafka accepts', [marker(-1), CURRENT], true, 'unknown'],
+      ['a directory without a marker', [CURRENT, null], true, 'unclean'],
+    ])('follows from %s', async (__, markers, hasControllers, kind) => {
+      const host = await onHost(outage({ hasControllers }))
+      mark(host, ...markers)
+      await read(host, [host.a, host.b])
+      expect(stopIn(host)).toBe(kind)
+    })
+
+    test('does not depend on a separate metadata directory', async () => {
+      const host = await onHost(outage({ hasControllers: true }))
+      await read(host, [host.a, host.b, addMetadataDir(host)])
+      expect(stopIn(host)).toBe('clean, flushed')
+    })
+
+    test('is unclean where a log directory with only the metadata log has no marker', async () => {
+      const host = await onHost(outage({ hasControllers: true }))
+      const dir = addMetadataDir(host)
+      writeFileSync(join(dir, 'recovery-point-offset-checkpoint'), '')
+      host.configure([dir, host.a, host.b])
+      await read(host, [dir, host.a, host.b])
+      expect(stopIn(host)).not.toMatch(/^clean/)
+    })
+
+    test('is clean with the empty markers of Kafka before 3.7', async () => {
+      const host = await onHost(outage({ cluster: { elr: false }, roles: { isr: [1] } }))
+      mark(host, '', '')
+      for (const dir of [host.a, host.b]) {
+        writeFileSync(join(dir, 'meta.properties'), 'version=1\nnode.id=1\ncluster.id=SIMULATED-misread\n')
+      }
+      await read(host, [host.a, host.b])
+      expect(stopIn(host)).toBe('clean, flushed')
+    })
+  })
+
+  test('is unclean where the broker has registered after its marker was written', async () => {
+    const host = await onHost(outage({ hasControllers: true }))
+    mark(host, marker(0), marker(0))
+    await host.run('recover')
+    expect(stopIn(host)).toBe('unclean, flushed')
+  })
+
+  test('is unknown where an earlier release did not note a separate metadata directory', async () => {
+    const host = await onHost(outage({ hasControllers: true }))
+    const file = await inspected(host.night, [host.a, host.b, addMetadataDir(host)])
+    const inspection = parseInspection(readFileSync(file), file)
+    const directories = inspection.directories.map(({ isMetadataOnly: _, ...directory }) => directory)
+    writeFileSync(file, JSON.stringify(inspectionDocument({ ...inspection, directories })))
+    await host.night.run('incident', 'import', file)
+    expect(stopIn(host)).toBe('unknown')
+  })
+
+  test('is not shown by inspect for a separate metadata directory', async () => {
+    const host = await onHost(outage())
+    addMetadataDir(host)
+    const said = await host.said('inspect', '--broker', '1')
+    expect(said).toContain('It holds only the metadata log')
+    expect(said).not.toContain('No clean shutdown')
+  })
+
+  test('does not let a metadata directory stand for a log directory that was left out', async () => {
+    const host = await onHost(outage({ hasControllers: true }))
+    const file = await inspected(host.night, [host.a, addMetadataDir(host)])
+    expect(textOf(await host.night.run('incident', 'import', file))).toContain(
+      'No directory that was read holds orders-1',
+    )
+  })
+
+  test('lets an inspection with epoch -1 lack committed records, as after any kill', async () => {
+    const host = await onHost(outage({ stopped: 'kill', ends: [800, 1_000] }))
+    mark(host, marker(-1), marker(-1))
+    await host.night.run('incident', 'import', await inspected(host.night, [host.a, host.b]))
+    expect(stopIn(host)).toBe('unclean')
+  })
+
+  test.each([
+    ['epoch -1', marker(-1), true],
+    ['epoch -1, without the controllers', marker(-1), false],
+    ['an earlier epoch', marker(0), true],
+    ['an earlier epoch, without the controllers', marker(0), false],
+  ])('loses nothing in a start with %s', async (_, text, hasControllers) => {
+    const host = await onHost(outage({ stopped: 'kill', hasControllers }))
+    mark(host, text, text)
+    const { stopped, cut, saved } = await recovered(host)
+    expect([stopped, saved]).toEqual([null, cut])
+  })
+
+  test('asks for nothing but the start after a clean stop, with a separate metadata directory', async () => {
+    const host = await onHost(outage({ hasControllers: true }))
+    addMetadataDir(host)
+    await host.run('recover', '--yes')
+    expect(await host.open()).toEqual(['start-1'])
+  })
+
+  test.each([true, false])('loses nothing if a shorter log may lead (controllers: %s)', async (hasControllers) => {
+    const scenario = outage({ hasControllers, ends: [800, 1_000] })
+    for (const { logs } of scenario.topics[0]!.partitions) Object.assign(logs[2], { highWatermark: 800 })
+    const host = await onHost(scenario)
+    const file = await inspected(host.night, [host.a, host.b, addMetadataDir(host)])
+    await host.night.run('incident', 'import', file)
+    const { stopped, cut, saved } = await recovered(host)
+    expect([stopped, saved]).toEqual([null, cut])
+  })
+})
