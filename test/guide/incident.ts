@@ -154,6 +154,7 @@ export async function played(incident: Incident, world = new World(incident.scen
   world.story.push('history')
   for (const move of history) await world.play(move)
   world.reachesHosts = incident.reachesHosts === true
+  world.hasRecordedDirs = world.reachesHosts && seed % 2 === 1
   for (const { broker, path, ...fault } of world.reachesHosts ? (incident.faults ?? []) : []) {
     world.disksOf(broker, path)[0]!.fault = fault
   }

@@ -8,6 +8,7 @@ import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/j
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { record } from '../../src/incident/incident-stores.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
+import type { SeenCluster } from '../../src/incident/seen-placements.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
@@ -57,7 +58,15 @@ export async function modelProgram(
   const reports = mkdtempSync(join(tmpdir(), 'robot-'))
   const hosts = new ModelHosts(world, reports)
   const newPorts = (): StateFolder => ({ ...stateFolder(salvages), ...(world.reachesHosts && { hosts }) })
-  let ports = newPorts()
+  const directories = world.disks.map(({ broker, path }) => ({
+    broker,
+    path,
+    seenAt: clock.now(),
+    replicas: null,
+    lost: null,
+  }))
+  const seen = memoryStore<SeenCluster>({ brokers: [], directories })
+  let ports: StateFolder = { ...newPorts(), ...(world.hasRecordedDirs && { directories: seen }) }
 
   const readLive = (): Promise<Assessment> => {
     world.clock.advance(1_000)

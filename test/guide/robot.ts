@@ -169,7 +169,8 @@ class Robot {
 
   /**
    * Its host answers a question about a disk, except: whether empty logs were ever written, if nothing beside them
-   * shows the disk's age, and what becomes of a directory that has failed without a fault.
+   * shows the disk's age; whether a blank directory is the broker's, which the cluster may never have reported; and
+   * what becomes of a directory that has failed without a fault.
    */
   #guardQuestion({ broker, question, logDir, title }: RobotStep): void {
     const { world } = this
@@ -190,7 +191,7 @@ class Robot {
       return replicas.some(isAtStake) && !replicas.some(isOld)
     })
     const isShown = {
-      down: (hasRecords && !mayBeNew) || disks.every(({ isBlank }) => isBlank),
+      down: hasRecords && !mayBeNew && !disks.some(({ isBlank }) => isBlank),
       directory: hasRecords && !mayBeNew && disks.some(({ fault }) => fault !== null),
       mount: hasRecords,
     }[question as string]

@@ -111,6 +111,8 @@ export class World {
   electsEmptiedAtOnce = false
   /** Whether the program has a shell on the brokers' hosts. */
   reachesHosts = false
+  /** Whether the brokers' directories were recorded while they ran, so that a look knows a blank one for theirs. */
+  hasRecordedDirs = false
   #keepsVoters = false
   /** A transport with sockets sets its own. */
   ports: BrokerPorts = NO_PORTS

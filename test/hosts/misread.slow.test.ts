@@ -245,3 +245,114 @@ describe('the kind of stop', () => {
     expect([stopped, saved]).toEqual([null, cut])
   })
 })
+
+describe('a directory that the broker may not use', () => {
+  const LAST_LEADER = { isr: [], elr: [1], lastKnownElr: [1] }
+  const ASKS = /do not show what became of its data\..*--override log\.dirs/
+  const blank = (dir: string) => {
+    for (const name of readdirSync(dir)) if (name !== 'meta.properties') rmSync(join(dir, name), { recursive: true })
+  }
+
+  /** The cluster reports the real paths of broker 1 to `log-dirs`, and the broker then stops. */
+  async function reported() {
+    const { folder } = await played(outage())
+    const [a, b] = [join(folder, 'a'), join(folder, 'b')]
+    const scenario = outage({ roles: { leader: 1, isr: [1] } })
+    const text = JSON.stringify(scenario).replace('"down"', '"up"')
+    const host = hostOf(await played(JSON.parse(text.replaceAll('"/a"', `"${a}"`).replaceAll('"/b"', `"${b}"`))))
+    await host.night.run('log-dirs')
+    await host.night.simulator.apply({ brokerDown: 1 })
+    for (const dir of [a, b]) await host.night.simulator.writeDisk(1, dir, dir)
+    host.configure([a, b])
+    return { ...host, a, b }
+  }
+  const KNOWN: Record<string, () => Promise<Host>> = {
+    nothing: () => onHost(outage({ roles: LAST_LEADER })),
+    'directory ids': () => onHost(outage({ roles: LAST_LEADER, hasControllers: true })),
+    paths: reported,
+  }
+
+  describe.each(Object.entries(KNOWN))('where the cluster has reported %s', (_, make) => {
+    test.each([
+      ['alone', () => []],
+      ['beside a real one', ({ a }: Host) => [a]],
+    ])('is asked for if it is a formatted leftover, %s', async (__, others) => {
+      const host = await make()
+      const leftover = formatted(join(host.night.folder, 'leftover'), host.a)
+      host.configure([...others(host), leftover])
+      const said = await host.said('recover', '--yes', '--accept', 'committedLoss,betterMissing')
+      expect(said).toMatch(ASKS)
+      expect(said).toContain(leftover)
+      expect([(await host.open())[0], host.night.writes]).toEqual(['declare-1', []])
+
+      await host.run('declare', '--broker', '1', '--disks', 'intact')
+      await host.run('recover', '--yes', '--accept', 'committedLoss,betterMissing')
+      expect([(await host.open())[0], host.night.writes]).toEqual(['start-1', []])
+    })
+
+    test('is not asked for if the disks are healthy, also with an unused new one', async () => {
+      const host = await make()
+      host.configure([host.a, host.b, formatted(join(host.night.folder, 'new'), host.a)])
+      expect(await host.said('recover', '--yes')).toContain('Read 2 logs')
+      expect((await host.open())[0]).toBe('start-1')
+    })
+
+    test('is emptied if the operator says so', async () => {
+      const host = await make()
+      host.configure([formatted(join(host.night.folder, 'new'), host.a)])
+      await host.run('declare', '--broker', '1', '--disks', 'emptied')
+      await host.run('recover')
+      expect(await host.open()).toEqual(['elect', 'start-1'])
+    })
+  })
+
+  describe.each(['directory ids', 'paths'])('where the cluster has reported %s', (known) => {
+    test('is emptied, by name, if those directories are blank', async () => {
+      const host = await KNOWN[known]!()
+      for (const dir of [host.a, host.b]) blank(dir)
+      expect(await host.said('recover')).toContain(`are emptied: no record is left in ${host.a}, ${host.b}.`)
+      expect(await host.open()).toEqual(['elect', 'start-1'])
+    })
+
+    test('is asked for if it is a leftover with logs, and is read once the operator names it', async () => {
+      const host = await KNOWN[known]!()
+      const leftovers = [host.a, host.b].map((dir, index) => {
+        const into = join(host.night.folder, `leftover-${index}`)
+        cpSync(dir, into, { recursive: true })
+        return formatted(into, dir)
+      })
+      host.configure(leftovers)
+      expect(await host.said('recover', '--yes')).toMatch(ASKS)
+      await host.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', 'broker-1:')
+      expect(await host.said('recover', '--yes')).toContain('Read 2 logs')
+    })
+  })
+
+  test('is emptied if new volumes are at the reported paths', async () => {
+    const host = await reported()
+    for (const dir of [host.a, host.b]) {
+      blank(dir)
+      setProperty(dir, 'directory.id', dir.slice(-1).repeat(22))
+    }
+    expect(await host.said('recover')).toContain('are emptied')
+  })
+
+  test('is not asked for if the host has the reported directories under other paths, as with a container', async () => {
+    const host = await reported()
+    const moved = [host.a, host.b].map((dir) => {
+      cpSync(dir, `${dir}-volume`, { recursive: true })
+      rmSync(dir, { recursive: true })
+      return `${dir}-volume`
+    })
+    host.configure(moved)
+    expect(await host.said('recover', '--yes')).toContain('Read 2 logs')
+  })
+
+  test('is asked for if its logs are older than a leadership of the broker', async () => {
+    const scenario = outage({ roles: { ...LAST_LEADER, leaderEpoch: 4 } })
+    for (const { logs } of scenario.topics[0]!.partitions) logs[2].epochs.push([3, 700])
+    const host = await onHost(scenario)
+    expect(await host.said('recover', '--yes')).toMatch(/has led orders-0 since.*--override log\.dirs/)
+    expect((await host.open())[0]).toBe('declare-1')
+  })
+})

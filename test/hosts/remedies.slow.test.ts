@@ -304,9 +304,9 @@ describe('the state of the disks', () => {
   }
 
   test('is emptied where they are formatted and hold no log', async () => {
-    const { disk, run, open } = await onHosts()
+    const { disk, run, open } = await onHosts({ ...OUTAGE, bootstrapController: true })
     emptied(disk, /^meta/)
-    expect((await run('recover')).stdout).toContain('The disks of broker 1 are emptied.')
+    expect((await run('recover')).stdout).toContain('The disks of broker 1 are emptied:')
     expect(await open()).toEqual(['elect', 'start-1'])
   })
 

@@ -6,12 +6,14 @@ import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
 import { causesText, faultText, hidesLog, isHarmful, type StartFault } from '../../incident/start-faults.js'
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import { faultOf, isForeign } from '../../salvage/inspection/diagnose.js'
-import { type InspectedLog, logsOf } from '../../salvage/inspection/inspection.js'
+import { type InspectedLog, logDirsOf, logsOf } from '../../salvage/inspection/inspection.js'
 import { readLastStart } from '../../salvage/inspection/server-log.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
+import { doubtOfPlace } from './doubt-of-place.js'
 import { type BrokerPlace, type Examined, examine, hasRecords, placeOnHost } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type LocalPerformer } from './performing.js'
@@ -64,27 +66,44 @@ export async function look(
   )
   // A directory that has failed for no reason that shows may be dying, and only the operator knows what becomes of it.
   const isUnexplained = logDir !== null && faults.length + pending.length === 0
-  const state = isUnexplained || faults.some(isForeign) ? null : stateOf(assessment, examined, pending)
+  const isOpen = isUnexplained || faults.some(isForeign)
+  // "Intact" alone does not say that the data is in these directories.
+  const isPlaced = pending.some(({ disks, mounts }) => disks !== 'intact' || mounts.length > 0)
+  const doubt = isOpen || isPlaced || logDir !== null ? null : await doubtOfPlace(assessment, examined, performer)
+  const state = isOpen || doubt !== null ? null : stateOf(assessment, examined, pending)
   const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
   // Before its remedy, a log that Kafka would not load reads as an empty one.
   const isRead =
     state === 'intact' && (logDir !== null || !faults.some((fault) => fault.isAutomatic || hidesLog(fault)))
   const { joined } = examined
-  const verdict = { intact: 'hold its data', emptied: 'are emptied', unsure: 'do not show what became of its data' }
   const hasLogs = isRead && faults.length === 0 && joined.event.logs.length > 0
   // No step restores a stray, which may be of a deleted topic. Yet the start must not pass it over in silence.
   const strays = examined.findings.filter(({ code }) => code === 'otherStray')
   // Before a question no step names the remedies, which may change the answer.
   const isAsked = state === null && pending.length === 0
   const named = [...(isAsked ? faults : []), ...strays]
-  const text = hasLogs ? joined.text : `${subject} ${verdict[state ?? 'unsure']}. ${isAsked ? '' : causesText(faults)}`
+  const text = hasLogs
+    ? joined.text
+    : `${subject} ${verdictText(state, doubt, examined)}. ${isAsked ? '' : causesText(faults)}`
   return {
     isDone: true,
     text: text.trim(),
-    notes: [...named.map(faultText), ...(isRead ? joined.notes : [])],
+    notes: [...(doubt === null ? [] : [placeAdvice(broker)]), ...named.map(faultText), ...(isRead ? joined.notes : [])],
     events: [...declared, ...(isRead ? [joined.event] : []), looked],
     faults,
   }
+}
+
+function verdictText(state: 'intact' | 'emptied' | null, doubt: string | null, { inspection }: Examined): string {
+  const dirs = logDirsOf(inspection).map(({ path }) => parseHostPath(path)?.path ?? path)
+  if (state === 'intact') return 'hold its data'
+  if (state === 'emptied') return `are emptied: no record is left in ${dirs.join(', ')}`
+  const why = doubt === null ? '' : `. It may start with other directories than ${dirs.join(', ')}: ${doubt}`
+  return `do not show what became of its data${why}`
+}
+
+function placeAdvice(broker: number): string {
+  return `If the broker runs with --override log.dirs, name those directories with --host-log-dirs. If the right ones were read, declare them emptied, or intact with "--log-dir ${hostPath(broker)}".`
 }
 
 /** Whether a directory has an empty log of an offline partition, and may be a new disk on which the broker has run. */

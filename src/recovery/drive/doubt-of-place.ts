@@ -1,0 +1,59 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { hostPath } from '../../lib/files/host-path.js'
+import { unusable } from '../../salvage/files/files.js'
+import { logDirsOf } from '../../salvage/inspection/inspection.js'
+import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
+import { loadOrNothing } from '../read/read-directories.js'
+import type { BrokerPlace, Examined } from './examine.js'
+import { hasFolder, replicasIn } from './loaded-logs.js'
+import { laterLog } from './outdated-inspection.js'
+
+/**
+ * Why the directories that were read on a host may not be those that the broker starts with, as a clause. Null: nothing
+ * says so. The process may override log.dirs, and a leftover at the configured path looks like a new disk or an old one.
+ * A directory with logs counts until the cluster contradicts it. A blank one stands for lost logs only if the cluster
+ * has reported its id or its path.
+ */
+export async function doubtOfPlace(
+  assessment: Assessment,
+  { broker, disks, inspection }: Examined & BrokerPlace,
+  stores: IncidentStores,
+): Promise<string | null> {
+  const { controllers, partitions } = assessment.view.snapshot
+  const dirs = logDirsOf(inspection)
+  const registered = controllers?.history?.brokers.get(broker)?.directories ?? []
+  const unread = registered.filter((id) => !dirs.some(({ directoryId }) => directoryId === id))
+  if (registered.length > 0 && unread.length === 0) return null
+  const real = async (path: string) => (await disks.realPath(path).catch(unusable)) ?? path
+  const read = await Promise.all(dirs.map(({ path }) => real(path)))
+  const reported = new Set<string>()
+  for (const path of await reportedPaths(assessment, broker, stores)) {
+    const own = await real(hostPath(broker, path))
+    reported.add(own)
+    // A container has its directories under other paths than its host, so the path alone contradicts nothing.
+    const meta = read.includes(own) ? null : await metaIn(disks, own).catch(unusable)
+    if (meta?.broker === broker) return `the cluster has reported ${path}, which is still a directory of this broker`
+  }
+  const replicas = replicasIn(inspection, partitions)
+  // While no broker answers, the record knows only some of the partitions.
+  const lacksLogs =
+    replicas.some((one) => one.state.replicas.includes(broker) && !hasFolder(one)) ||
+    (!assessment.view.isLive && dirs.every(({ logs }) => logs.length === 0))
+  for (const [index, { path, directoryId, logs }] of dirs.entries()) {
+    if (reported.has(read[index] ?? path) || registered.includes(directoryId ?? '')) continue
+    if (logs.length === 0 && lacksLogs) return `${path} holds no log, and the cluster has not reported that directory`
+    if (logs.length > 0 && directoryId !== null && unread.length > 0) return `the broker last started without ${path}`
+  }
+  return laterLog(assessment, inspection, replicas)
+}
+
+/** The paths that the broker gave for its directories while it ran, as far as they were recorded. */
+async function reportedPaths({ view, incident }: Assessment, broker: number, stores: IncidentStores) {
+  const { failedDirs, partitions } = incident.progress
+  const { directories } = await loadOrNothing(stores, view.snapshot, [])
+  const ofLogs = partitions.flatMap(({ logs }) =>
+    logs.flatMap(({ log, source }) => (source === 'broker' ? { broker: log.broker, path: log.logDir } : [])),
+  )
+  return new Set([...directories, ...failedDirs, ...ofLogs].flatMap((dir) => (dir.broker === broker && dir.path) || []))
+}
