@@ -3,6 +3,7 @@ import type { Reading } from '../incident/reading.js'
 import type { Incident, StepResult } from '../incident/record.js'
 import { type IncidentTotals, type PartitionTotals, recentTotalLosses, type TotalLoss } from '../incident/totals.js'
 import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, durationText, offsetsText, utcText } from '../lib/text/wording.js'
 import type { Account, AccountEntry } from './account.js'
@@ -119,10 +120,12 @@ function unreadOn({ unknownOn, lostOn = [] }: PartitionTotals): number[] {
 
 function costFacts(totals: IncidentTotals): Fact[] {
   const left = unreplayedText(totals)
+  const losing = [...totals.lostEntirely, ...totals.partitions.filter(({ cut }) => cut > 0), ...uncertainOf(totals)]
   return [
     ['Truncated', truncatedText(totals)],
     ['Replayed', counted(totals.produced, 'record')],
     ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
+    ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...unknownTexts(totals).map((text): Fact => ['Unknown', text, 'unknown']),
   ]
 }
@@ -141,9 +144,13 @@ function unreplayedText({ partitions }: IncidentTotals): string | null {
   const savedOf = (isInternal: boolean): number =>
     left.reduce((sum, { topic, saved }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? saved : 0), 0)
   const [ordinary, internal] = [savedOf(false), savedOf(true)]
+  const isOfGroups = left.some(
+    ({ topic, saved }) => saved > 0 && INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA,
+  )
+  const effect = isOfGroups ? ', so consumers may read records again' : ''
   const parts = [
     ...(ordinary === 0 ? [] : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" replays them)`]),
-    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics, so consumers may read records again`]),
+    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics${effect}`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

@@ -57,7 +57,7 @@ export function unsavedView({ code, partitions }: WantedAcknowledgement, all: bo
   const reasons = partitions.map((planned) => ({ ...planned, code, text: acknowledgementReason(code, planned) }))
   return [
     { sentence: `Not all of ${counted(partitions.length, 'partition')} could be saved. Nothing is elected yet.` },
-    ...riskSentences([riskText(code, partitions.length)]),
+    ...riskSentences([riskText(code, partitions)]),
     ...section('Reasons', listed(reasonLines(reasons, all))),
   ]
 }

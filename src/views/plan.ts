@@ -116,7 +116,7 @@ export function unknownFact(partitions: Partitions, verb = 'may lose'): Fact | n
 
 /** Each risk that electing accepts, in words. */
 export function risksView({ wanted }: Pick<ElectionTerms, 'wanted'>): Document {
-  return riskSentences(wanted.map(({ code, partitions }) => riskText(code, partitions.length)))
+  return riskSentences(wanted.map(({ code, partitions }) => riskText(code, partitions)))
 }
 
 /** What no acknowledgement admits, one sentence for each reason. */

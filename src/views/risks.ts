@@ -1,6 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import type { Step, StepCode } from '../assessment/steps/step.js'
-import { someNames } from '../kafka/cluster/snapshot.js'
+import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { isInternal, lossEffects } from '../kafka/cluster/system-topics.js'
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { counted } from '../lib/text/wording.js'
 import type { Document } from './document.js'
@@ -28,14 +29,22 @@ const RISKS: Readonly<Record<StepCode, string>> = {
   wiped: 'The wiped records are reported no more.',
 }
 
-/** `partitions`: how many it concerns. Null: that is not counted. */
-export function riskText(code: StepCode, partitions: number | null = null): string {
-  return partitions === null ? RISKS[code] : withDetail(code, counted(partitions, 'partition'))
+/** `partitions`: those that it concerns. Null: they are not counted. */
+export function riskText(code: StepCode, partitions: readonly TopicPartition[] | null = null): string {
+  return partitions === null
+    ? RISKS[code]
+    : withDetail(riskOf(code, partitions), counted(partitions.length, 'partition'))
 }
 
 /** A doubt about the leaders of these steps names its partitions, unless an earlier step has yet to make their logs readable. */
-export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts }: Assessment): string {
-  if (!ACCEPTABLE_CODES.some((doubt) => doubt === code)) return RISKS[code]
+export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts, view }: Assessment): string {
+  const isMeant = ({ topic }: TopicPartition) =>
+    code !== 'internalTopic' || isInternal(topic, view.planning.internalTopics)
+  const risk = riskOf(
+    code,
+    steps.flatMap(({ partitions }) => partitions.filter(isMeant)),
+  )
+  if (!ACCEPTABLE_CODES.some((doubt) => doubt === code)) return risk
   const own = steps.flatMap((step) =>
     step.partitions.map((partition) => {
       const verdict = verdicts.of(partition)
@@ -43,11 +52,17 @@ export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts 
     }),
   )
   const named = own.flatMap((verdict) => (verdict?.accept.includes(code) === true ? verdict : []))
-  return own.includes(null) || named.length === 0 ? RISKS[code] : withDetail(code, someNames(named))
+  return own.includes(null) || named.length === 0 ? risk : withDetail(risk, someNames(named))
 }
 
-function withDetail(code: StepCode, detail: string): string {
-  return `${RISKS[code].replace(/\.$/, '')} (${detail}).`
+function riskOf(code: StepCode, partitions: readonly TopicPartition[]): string {
+  return code === 'recreateEmpty' || code === 'internalTopic'
+    ? lossEffects(partitions, RISKS[code]).join(' ')
+    : RISKS[code]
+}
+
+function withDetail(risk: string, detail: string): string {
+  return `${risk.replace(/\.$/, '')} (${detail}).`
 }
 
 /** One marked sentence for each risk. */

@@ -39,7 +39,7 @@ describe('1,200 of 1,800 partitions offline', () => {
     )
     expect(lines[2]).toMatch(/^Truncates +at least [\d,]+ offsets in [\d,]+ partitions; [\d,]+ committed$/)
     expect(stdout).toContain('The recovery steps would not elect these now.')
-    expect(lines).toContain(`! ${riskText('betterMissing', 1_150)}`)
+    expect(lines).toContain(`! ${riskText('betterMissing', Array(1_150).fill({ topic: 'orders', partition: 0 }))}`)
     expect(lines).toContain(
       '1,150 partitions are skipped unless you accept the risks at the prompt, or with --accept committedLoss,betterMissing',
     )

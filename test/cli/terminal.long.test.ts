@@ -187,7 +187,7 @@ describe('elect on a terminal', () => {
     expect(given.exit).toBe(4)
     const text = given.lines.join(' ').replace(/ +/g, ' ')
     for (const code of ['committedLoss', 'contested', 'betterMissing'] as const)
-      expect(text).toContain(riskText(code, 1))
+      expect(text).toContain(riskText(code, Array(1).fill({ topic: 'orders', partition: 0 })))
     expect(text).toContain('the text was "yes", and had to be "elect 1 partition"; nothing was sent')
     expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
     const all = await onTerminal(args, answering({ 'to accept these 3 risks: ': 'elect 1 partition\r' }))

@@ -356,3 +356,50 @@ describe('a directory that the broker may not use', () => {
     expect((await host.open())[0]).toBe('declare-1')
   })
 })
+
+describe('a loss in __remote_log_metadata', () => {
+  const REMOTE = /Kafka loses track of the remote segments/
+  const lost = (topics: string[], assignment: number[]) => ({
+    ...{ clusterId: 'SIMULATED-remote', elr: true },
+    brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/a'], state: id === 1 ? 'down' : 'up' })),
+    topics: topics.map((name) => ({
+      name,
+      partitions: [
+        {
+          ...{ partition: 0, assignment, leader: -1, leaderEpoch: 4, isr: [], elr: [1], lastKnownElr: [1] },
+          logs: Object.fromEntries(assignment.map((id) => [id, logOn('/a', 1_000 - 100 * id)])),
+        },
+      ],
+    })),
+  })
+  async function gone(scenario: object) {
+    const night = await played(scenario)
+    await night.run('declare', '--broker', '1', '--disks', 'gone')
+    return async (...args: string[]) => textOf(await night.run(...args))
+  }
+
+  test('is explained by remote segments in the dry run, the step and the summary', async () => {
+    const said = await gone(lost(['__remote_log_metadata'], [1]))
+    for (const line of ['recover --dry-run', 'recover', 'recover --yes --accept recreateEmpty', 'incident show']) {
+      const text = await said(...line.split(' '))
+      expect(text, line).toMatch(REMOTE)
+      expect(text, line).not.toMatch(/consumer/i)
+    }
+  })
+
+  test('is explained so before an election, too', async () => {
+    const said = await gone(lost(['__remote_log_metadata'], [1, 2]))
+    for (const line of ['recover --dry-run', 'plan --all-offline-partitions']) {
+      const text = await said(...line.split(' '))
+      expect(text, line).toMatch(REMOTE)
+      expect(text, line).not.toMatch(/consumer/i)
+    }
+  })
+
+  test('leaves the advice for the consumers of other topics', async () => {
+    const both = await (await gone(lost(['__remote_log_metadata', 'orders'], [1])))('recover', '--dry-run')
+    expect(both).toMatch(REMOTE)
+    expect(both).toContain('consumers must reset their offsets')
+    expect(await (await gone(lost(['orders'], [1])))('recover', '--dry-run')).not.toMatch(REMOTE)
+  })
+})

@@ -1,4 +1,4 @@
-import { INTERNAL_TOPICS } from './snapshot.js'
+import { INTERNAL_TOPICS, type TopicPartition } from './snapshot.js'
 
 type SystemTopicKind =
   'kafka' | 'schemaRegistry' | 'confluent' | 'connectConfigs' | 'connectOffsets' | 'connectStatus' | 'streamsChangelog'
@@ -25,7 +25,7 @@ export function systemTopic(topic: string): SystemTopic | null {
     kind,
     internal,
     owner: KAFKA_OWNERS.get(topic) ?? owner,
-    lossWarning: `${topic} ${identity}: ${ifLost}`,
+    lossWarning: `${topic} ${identity}: ${topic === REMOTE_METADATA ? `where it loses records, ${REMOTE_LOSS}` : ifLost}`,
     produceWarning: `${topic} ${identity}: ${ifProduced}`,
   }
 }
@@ -42,6 +42,20 @@ export function isInternal(topic: string, reported: ReadonlySet<string>): boolea
 /** The loss warning of any internal topic, including one that only the cluster's metadata marks as such. */
 export function internalLossWarning(topic: string): string {
   return systemTopic(topic)?.lossWarning ?? `${topic} ${KINDS.kafka.identity}: ${KINDS.kafka.ifLost}`
+}
+
+export const REMOTE_METADATA = '__remote_log_metadata'
+const REMOTE_LOSS =
+  'Kafka loses track of the remote segments that they describe. Tiered topics can no longer serve those segments, and retention never deletes them. Keep the files in remote storage'
+
+/**
+ * The sentences on what a loss in these partitions means. No application reads the metadata of tiered storage, so it
+ * has its own. `usual`: those for any other topic.
+ */
+export function lossEffects(partitions: readonly TopicPartition[], ...usual: readonly string[]): string[] {
+  const remote = partitions.filter(({ topic }) => topic === REMOTE_METADATA).length
+  const own = remote === 0 ? [] : [`Where ${REMOTE_METADATA} loses records, ${REMOTE_LOSS}.`]
+  return remote > 0 && remote === partitions.length ? own : [...usual, ...own]
 }
 
 /** Connect has no default names. Deployments vary those of its sample configuration; MirrorMaker 2 uses "mm2". */
@@ -68,7 +82,7 @@ const KAFKA_OWNERS: ReadonlyMap<string, string> = new Map([
   ['__consumer_offsets', 'consumer groups'],
   ['__transaction_state', 'transactions'],
   ['__share_group_state', 'share groups'],
-  ['__remote_log_metadata', 'tiered storage'],
+  [REMOTE_METADATA, 'tiered storage'],
 ])
 
 interface KindDescription extends Pick<SystemTopic, 'internal' | 'owner'> {

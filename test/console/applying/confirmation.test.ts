@@ -37,7 +37,7 @@ describe('the confirmation of an election', () => {
     await console.press(`${console.wanted}\r`)
     await settled()
     const text = await confirmation(console)
-    expect(text).toContain(riskText('betterMissing', 1))
+    expect(text).toContain(riskText('betterMissing', Array(1).fill({ topic: 'orders', partition: 0 })))
     expect(text).toContain('broker 3 was not read')
     expect(text).not.toContain('Chosen by hand')
     await console.close()
@@ -89,7 +89,7 @@ describe('an election of many partitions', () => {
       `; ${count(committed.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0))} committed`,
       'Saves ',
       'broker 1 was not read',
-      riskText('committedLoss', committed.length),
+      riskText('committedLoss', committed),
       `Type: elect ${partitions.length} partitions`,
     ]) {
       expect(text).toContain(shown)

@@ -23,7 +23,9 @@ describe('brokers to wait for', () => {
     // Confirmed for broker 3: only the partition that misses broker 2 still wants an acknowledgement.
     await console.press('gone 3\r')
     await console.press('a')
-    expect(JSON.stringify(console.ui.overlay)).toContain(riskText('betterMissing', 2))
+    expect(JSON.stringify(console.ui.overlay)).toContain(
+      riskText('betterMissing', Array(2).fill({ topic: 'orders', partition: 0 })),
+    )
     await console.close()
   })
 })

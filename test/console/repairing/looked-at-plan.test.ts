@@ -34,7 +34,11 @@ it.each([
   // Only the log that was seen empty is known to hold nothing.
   await console.press('a')
   expect(console.wanted).toBe('elect 1 partition')
-  expect(JSON.stringify(console.ui.overlay).includes(riskText('betterMissing', 1))).toBe(mayHoldMore)
+  expect(
+    JSON.stringify(console.ui.overlay).includes(
+      riskText('betterMissing', Array(1).fill({ topic: 'orders', partition: 0 })),
+    ),
+  ).toBe(mayHoldMore)
   await console.press('\x1b')
   await console.press('1')
   await read()

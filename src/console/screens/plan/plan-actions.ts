@@ -218,7 +218,7 @@ function takeOutAlarmed({ control, data }: Context): void {
 async function takeOutRisk({ control, data }: Context): Promise<void> {
   const { wanted } = wholeTerms(data)
   if (wanted.length === 0) return control.notice('This plan has no risk to accept.', 'muted')
-  const body = listed(wanted.map(({ code, partitions }, index) => `${index + 1} ${riskText(code, partitions.length)}`))
+  const body = listed(wanted.map(({ code, partitions }, index) => `${index + 1} ${riskText(code, partitions)}`))
   const answer = await control.ask({
     title: 'Leave out a risk',
     label: 'Number of the risk whose partitions are taken out:',
@@ -242,7 +242,7 @@ async function overrule({ control, data }: Context, code: AcceptableCode, { rows
     ...sentences([
       `${partitionsNeedDecision(left.length)} (${codeWords(code)}). Each gets the first by rank as its leader anyway.`,
     ]),
-    ...riskSentences([riskText(code, left.length)]),
+    ...riskSentences([riskText(code, left)]),
     ...section('Reasons', listed(left.map((skipped) => `${partitionName(skipped)}: ${skipped.reason}`))),
   ]
   if ((await control.ask({ label: `Type: ${expected}`, expected, body })) === null) return
