@@ -62,7 +62,7 @@ export function batchAt(bytes: Buffer, position: number): Batch | null {
 }
 
 /** Every intact batch of a file, also behind damage. */
-export function intactBatches(bytes: Buffer): Batch[] {
+function intactBatches(bytes: Buffer): Batch[] {
   const batches: Batch[] = []
   for (let magic = bytes.indexOf(2, MAGIC_AT); magic >= 0; ) {
     const batch = batchAt(bytes, magic - MAGIC_AT)

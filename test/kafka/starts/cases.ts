@@ -1,5 +1,5 @@
 import type { Image } from './image.js'
-import { pathsByKind } from './kinds.js'
+import { pathsByKind, steadyName } from './kinds.js'
 import { NAMED_CASES } from './named-cases.js'
 import { Damage, OPERATIONS } from './operations.js'
 import { Random } from './random.js'
@@ -39,9 +39,8 @@ const WEIGHT = 3
 function randomFault(damage: Damage, random: Random): Fault[] {
   const paths = pathsByKind(damage.setup, damage.image)
   if (paths.size === 0) return []
-  const kinds = [...paths.keys()].sort().flatMap((kind) => Array<string>(WEIGHTY.test(kind) ? WEIGHT : 1).fill(kind))
-  const kind = random.pick(kinds)
-  const path = random.pick(paths.get(kind)!)
+  const kind = random.pickByName([...paths.keys()], String, (name) => (WEIGHTY.test(name) ? WEIGHT : 1))
+  const path = random.pickByName(paths.get(kind)!, steadyName)
   const entry = damage.image.get(path)!
   const [operation, { make }] = random.pick(
     Object.entries(OPERATIONS).filter(([, { fits }]) => fits(entry, path, damage)),

@@ -5,7 +5,12 @@ import { configuredDirs, realLogDirs, type Setup } from './setups.js'
 const METADATA_LOG = '__cluster_metadata-0'
 
 function shapeOf(path: string): string {
-  return basename(path).replace(/\d{10,}/g, 'N')
+  return basename(path).replace(/^\d+_[\w-]{22}|\d{10,}/g, 'N')
+}
+
+/** A path without what differs between two runs of the broker: the offsets in Kafka's own logs, and ids. */
+export function steadyName(path: string): string {
+  return /\/(__|remote-log-index-cache)/.test(path) ? `${dirname(path)}/${shapeOf(path)}` : path
 }
 
 function kindOf(setup: Setup, image: Image, path: string): string {

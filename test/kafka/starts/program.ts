@@ -34,6 +34,8 @@ const TIME_LIMIT_MS = 5_000
 export class Operator {
   /** The commands that ended with an internal error. */
   readonly crashes: string[] = []
+  /** The time that all commands took. */
+  ms = 0
   readonly #home: string
 
   /** @param checkout the root of a built checkout. Null: these sources run in this process. */
@@ -64,9 +66,11 @@ export class Operator {
       ...['--server-log', join(root, SERVER_LOG)],
     ]
     const env = { KAFKA_RECOVERY_HOME: this.#home }
+    const began = Date.now()
     const ran = await (this.checkout === null
       ? runMain('kafka-recovery', args, { env })
       : runAt(this.checkout, args, env))
+    this.ms += Date.now() - began
     const [stdout = '', stderr = ''] = [ran.stdout, ran.stderr].map((text) => text.replaceAll(`${root}/`, ''))
     const error = INTERNAL_ERROR.exec(stderr)
     if (error !== null || ran.exit < 0)
@@ -94,12 +98,12 @@ export class Operator {
       const ready = document.steps?.find(({ state }) => state === 'ready')
       const stop =
         ready === undefined
-          ? `exit ${ran.exit}: ${lastLine(ran)}`
+          ? `exit ${ran.exit}: ${lastWords(ran)}`
           : `${document.stopped} at ${ready.id}: ${ready.title} ${ready.reason}`
       steps.push(...(document.performed ?? []).map(({ id, text }) => `${id}: ${text}`), stop)
       if (ready?.kind !== 'declare' || wasAsked) return { isHeld: ready?.kind !== 'start', wasAsked, steps }
       const declared = await this.#run('declare', '--broker', '1', '--disks', 'intact')
-      if (declared.exit !== 0) steps.push(`declare: exit ${declared.exit}: ${lastLine(declared)}`)
+      if (declared.exit !== 0) steps.push(`declare: exit ${declared.exit}: ${lastWords(declared)}`)
     }
   }
 
@@ -116,7 +120,7 @@ export class Operator {
     const problems: string[] = []
     for (const folder of this.remedyFolders()) {
       const ran = await this.#run('undo-remedy', folder, '--yes')
-      if (ran.exit !== 0) problems.push(`undo-remedy: exit ${ran.exit}: ${lastLine(ran)}`)
+      if (ran.exit !== 0) problems.push(`undo-remedy: exit ${ran.exit}: ${lastWords(ran)}`)
     }
     return problems
   }
@@ -127,8 +131,8 @@ export class Operator {
   }
 }
 
-function lastLine({ stdout, stderr }: Ran): string {
-  return (stderr.trim() || stdout.trim()).split('\n').at(-1)!.slice(0, 500)
+function lastWords({ stdout, stderr }: Ran): string {
+  return (stderr.trim() || stdout.trim()).replace(/\s+/g, ' ').slice(-400)
 }
 
 async function runAt(checkout: string, args: readonly string[], env: Record<string, string>): Promise<Ran> {

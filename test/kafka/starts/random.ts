@@ -24,4 +24,11 @@ export class Random {
   pick<Item>(items: readonly Item[]): Item {
     return items[this.below(items.length)]!
   }
+
+  /** Draws a lot for each name, so that the choice stays the same when other items come or go. */
+  pickByName<Item>(items: readonly Item[], nameOf: (item: Item) => string, weightOf = (_: Item) => 1): Item {
+    const draw = this.#draws++
+    const lots = items.map((item) => new Random(`${this.seed} ${draw} ${nameOf(item)}`).share() ** (1 / weightOf(item)))
+    return items[lots.indexOf(Math.max(...lots))]!
+  }
 }

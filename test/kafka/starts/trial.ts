@@ -46,6 +46,8 @@ export interface Result {
   /** Null: the remedies changed nothing. */
   readonly withRemedies: Reaction | null
   readonly violations: readonly Violation[]
+  /** The part of the case's time that the program took. */
+  readonly programSeconds: number
 }
 
 const WRITERS = sourcesKey('written.ts', 'settings.ts', '../harness/java/DiskWorkload.java')
@@ -155,6 +157,17 @@ export class Trial {
       ...operator.crashes.map((text): Violation => ({ code: 'crash', text })),
     ]
     const about = { setup: stand.setup.name, seed, description: describeCase(one), faults, accepted }
-    return { ...about, first, recovery, changes, wasCut, second, without, withRemedies, violations }
+    return {
+      ...about,
+      first,
+      recovery,
+      changes,
+      wasCut,
+      second,
+      without,
+      withRemedies,
+      violations,
+      programSeconds: operator.ms / 1000,
+    }
   }
 }
